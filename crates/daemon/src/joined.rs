@@ -216,7 +216,7 @@ impl MemberFolder {
                 "no bundle can be checked without the accepted one; delete that file if it is \
                  damaged, and run `bailiwick node join` with the newest bundle",
             )?;
-            let now = bailiwick_client::now();
+            let now = bailiwick_calls::now();
             bundle.check_replaces(&accepted, now)?;
             self.check_waits(&root, &bundle, &accepted, now)?;
             accepted_bundle::keep_former(&root, &paths.unpacked, &accepted, &bundle)

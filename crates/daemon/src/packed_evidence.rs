@@ -6,7 +6,7 @@
 //! [`Digest`] itself does not do this.
 
 use bailiwick_api::evidence::ReadEvidence;
-use bailiwick_client::calls::{Call, READ_EVIDENCE};
+use bailiwick_calls::calls::{Call, READ_EVIDENCE};
 use bailiwick_envelope::evidence::{Evidence, EvidenceBlock, EvidenceRecord};
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::label::Label;

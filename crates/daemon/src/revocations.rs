@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use bailiwick_client::Cluster;
+use bailiwick_calls::Cluster;
 use bailiwick_transport::{
     ExchangeError, ExpectedPeer, RevocationList, TlsError, TlsFiles, TlsIdentity, exchange_lists,
 };

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::Context;
-use bailiwick_client::TrustFile;
+use bailiwick_calls::TrustFile;
 use bailiwick_envelope::departed_members::members_without_reviewers;
 use bailiwick_transport::{TlsFiles, TlsIdentity};
 use bailiwick_types::{Jurisdiction, Name, PeerRole};

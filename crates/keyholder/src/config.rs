@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use bailiwick_daemon::config::{ConfigError, ConsoleSection, LogSection, parse, rebase, refuse};
 use bailiwick_envelope::IdentityKey;
-use bailiwick_service::config::{ConfigError, ConsoleSection, LogSection, parse, rebase, refuse};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Jurisdiction, Name, Role, Slot};
 use serde::{Deserialize, Serialize};

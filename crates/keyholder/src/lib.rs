@@ -41,21 +41,21 @@ use std::sync::{Arc, OnceLock};
 
 use anyhow::Context;
 use arc_swap::ArcSwapOption;
-use bailiwick_client::{Cluster, ClusterOptions};
+use bailiwick_calls::{Cluster, ClusterOptions};
+use bailiwick_daemon::current::Current;
+use bailiwick_daemon::data_lock::DataLock;
+use bailiwick_daemon::hardening::lock_memory;
+use bailiwick_daemon::health::{self, Health, ServiceKind};
+use bailiwick_daemon::publishing::confirmation;
+use bailiwick_daemon::register_file;
+use bailiwick_daemon::trust_in_use::read_policy;
+use bailiwick_daemon::trust_source::TrustSource;
+use bailiwick_daemon::{files, process, reporting, revocations, service, watcher};
 use bailiwick_disclosure::{
     JurisdictionTrust, LogFollower, MemberKeys, PolicyCopies, Seat, TrustFile,
 };
 use bailiwick_envelope::release::SealedPartial;
 use bailiwick_policy::Register;
-use bailiwick_service::current::Current;
-use bailiwick_service::data_lock::DataLock;
-use bailiwick_service::hardening::lock_memory;
-use bailiwick_service::health::{self, Health, ServiceKind};
-use bailiwick_service::publishing::confirmation;
-use bailiwick_service::register_file;
-use bailiwick_service::trust_in_use::read_policy;
-use bailiwick_service::trust_source::TrustSource;
-use bailiwick_service::{files, process, reporting, revocations, service, watcher};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::{Digest, Jurisdiction, Name, PeerRole, SelectionId};

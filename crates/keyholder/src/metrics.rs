@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Mutex;
 
-use bailiwick_service::exposition::{JurisdictionGauge, OfJurisdiction, WordLabel, registered};
+use bailiwick_daemon::exposition::{JurisdictionGauge, OfJurisdiction, WordLabel, registered};
 use bailiwick_types::{Jurisdiction, Role};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;

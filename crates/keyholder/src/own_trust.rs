@@ -1,16 +1,16 @@
 //! Reads the approver's trust file, and checks that the approver can work with it. The file is
 //! compared with the approver's stored key certificates before it is taken into use
-//! (`bailiwick_service::trust_in_use`).
+//! (`bailiwick_daemon::trust_in_use`).
 
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use anyhow::Context;
+use bailiwick_daemon::clock;
+use bailiwick_daemon::trust_in_use::keep_policies;
+use bailiwick_daemon::trust_source::TrustSource;
 use bailiwick_disclosure::TrustFile;
 use bailiwick_envelope::departed_members::{members_without_reviewers, unknown_members};
-use bailiwick_service::clock;
-use bailiwick_service::trust_in_use::keep_policies;
-use bailiwick_service::trust_source::TrustSource;
 use bailiwick_types::{Digest, Jurisdiction, Timestamp};
 
 use super::keys::keystore::Keystore;

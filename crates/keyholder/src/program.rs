@@ -7,10 +7,10 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
+use bailiwick_daemon::data_folder::keeping_owner;
+use bailiwick_daemon::failure::{Failure, FailureKind, WithRemedy};
+use bailiwick_daemon::runtime::{load_config, run_service, shutdown_token};
 use bailiwick_sandbox_client::{Reader, set_reader};
-use bailiwick_service::data_folder::keeping_owner;
-use bailiwick_service::failure::{Failure, FailureKind, WithRemedy};
-use bailiwick_service::runtime::{load_config, run_service, shutdown_token};
 use bailiwick_types::Role;
 use futures::future::BoxFuture;
 use tokio_util::sync::CancellationToken;

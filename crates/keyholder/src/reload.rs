@@ -9,10 +9,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
-use bailiwick_client::Cluster;
+use bailiwick_calls::Cluster;
+use bailiwick_daemon::current::Current;
+use bailiwick_daemon::trust_source::Version;
 use bailiwick_disclosure::TrustFile;
-use bailiwick_service::current::Current;
-use bailiwick_service::trust_source::Version;
 use bailiwick_types::Jurisdiction;
 use tokio::runtime::Handle;
 use tokio::task::{JoinSet, spawn_blocking};

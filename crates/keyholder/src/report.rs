@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bailiwick_api::services::JurisdictionReport;
-use bailiwick_service::publishing::confirmation;
-use bailiwick_service::reporting::{Reporting, TrustComparison, trust_digest};
+use bailiwick_daemon::publishing::confirmation;
+use bailiwick_daemon::reporting::{Reporting, TrustComparison, trust_digest};
 use bailiwick_types::{Jurisdiction, RequestId};
 
 use crate::Approver;

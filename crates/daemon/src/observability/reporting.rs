@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use bailiwick_api::cluster::ClusterDescription;
 use bailiwick_api::services::{JurisdictionReport, ReportAnswer, ServiceReport};
-use bailiwick_client::calls;
-use bailiwick_client::{Cluster, TrustFile};
+use bailiwick_calls::calls;
+use bailiwick_calls::{Cluster, TrustFile};
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_envelope::sha256;
 use bailiwick_transport::TlsIdentity;

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use bailiwick_calls::Cluster;
 use bailiwick_ceremony::{Bundle, BundleManifest, SealedBundle};
-use bailiwick_client::Cluster;
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_transport::TlsIdentity;
 use tokio::task::spawn_blocking;

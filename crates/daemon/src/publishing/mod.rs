@@ -18,9 +18,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
+use bailiwick_calls::calls::Call;
+use bailiwick_calls::{Cluster, ClusterOptions};
 use bailiwick_ceremony::{Bundle, BundleManifest, BundleVersion, SealedBundle, states_a_version};
-use bailiwick_client::calls::Call;
-use bailiwick_client::{Cluster, ClusterOptions};
 use bailiwick_transport::{Procedure, TlsIdentity};
 use bailiwick_types::{Digest, Name, PeerRole};
 use futures::StreamExt;

@@ -10,8 +10,8 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use bailiwick_calls::Cluster;
 use bailiwick_ceremony::{BundleManifest, BundleVersion, SealedBundle};
-use bailiwick_client::Cluster;
 use bailiwick_types::{Digest, Identity, Name, PeerRole, Role, codec};
 use tokio::task::spawn_blocking;
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use bailiwick_api::schema::{Described, Object, Schemas};
-use bailiwick_client::Cluster;
-use bailiwick_client::holdings::{AskedAccounts, Holdings, look_for_records};
+use bailiwick_calls::Cluster;
+use bailiwick_calls::holdings::{AskedAccounts, Holdings, look_for_records};
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::Jurisdiction;

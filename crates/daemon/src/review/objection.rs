@@ -11,8 +11,8 @@
 
 use bailiwick_api::objection::{ObjectionList, OfObjection, OpenedObjection, SubmitObjection};
 use bailiwick_api::request::RequestView;
-use bailiwick_client::orders::read_objection;
-use bailiwick_client::{CallFailure, Cluster, JurisdictionTrust, calls};
+use bailiwick_calls::orders::read_objection;
+use bailiwick_calls::{CallFailure, Cluster, JurisdictionTrust, calls};
 use bailiwick_envelope::approval::{Approval, Decision, checklist_digest};
 use bailiwick_envelope::order::CaseDocument;
 use bailiwick_envelope::people::PanelKey;

@@ -14,7 +14,7 @@ use bailiwick_api::Refusal;
 use bailiwick_api::approver::Attend;
 use bailiwick_api::cluster::ClusterDescription;
 use bailiwick_api::session::{CertificateList, Certificates, ListCertificates, ReadCertificates};
-use bailiwick_client::calls::{self, Call};
+use bailiwick_calls::calls::{self, Call};
 use bailiwick_transport::limits::STREAMS_PER_CONNECTION;
 use bailiwick_transport::{
     CallError, ConnectOptions, Connection, ExpectedPeer, Operation, StreamReceiver, StreamSender,

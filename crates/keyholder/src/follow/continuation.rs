@@ -5,7 +5,7 @@
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::log::SignContinuation;
-use bailiwick_client::calls;
+use bailiwick_calls::calls;
 use bailiwick_disclosure::{AcceptedContinuation, JurisdictionTrust, PersistedFollower};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_types::RejectionCode;

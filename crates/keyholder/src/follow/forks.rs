@@ -10,9 +10,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_api::evidence::{CompareReplica, OwnReplica};
+use bailiwick_daemon::clock;
 use bailiwick_disclosure::checks::CommitteesCheckpoint;
 use bailiwick_disclosure::{DestroyedSecret, ForkEvidence, VouchedCheckpoint};
-use bailiwick_service::clock;
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::{Name, RequestId};
 use tokio::time::Instant;

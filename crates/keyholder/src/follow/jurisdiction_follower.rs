@@ -10,7 +10,9 @@ use std::time::Duration;
 use anyhow::Context;
 use bailiwick_api::Refusal;
 use bailiwick_api::approver::{Answer, Attend, Event, NameVoters, unreadable_leaf};
-use bailiwick_client::calls;
+use bailiwick_calls::calls;
+use bailiwick_daemon::clock;
+use bailiwick_daemon::exposition::JurisdictionGauge;
 use bailiwick_disclosure::release_state::SEND_AGAIN;
 use bailiwick_disclosure::{
     AcceptedContinuation, CosignError, EarlierRequests, ErasureError, FollowError, ForkEvidence,
@@ -21,8 +23,6 @@ use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::leaf::OpenedLeaf;
-use bailiwick_service::clock;
-use bailiwick_service::exposition::JurisdictionGauge;
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_transport::{StreamError, StreamReceiver, StreamSender};
 use bailiwick_types::{CertificateId, RejectionCode, RequestId, ShardId, Timestamp, codec};

@@ -29,13 +29,13 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use bailiwick_daemon::{clock, files};
 use bailiwick_disclosure::{
     AgreedTree, EndedRequests, KeyLifecycle, LogFollower, LoggedCapsules, LoggedIndexes,
     OrderHistory, PartitionFacts, SecondLooks,
 };
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::sha256;
-use bailiwick_service::{clock, files};
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::{Digest, Jurisdiction, codec};
 

@@ -98,7 +98,7 @@ pub(crate) fn fold_and_store_step(
         .replay(
             fresh,
             &signed_checkpoint(&log[..end]),
-            bailiwick_service::clock::now(),
+            bailiwick_daemon::clock::now(),
         )
         .expect("it follows");
     store
@@ -144,7 +144,7 @@ fn read(path: &Path) -> Vec<u8> {
 
 /// Writes a new file, which has no checksum, as an earlier release does.
 fn write(path: &Path, bytes: &[u8]) {
-    bailiwick_service::files::optional(std::fs::remove_file(path)).expect("removed");
+    bailiwick_daemon::files::optional(std::fs::remove_file(path)).expect("removed");
     std::fs::write(path, bytes).expect("written");
 }
 

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::approver::{Attend, Event};
-use bailiwick_client::calls::Call;
+use bailiwick_calls::calls::Call;
 use bailiwick_disclosure::{JurisdictionTrust, Seat};
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::header::SessionHeader;

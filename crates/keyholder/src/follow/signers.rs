@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
-use bailiwick_client::calls;
+use bailiwick_calls::calls;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::extensions::ExtendedRoster;
 use bailiwick_envelope::signers::SignerRoster;
-use bailiwick_service::clock;
 use bailiwick_types::{RejectionCode, ShardId};
 use tokio::time::Instant;
 

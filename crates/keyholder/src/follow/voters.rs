@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use bailiwick_api::erasure::{ClosedPeriod, ConfirmClosing};
 use bailiwick_api::evidence::{CompareReplica, Evidence, OwnReplica, ReadEvidence};
-use bailiwick_client::calls::{self, Call};
+use bailiwick_calls::calls::{self, Call};
 use bailiwick_disclosure::JurisdictionTrust;
 use bailiwick_disclosure::checks::{
     ClosingAnswer, ConfirmedSelection, ListComparison, ListedRecords, LoggedRequest, OmittedRecord,

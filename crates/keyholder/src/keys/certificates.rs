@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::{CertificateDraft, OfferKeys, SignCertificate};
-use bailiwick_client::calls;
+use bailiwick_calls::calls;
+use bailiwick_daemon::clock;
+use bailiwick_daemon::exposition::JurisdictionGauge;
+use bailiwick_daemon::failure::chain;
 use bailiwick_disclosure::{DraftKeys, ErasureError};
 use bailiwick_envelope::certificate::{KeyCertificate, VerifiedCertificate};
 use bailiwick_envelope::schedule::{DAY, check_begin};
-use bailiwick_service::clock;
-use bailiwick_service::exposition::JurisdictionGauge;
-use bailiwick_service::failure::chain;
 use bailiwick_types::limits::CERTIFICATE_PERIODS;
 use bailiwick_types::{CertificateId, Digest, KeyId, ShardId, Timestamp};
 

@@ -13,7 +13,8 @@ use std::time::Duration;
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::erasure::{ConfirmClosing, ErasurePage, ReadErasures, RecordErasure};
-use bailiwick_client::calls;
+use bailiwick_calls::calls;
+use bailiwick_daemon::exposition::JurisdictionGauge;
 use bailiwick_disclosure::checks::{ClosingRefusal, CommitteesCheckpoint, ConfirmedClosing};
 use bailiwick_disclosure::{
     DestroyedSecret, ErasureAction, ErasureError, KeyLifecycle, MemberKeys, OwnErasures,
@@ -24,7 +25,6 @@ use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::closing::PeriodClosed;
 use bailiwick_envelope::erasure::{EraseDecision, ErasureAttestation, ErasureStep};
 use bailiwick_envelope::schedule::{DAY, Retention};
-use bailiwick_service::exposition::JurisdictionGauge;
 use bailiwick_types::limits::CERTIFICATE_PERIODS;
 use bailiwick_types::{CertificateId, Jurisdiction, KeyId, Timestamp};
 use tokio::time::Instant;

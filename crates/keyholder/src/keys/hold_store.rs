@@ -12,8 +12,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use bailiwick_daemon::files;
 use bailiwick_envelope::hold::Capsule;
-use bailiwick_service::files;
 use bailiwick_threshold::HoldKey;
 use bailiwick_types::{Digest, HoldId, Jurisdiction, KeyId};
 

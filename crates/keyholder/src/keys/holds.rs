@@ -6,7 +6,8 @@
 use std::time::Duration;
 
 use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadHeld};
-use bailiwick_client::calls;
+use bailiwick_calls::calls;
+use bailiwick_daemon::clock;
 use bailiwick_disclosure::checks::{CommitteesCheckpoint, CosignedCheckpoint, VerifiedLabels};
 use bailiwick_disclosure::{
     DestroyedSecret, EvidencePage, HeldRecords, HeldRefusal, KeptCapsules, KeysError, LoggedHold,
@@ -16,7 +17,6 @@ use bailiwick_envelope::closing::{HeldInPeriod, PeriodClosed};
 use bailiwick_envelope::erasure::ErasureStep;
 use bailiwick_envelope::hold::{CapsuleStatement, HoldQuorum};
 use bailiwick_envelope::theft::DeclaredTheft;
-use bailiwick_service::clock;
 use bailiwick_types::{Digest, KeyId, Timestamp};
 
 use super::hold_store::CapsuleSetId;

@@ -25,12 +25,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::{Path, PathBuf};
 
+use bailiwick_daemon::{clock, files};
 use bailiwick_disclosure::{DraftKeys, ForkEvidence, MemberKeys, SeenUpdates};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::certificate::{KeyCertificate, kid};
 use bailiwick_envelope::header::SealedPart;
 use bailiwick_envelope::schedule::DAY;
-use bailiwick_service::{clock, files};
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::{

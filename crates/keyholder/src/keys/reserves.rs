@@ -6,11 +6,11 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_api::session::SignCertificate;
-use bailiwick_client::calls;
+use bailiwick_calls::calls;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::certificate::{VerifiedCertificate, kid};
 use bailiwick_envelope::reserve::PeriodKind;
 use bailiwick_envelope::schedule::DAY;
-use bailiwick_service::clock;
 use bailiwick_types::{CertificateId, KeyId, Timestamp};
 use tokio::time::Instant;
 

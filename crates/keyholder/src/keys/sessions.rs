@@ -3,7 +3,7 @@
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::AcknowledgeSession;
-use bailiwick_client::calls;
+use bailiwick_calls::calls;
 use bailiwick_disclosure::JurisdictionTrust;
 use bailiwick_envelope::acknowledgement::Verdict;
 use bailiwick_envelope::certificate::VerifiedCertificate;

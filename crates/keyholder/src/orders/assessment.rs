@@ -9,7 +9,8 @@ use std::time::Duration;
 use bailiwick_api::Refusal;
 use bailiwick_api::order::{Assess, OrderForMember, ReadFiles, ReadOrder, SealedFile};
 use bailiwick_api::request::{ReadRequest, RequestView};
-use bailiwick_client::calls;
+use bailiwick_calls::calls;
+use bailiwick_daemon::clock;
 use bailiwick_disclosure::case::SealFinder;
 use bailiwick_disclosure::checks::PolicyRefusal;
 use bailiwick_disclosure::{
@@ -21,7 +22,6 @@ use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_policy::Register;
 use bailiwick_sandbox_client::SealFailure;
-use bailiwick_service::clock;
 use bailiwick_types::{RejectionCode, RequestId, SelectionId, Timestamp};
 
 use crate::follow::connections::{Link, LinkError};

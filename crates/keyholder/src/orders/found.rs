@@ -3,12 +3,12 @@
 //! from disk.
 
 use bailiwick_api::order::{OrderForMember, SealedFile};
+use bailiwick_daemon::clock;
 use bailiwick_disclosure::{
     JurisdictionTrust, LogFollower, OpenedOrder, PolicyCopies, SearchResultSources, SubjectRefusal,
     SubjectsConfirmed,
 };
 use bailiwick_envelope::certificate::VerifiedCertificate;
-use bailiwick_service::clock;
 use bailiwick_threshold::PseudonymKey;
 
 use crate::Approver;

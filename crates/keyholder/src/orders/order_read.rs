@@ -1,7 +1,7 @@
 //! The types that present an order, and the findings of the policy's rules, to a reviewer.
 
+use bailiwick_daemon::review::account_records::AccountRecords;
 use bailiwick_policy::{Evaluation, Finding, Outcome, RuleId};
-use bailiwick_service::review::account_records::AccountRecords;
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Role, Slot};
 use serde::Serialize;
 
@@ -32,7 +32,7 @@ pub struct CheckedOrder {
     pub searches: Vec<bailiwick_policy::findings::AddressMatches>,
     /// The findings about each number and address, if the request follows a search.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub links: Vec<bailiwick_service::review::links::LinkReport>,
+    pub links: Vec<bailiwick_daemon::review::links::LinkReport>,
     /// The SHA-256 digest of each file attached to the order.
     pub files: Vec<Digest>,
     /// The attachments that the vaults store with the request, each with its index in `files`. The

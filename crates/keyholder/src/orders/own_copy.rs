@@ -8,15 +8,15 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use bailiwick_api::Refusal;
 use bailiwick_api::order::{OrderForMember, ReadOrder};
-use bailiwick_client::{CallFailure, Cluster, ClusterOptions, SendError, calls};
+use bailiwick_calls::{CallFailure, Cluster, ClusterOptions, SendError, calls};
+use bailiwick_daemon::access::{ACCESS_LOG, Access, AccessLog};
+use bailiwick_daemon::files;
+use bailiwick_daemon::hardening::hide_memory;
+use bailiwick_daemon::review::account_records::AccountRecords;
 use bailiwick_disclosure::{
     JurisdictionTrust, MemberKeys, OpenedOrder, SubjectRefusal, SubjectsConfirmed, TrustFile,
 };
 use bailiwick_envelope::request::DisclosureRequest;
-use bailiwick_service::access::{ACCESS_LOG, Access, AccessLog};
-use bailiwick_service::files;
-use bailiwick_service::hardening::hide_memory;
-use bailiwick_service::review::account_records::AccountRecords;
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
 use futures::future::BoxFuture;
 
@@ -34,7 +34,7 @@ pub(crate) const DEADLINE: Duration = Duration::from_secs(10);
 /// # Errors
 /// Fails if that identity cannot be loaded.
 pub fn vault_client(config: &ApproverConfig) -> anyhow::Result<Cluster> {
-    let tls = bailiwick_service::revocations::load(&config.tls, &config.trust_domain, &config.data)
+    let tls = bailiwick_daemon::revocations::load(&config.tls, &config.trust_domain, &config.data)
         .context("cannot load the TLS identity")?;
     Ok(Cluster::new(ClusterOptions {
         seeds: config.seeds.clone(),

@@ -9,8 +9,9 @@ use std::time::Duration;
 
 use anyhow::Context;
 use bailiwick_api::order::{ReadFiles, SealedFile};
-use bailiwick_client::orders::{find_request, read_files, read_large_file};
-use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_calls::orders::{find_request, read_files, read_large_file};
+use bailiwick_calls::{CallFailure, Cluster};
+use bailiwick_daemon::clock;
 use bailiwick_disclosure::case::SealFinder;
 use bailiwick_disclosure::{
     CaseRefusal, CaseSources, EarlierRequests, JurisdictionTrust, KnownCase, LogFollower,
@@ -23,7 +24,6 @@ use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_policy::Evaluation;
 use bailiwick_policy::IntakeFindings;
 use bailiwick_sandbox_client::SealFailure;
-use bailiwick_service::clock;
 use bailiwick_threshold::open_file;
 use bailiwick_types::{Jurisdiction, RequestId, SelectionId, ShardId};
 use futures::future::join_all;

@@ -11,9 +11,9 @@
 //! waits until all the leaves that were folded at the time have been cosigned
 //! (`bailiwick_disclosure::release_state`).
 
+use bailiwick_daemon::clock;
 use bailiwick_disclosure::checks::{CosignedCheckpoint, FoldedCheckpoint};
 use bailiwick_envelope::approval::RosterReference;
-use bailiwick_service::clock;
 use bailiwick_types::{RequestId, SelectionId};
 
 use super::checks::StepError;

@@ -4,7 +4,8 @@
 
 use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadEvidence};
 use bailiwick_api::partition::{PartPage, ReadPart};
-use bailiwick_client::calls;
+use bailiwick_calls::calls;
+use bailiwick_daemon::clock;
 use bailiwick_disclosure::checks::{
     CheckpointRefusal, CommitteesCheckpoint, CosignedCheckpoint, DoubtfulRecords, LabelRefusal,
     LabelVerifier, LoggedRequest, NotFrozen, OwnReviewerApproved, PolicyPassed, QuorumCertificate,
@@ -19,7 +20,6 @@ use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::extensions::{RequestExtensions, RequestProperties};
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::theft::DeclaredTheft;
-use bailiwick_service::clock;
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::RequestId;
 

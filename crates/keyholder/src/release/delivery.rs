@@ -7,11 +7,11 @@ use std::sync::Arc;
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::evidence::PutPartial;
-use bailiwick_client::calls;
+use bailiwick_calls::calls;
+use bailiwick_daemon::clock;
 use bailiwick_disclosure::checks::{CommitteesCheckpoint, ReleaseLogged};
 use bailiwick_disclosure::{ApprovableRelease, Outbox, ReleaseEvent, ReleaseOrder};
 use bailiwick_envelope::release::{ReleaseIntent, SealedPartial};
-use bailiwick_service::clock;
 use bailiwick_types::RequestId;
 use tokio::time::Instant;
 

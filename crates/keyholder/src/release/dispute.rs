@@ -3,14 +3,14 @@
 
 use anyhow::Context;
 use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadEvidence};
-use bailiwick_client::{Cluster, calls, partitions};
+use bailiwick_calls::{Cluster, calls, partitions};
+use bailiwick_daemon::access::{ACCESS_LOG, Access, AccessLog};
+use bailiwick_daemon::data_lock::DataLock;
+use bailiwick_daemon::files;
 use bailiwick_disclosure::MemberKeys;
 use bailiwick_disclosure::release::dispute::{Dispute, DisputedSession, Revelation};
 use bailiwick_envelope::EncapsulationKey;
 use bailiwick_envelope::header::SessionHeader;
-use bailiwick_service::access::{ACCESS_LOG, Access, AccessLog};
-use bailiwick_service::data_lock::DataLock;
-use bailiwick_service::files;
 use bailiwick_types::ShardId;
 use futures::future::BoxFuture;
 

@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::evidence::{IndexPage, ReadPeriodIndex};
-use bailiwick_client::calls;
+use bailiwick_calls::calls;
+use bailiwick_daemon::clock;
 use bailiwick_disclosure::checks::{
     FoldedCheckpoint, IndexRefusal, IndexVerifier, IndexedSelection, LoggedRequest, VerifiedLabels,
 };
-use bailiwick_service::clock;
 use bailiwick_types::RequestId;
 use tokio::time::Instant;
 

@@ -13,12 +13,12 @@ use std::task::Poll;
 
 use bailiwick_api::evidence::{CompareReplica, Evidence, OwnReplica, PAGE_RECORDS, ReadEvidence};
 use bailiwick_api::order::{OrderForMember, ReadOrder};
-use bailiwick_client::calls;
+use bailiwick_calls::calls;
+use bailiwick_daemon::packed_evidence::READ_PACKED_EVIDENCE;
 use bailiwick_disclosure::LogFollower;
 use bailiwick_disclosure::checks::VoterAnswer;
 use bailiwick_envelope::approval::{Decision, RosterReference};
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
-use bailiwick_service::packed_evidence::READ_PACKED_EVIDENCE;
 use bailiwick_types::{Name, RequestId, Role, SelectionId, ShardId};
 use tokio::task::JoinError;
 use tokio_util::task::AbortOnDropHandle;

@@ -11,10 +11,10 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::Context;
+use bailiwick_daemon::{clock, files};
 use bailiwick_disclosure::accounting::{IssuedParts, Ledger};
 use bailiwick_disclosure::{MemberKeys, Seat};
 use bailiwick_envelope::Canonical;
-use bailiwick_service::{clock, files};
 use bailiwick_types::{Jurisdiction, RequestId};
 
 use crate::keys::keystore::KeystoreError;

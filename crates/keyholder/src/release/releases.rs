@@ -9,15 +9,15 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::evidence::{AppendRelease, MemberAnswer, MemberAnswered};
-use bailiwick_client::calls;
+use bailiwick_calls::calls;
+use bailiwick_daemon::clock;
+use bailiwick_daemon::exposition::JurisdictionGauge;
 use bailiwick_disclosure::second_looks::next_to_count;
 use bailiwick_disclosure::{
     ApprovableRelease, DestroyedSecret, DueRelease, ReleaseAction, ReleaseEvent, ReleaseNews,
     ReleaseRefusal, ReleaseState, RequestEnd,
 };
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
-use bailiwick_service::clock;
-use bailiwick_service::exposition::JurisdictionGauge;
 use bailiwick_types::RequestId;
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::Instant;

@@ -8,14 +8,14 @@ use bailiwick_api::console::{FoundDay, ObjectionDetail, OrderSheet, PolicySheet,
 use bailiwick_api::evidence::{Evidence, EvidenceRecord, PAGE_RECORDS, ReadEvidence};
 use bailiwick_api::partition::{PartPage, ReadPart};
 use bailiwick_api::request::RequestView;
-use bailiwick_client::orders::read_request;
-use bailiwick_client::{CallFailure, calls};
+use bailiwick_calls::orders::read_request;
+use bailiwick_calls::{CallFailure, calls};
+use bailiwick_daemon::review::account_records::AccountRecords;
 use bailiwick_disclosure::{JurisdictionTrust, LogFollower, SubjectRefusal, SubjectsConfirmed};
 use bailiwick_envelope::approval::{Approval, Decision};
 use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::AttributedText;
-use bailiwick_service::review::account_records::AccountRecords;
 use bailiwick_types::{Category, Jurisdiction, Minute, RequestId, ShardId};
 use futures::future::BoxFuture;
 use tokio::task::block_in_place;

@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::hold::{ReadHolds, WhichHolds};
-use bailiwick_client::lookups::accounts_with_records;
-use bailiwick_client::{CallFailure, calls};
+use bailiwick_calls::lookups::accounts_with_records;
+use bailiwick_calls::{CallFailure, calls};
+use bailiwick_daemon::http::Denial;
 use bailiwick_envelope::change::PreservationPhase;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_policy::AttributedText;
-use bailiwick_service::http::Denial;
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::{HoldId, ShardId};
 

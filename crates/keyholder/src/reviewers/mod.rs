@@ -26,12 +26,12 @@ use std::sync::{Arc, Mutex};
 
 use anyhow::Context;
 use arc_swap::ArcSwap;
-use bailiwick_client::{Cluster, ClusterOptions};
+use bailiwick_calls::{Cluster, ClusterOptions};
+use bailiwick_daemon::access::{ACCESS_LOG, Access, AccessLog, Post, TrustedPeople};
+use bailiwick_daemon::config::ConsoleSection;
+use bailiwick_daemon::http::{Denial, StatusCode};
 use bailiwick_disclosure::{EarlierRequests, JurisdictionTrust, LogFollower, PolicyCopies, Seat};
 use bailiwick_envelope::IdentityKey;
-use bailiwick_service::access::{ACCESS_LOG, Access, AccessLog, Post, TrustedPeople};
-use bailiwick_service::config::ConsoleSection;
-use bailiwick_service::http::{Denial, StatusCode};
 use bailiwick_types::{CertificateId, Jurisdiction, Name, codec};
 use futures::future::BoxFuture;
 use serde::Serialize;

@@ -1,8 +1,8 @@
 //! Seals the written reason for a reviewer's objection to the rights panel, together with the order.
 
-use bailiwick_client::orders::read_request;
-use bailiwick_service::http::{Denial, StatusCode};
-use bailiwick_service::review::objection::{Objection, SendError, refusal_with};
+use bailiwick_calls::orders::read_request;
+use bailiwick_daemon::http::{Denial, StatusCode};
+use bailiwick_daemon::review::objection::{Objection, SendError, refusal_with};
 use bailiwick_types::RequestId;
 
 use super::protocol::Fault;

@@ -7,7 +7,7 @@ use std::sync::PoisonError;
 use bailiwick_api::console::Possible;
 use bailiwick_api::order::{Awaited, CaseView};
 use bailiwick_api::request::{RequestState, RequestView};
-use bailiwick_client::orders::read_request;
+use bailiwick_calls::orders::read_request;
 use bailiwick_disclosure::checks::day_old_certificate;
 use bailiwick_disclosure::{JurisdictionTrust, Seat, SecondLookEffect};
 use bailiwick_envelope::IdentityKey;

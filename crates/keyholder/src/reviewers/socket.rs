@@ -3,9 +3,9 @@
 use std::io;
 use std::sync::Arc;
 
-use bailiwick_service::config::ConsoleSection;
-use bailiwick_service::http::local::{person_from_headers, serve_socket};
-use bailiwick_service::http::{Call, Reply, StatusCode, reply, serve_calls, text_reply};
+use bailiwick_daemon::config::ConsoleSection;
+use bailiwick_daemon::http::local::{person_from_headers, serve_socket};
+use bailiwick_daemon::http::{Call, Reply, StatusCode, reply, serve_calls, text_reply};
 use bailiwick_types::Name;
 use http_body_util::BodyExt;
 use tokio_util::sync::CancellationToken;

@@ -6,7 +6,7 @@
 
 use bailiwick_api::hold::{DecideHoldByPasskey, ReadHolds, WhichHolds};
 use bailiwick_api::request::{Decide, FindRequests, LookAgain};
-use bailiwick_client::proxy::{self, ProxiedCall, ProxiedReply};
+use bailiwick_calls::proxy::{self, ProxiedCall, ProxiedReply};
 use bailiwick_transport::Procedure;
 use bailiwick_types::codec::{self, CodecError};
 use bailiwick_types::{Jurisdiction, Name};

@@ -18,9 +18,9 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard};
 
+use bailiwick_daemon::files;
 use bailiwick_envelope::header::SealedPart;
 use bailiwick_envelope::{Canonical, canonical_fields, sha256};
-use bailiwick_service::files;
 use bailiwick_types::{KeyId, SessionId};
 
 /// The size in bytes of an entry's checksum.

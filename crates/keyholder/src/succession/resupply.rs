@@ -14,13 +14,13 @@ use bailiwick_api::Refusal;
 use bailiwick_api::resupply::{
     Resupplied, ResupplyCall, ResupplyStep, ResupplyTask, SessionPage, Wanted,
 };
-use bailiwick_client::calls;
+use bailiwick_calls::calls;
+use bailiwick_daemon::clock;
 use bailiwick_disclosure::resupply::CollectedPart;
 use bailiwick_disclosure::{JurisdictionTrust, Seat, SeenUpdates};
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::resupply::Resupply;
 use bailiwick_envelope::roster::{Roster, UpdateInForce};
-use bailiwick_service::clock;
 use bailiwick_types::{Digest, KeyId, ShardId, Slot, Timestamp};
 use tokio::sync::{Notify, watch};
 

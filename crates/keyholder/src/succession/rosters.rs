@@ -13,13 +13,13 @@
 use std::sync::Arc;
 
 use anyhow::Context;
+use bailiwick_daemon::data_lock::DataLock;
+use bailiwick_daemon::{clock, files};
 use bailiwick_disclosure::{
     ApprovableRelease, Checks, DraftKeys, KeptCapsules, MemberKeys, StoredMaterial, TrustFile,
 };
 use bailiwick_envelope::certificate::{KeyCertificate, VerifiedCertificate};
 use bailiwick_envelope::offer::{KeyOffer, ProposedUpdate};
-use bailiwick_service::data_lock::DataLock;
-use bailiwick_service::{clock, files};
 use bailiwick_types::{CertificateId, Digest};
 
 use super::resupply::{ChangedRosters, Resupplier};

@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use bailiwick_daemon::files;
 use bailiwick_envelope::certificate::kid;
-use bailiwick_service::files;
 use bailiwick_types::{CertificateId, Digest, Jurisdiction};
 use rand_core::CryptoRng;
 use zeroize::Zeroizing;

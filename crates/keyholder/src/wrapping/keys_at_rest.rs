@@ -230,7 +230,7 @@ fn list_folder(folder: &Path) -> Result<Vec<PathBuf>, KeystoreError> {
 
 /// Reads a key certificate from its file in an approver's data folder.
 pub(crate) fn read_certificate(path: &Path) -> Result<KeyCertificate, KeystoreError> {
-    let bytes = bailiwick_service::files::read_checked(path).map_err(io_error_for(path))?;
+    let bytes = bailiwick_daemon::files::read_checked(path).map_err(io_error_for(path))?;
     KeyCertificate::from_bytes(&bytes).map_err(|_| damaged_file_error(path, "no certificate"))
 }
 

@@ -4,7 +4,7 @@ use std::fs::OpenOptions;
 use std::io::{self, Seek, SeekFrom, Write};
 use std::path::Path;
 
-use bailiwick_service::files::{optional, sync_parent};
+use bailiwick_daemon::files::{optional, sync_parent};
 
 use super::SEED;
 
