@@ -40,11 +40,16 @@ pub(crate) fn parse_end(text: &str) -> Result<StatedEnd> {
         return Ok(StatedEnd::NotReported);
     }
     let mut clauses = text.split("; ");
-    let (first, mut ended_by) = (clauses.next().unwrap_or(text), None);
-    // A doubtful ending after a later confirmation is checked in its note.
-    for clause in clauses.filter(|clause| !clause.starts_with("end reported for ")) {
-        let bound = clause.trim_start_matches("ended by ");
-        ended_by = Some(time::parse(bound.trim_end_matches(" at the latest"))?);
+    let first = clauses.next().unwrap_or(text);
+    let (mut ended_by, mut later_doubt) = (None, None);
+    for clause in clauses {
+        if let Some(report) = clause.strip_prefix("end reported for ") {
+            let (at, _) = report.split_once(" (").context("a doubt has no reason")?;
+            later_doubt = Some(time::parse(at)?);
+        } else {
+            let bound = clause.trim_start_matches("ended by ");
+            ended_by = Some(time::parse(bound.trim_end_matches(" at the latest"))?);
+        }
     }
     let again = "the account confirmed a number again on ";
     for (before, after, cause) in [
@@ -60,6 +65,7 @@ pub(crate) fn parse_end(text: &str) -> Result<StatedEnd> {
                 cause,
                 at,
                 ended_by,
+                later_doubt,
             });
         }
     }

@@ -18,6 +18,8 @@ pub(crate) enum StatedEnd {
         cause: Doubt,
         at: Time,
         ended_by: Option<Time>,
+        /// The minute of a doubtful ending that follows a confirmation in another jurisdiction.
+        later_doubt: Option<Time>,
     },
 }
 
@@ -108,6 +110,7 @@ impl Record {
                 cause,
                 at,
                 ended_by,
+                later_doubt: time("confirmed_again").and(time("doubtful_end")).ok(),
             };
             let end = match (time("confirmed_again"), record["doubtful_because"].as_str()) {
                 (Ok(at), _) => {

@@ -445,19 +445,24 @@ fn reaches(stated: StatedEnd, holding: &Holding) -> bool {
 /// Returns whether the account's holding with this index ends as stated.
 fn ends_so(world: &World, account: &Account, index: usize, stated: StatedEnd) -> bool {
     let holding = &account.holdings[index];
-    for (forged, cause) in [
-        (holding.forged_end, Doubt::MayBeForged),
-        (holding.forged_move, Doubt::MayHaveMoved),
-    ] {
-        if let Some(at) = forged.map(minute) {
-            let ended_by = None;
-            return stated
-                == StatedEnd::Doubtful {
-                    cause,
-                    at,
-                    ended_by,
-                };
-        }
+    if let Some(forged) = holding.forged_end.or(holding.forged_move).map(minute) {
+        let StatedEnd::Doubtful {
+            cause,
+            at,
+            ended_by: None,
+            later_doubt,
+        } = stated
+        else {
+            return false;
+        };
+        return match cause {
+            Doubt::MayBeForged => holding.forged_end.is_some() && at == forged,
+            Doubt::MayHaveMoved => holding.forged_move.is_some() && at == forged,
+            Doubt::ConfirmedAgain => {
+                later_doubt == Some(forged) && may_be_doubted(world, account, holding, cause, at)
+            }
+            Doubt::Unconfirmed => false,
+        };
     }
     let next = account.holdings.get(index + 1);
     let has_same_number = next.is_some_and(|next| next.number == holding.number);
@@ -481,6 +486,7 @@ fn ends_so(world: &World, account: &Account, index: usize, stated: StatedEnd) ->
                 cause,
                 at,
                 ended_by,
+                ..
             },
         ) => {
             ended_by.is_none_or(|end| minute(holding.lost_at()) <= end)
