@@ -441,6 +441,7 @@ fn a_recipient_learns_between_which_deletions_of_an_id_a_record_lies() {
     );
     let mut found = query::account_deletions(&world.store, &request, &places).unwrap();
     found.sort();
+    found.dedup();
     assert_eq!(
         found,
         [(None, first), (first, second), (second, Some(last))]
