@@ -10,7 +10,7 @@ use bailiwick_api::session::{CallForKeys, CertificateDraft, Certificates};
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::operator::Operator;
 use bailiwick_envelope::certificate::TrustedMember;
-use bailiwick_envelope::reserve::{AbsentMember, PeriodKind, ReserveSummary};
+use bailiwick_envelope::reserve::{AbsentMember, PeriodKind, ReserveSummary, signers_needed};
 use bailiwick_service::failure::{Failure, FailureKind, OrFail};
 use bailiwick_types::{Name, PeerRole, Role, Slot, Timestamp};
 use tokio::time::Instant;
@@ -178,6 +178,18 @@ impl<'a> Renewal<'a> {
         };
         let kind = (call.certificate_periods().first().map(PeriodKind::of))
             .ok_or_else(|| refused("the request has no periods".to_owned()))?;
+        for (role, plan) in [
+            (Role::Workflow, &call.workflow),
+            (Role::LegalReview, &call.legal_review),
+        ] {
+            let needed = signers_needed(plan.threshold);
+            let count = absent.iter().filter(|(of, _)| *of == role).count();
+            if count > usize::from(plan.threshold.members() - needed) {
+                return Err(refused(format!(
+                    "even with reserves, {needed} {role} approvers must sign"
+                )));
+            }
+        }
         let reserves = self.operator.reserves(jurisdiction).await.or_fail(&what)?;
         let certificates = self.read_certificates().await?;
         let mut end = needed.end;
