@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 use tokio::time::{sleep, timeout};
 
 use crate::consistency::agreement::Agreement;
-use crate::consistency::comparison::{ReplicaComparison, ReplicaReport};
+use crate::consistency::comparison::{Content, ReplicaComparison, ReplicaReport};
 use crate::error::AdministerError;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
@@ -157,6 +157,16 @@ impl Host {
             .zip(reports.unwrap_or_default())
             .filter_map(|(group, report)| Some((group, node, report?)))
             .collect()
+    }
+
+    /// Returns the digest of the whole content that a node's replica has, if that replica serves.
+    pub(crate) async fn ask_content(&self, node: NodeId, target: Target) -> Option<Content> {
+        let after = u64::MAX;
+        let mut reports = self
+            .ask_reports(node, vec![ReportQuery { target, after }])
+            .await;
+        let (.., report) = reports.pop()?;
+        report.content.filter(|_| report.agreement.serves())
     }
 
     pub(crate) async fn ask_digests(&self, node: NodeId, call: &DigestCall) -> Option<Bytes> {

@@ -3,8 +3,11 @@
 //! The walk goes backwards from the last entry. Two entries of one term come from one leader's log, so
 //! each accepted entry vouches for its predecessor in the same term. A missing entry comes from the
 //! other voters, and so does one at a change of term if a truncation may be lost. An entry that the
-//! store already has is purged instead. If two voters do not have an entry, the log is cut off there,
-//! and counts as one that has lost its end.
+//! store already has is purged instead.
+//!
+//! A fetched entry needs two copies, unless every voter has answered and none has applied and purged it.
+//! Its only holder would then have to lead, and could send it anyway. If no copy can be used, the log is
+//! cut off there, and counts as one that has lost its end.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -39,6 +42,8 @@ pub(crate) struct EntryCopy {
     next: Option<LogId>,
     /// Whether the node has not started the group yet, and so may still close gaps of its own.
     is_starting: bool,
+    /// Whether the node's log begins at or before this index, so that its store hides no other entry.
+    is_covered: bool,
 }
 
 impl EntryCopy {
@@ -51,8 +56,17 @@ impl EntryCopy {
     }
 }
 
-/// Returns the record before `later`, if another voter has it there and a second copy is the same.
-fn agreed_record(own: Option<&[u8]>, copies: &[EntryCopy], later: LogId) -> Option<Bytes> {
+/// Returns the record before `later`, if another voter has it there, and either a second copy is the same
+/// or none of the `voters` other voters can have a different one.
+fn agreed_record(
+    own: Option<&[u8]>,
+    copies: &[EntryCopy],
+    voters: usize,
+    later: LogId,
+) -> Option<Bytes> {
+    let holders = copies.iter().filter(|copy| copy.precedes(later));
+    let is_only_copy =
+        holders.count() == 1 && copies.len() == voters && copies.iter().all(|copy| copy.is_covered);
     let is_confirmed = |record: &[u8]| {
         let others = copies.iter().filter_map(|copy| copy.entry.as_ref());
         others.filter(|(_, other)| other == record).count() + usize::from(own == Some(record)) >= 2
@@ -61,7 +75,7 @@ fn agreed_record(own: Option<&[u8]>, copies: &[EntryCopy], later: LogId) -> Opti
         .iter()
         .filter(|copy| copy.precedes(later))
         .filter_map(|copy| copy.entry.as_ref())
-        .filter(|(_, record)| is_confirmed(record))
+        .filter(|(_, record)| is_only_copy || is_confirmed(record))
         .map(|(id, record)| (*id, Bytes::copy_from_slice(record)))
         .find(|(id, record)| entry(record).is_ok_and(|entry| entry.log_id == *id))
         .map(|(_, record)| record)
@@ -147,6 +161,7 @@ impl Host {
         encode(&EntryCopy {
             entry: entry.map(|(id, record)| (id, record.to_vec())),
             next: next.map(|(id, _)| id),
+            is_covered: log.state().purged.is_none_or(|(upto, _)| upto < index),
             is_starting: self.has_damaged_log() && self.find_group(target.group).is_none(),
         })
     }
@@ -251,7 +266,7 @@ impl LogRepair<'_> {
     }
 
     async fn cut_off_after(&self, last: Option<u64>) -> io::Result<()> {
-        tracing::error!(group = %self.target.kind, last, "alarm: two voters do not have an entry that this log has lost; the log now ends before it");
+        tracing::error!(group = %self.target.kind, last, "alarm: the other voters cannot supply an entry that this log has lost; the log now ends before it");
         let wal = self.host.wal().clone();
         run_blocking(move || wal.set_log_end(LogEnd::Lost).map_err(io::Error::other)).await?;
         let truncated = write_durably(|done| self.log.truncate_after(last, done)).await;
@@ -280,7 +295,7 @@ impl LogRepair<'_> {
                         .unwrap_or_default(),
                 );
             }
-            if let Some(record) = agreed_record(own, &copies, later) {
+            if let Some(record) = agreed_record(own, &copies, self.voters.len(), later) {
                 return Ok(Some(record));
             }
             let factor = if copies.len() < self.voters.len() {
@@ -317,11 +332,12 @@ mod tests {
                 entry: Some((entry.log_id, record(&entry).expect("encodes").to_vec())),
                 next: Some(log_id(next_term, 8)),
                 is_starting: false,
+                is_covered: true,
             }
         };
         let term_of = |own: Option<EntryCopy>, copies: &[EntryCopy]| {
             let own = own.and_then(|own| own.entry).map(|(_, record)| record);
-            let record = agreed_record(own.as_deref(), copies, log_id(3, 8))?;
+            let record = agreed_record(own.as_deref(), copies, 2, log_id(3, 8))?;
             Some(entry(&record).expect("decodes").log_id.leader_id.term)
         };
         assert_eq!(term_of(None, &[copy(3, 4), copy(3, 4)]), Some(3));
@@ -329,6 +345,13 @@ mod tests {
         assert_eq!(term_of(Some(copy(2, 3)), &[copy(2, 3)]), Some(2));
         assert_eq!(term_of(None, &[copy(3, 3)]), None, "one voter's word");
         assert_eq!(term_of(Some(copy(1, 3)), &[copy(2, 3)]), None);
+        let has_purged = EntryCopy::default();
+        assert_eq!(term_of(None, &[copy(3, 3), has_purged]), None);
+        assert_eq!(
+            term_of(None, &[copy(3, 3), copy(1, 1)]),
+            Some(3),
+            "the only copy"
+        );
         assert_eq!(term_of(None, &[copy(2, 2), copy(2, 2)]), None, "outdated");
     }
 }

@@ -5,6 +5,7 @@
 //! answer has the rows of the buckets that differ, and the SHA-256 of the whole range. Nothing here
 //! uses the network.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::ops::{Bound, Range};
 
@@ -268,15 +269,18 @@ pub(super) fn agreed_version(mut versions: Vec<Version>, copies: Copies) -> Opti
             return Some(Version::clone(version));
         }
     }
-    versions.sort_by_key(|version| !version.is_complete);
-    let (best, others) = versions
-        .split_first()
-        .filter(|(_, others)| !others.is_empty())?;
+    let added = |version: &Version| version.corrections.values().flatten().count();
+    versions.sort_by_key(|version| Reverse((version.is_complete, added(version))));
+    let (best, others) = versions.split_first()?;
+    let needs_witness = copies == Copies::Two || best.is_complete;
+    if needs_witness && others.is_empty() {
+        return None;
+    }
     let mut corrections = best.corrections.clone();
     corrections.retain(|key, value| {
         let has_it = |other: &Version| other.corrections.get(key) == Some(&*value);
         // An incomplete version also lacks rows that were never deleted.
-        (value.is_some() || best.is_complete) && others.iter().any(has_it)
+        (value.is_some() || best.is_complete) && (!needs_witness || others.iter().any(has_it))
     });
     Some(Version {
         corrections,
@@ -341,7 +345,9 @@ mod tests {
 
         // These voters lack row 3, because they are behind or have lost it.
         let partial = version(false, &[truth[0], truth[1], (3, None)]);
-        assert_eq!(agreed(&[&partial], Copies::One), None);
+        assert_eq!(agreed(&[&partial], Copies::Two), None);
+        let alone = agreed(&[&version(false, &[]), &partial], Copies::One);
+        assert_eq!(alone, Some(version(false, &truth[..1])));
         let common = agreed(&[&partial, &honest], Copies::Two);
         assert_eq!(common, Some(version(false, &truth)));
         let common = agreed(&[&partial, &partial], Copies::Two);

@@ -13,7 +13,7 @@ use openraft::async_runtime::WatchReceiver;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep};
 
-use crate::consistency::comparison::{Confirmation, Content};
+use crate::consistency::comparison::Confirmation;
 use crate::consistency::exchange::DigestCall;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
@@ -220,18 +220,25 @@ impl Host {
         let leader = group.leader().filter(|leader| *leader != self.node())?;
         let call = DigestCall::Confirm(group.target(), since);
         let answer = self.ask_digests(leader, &call).await?;
-        // The leader starts the comparison, but only each voter's own report counts.
-        let voters = group.voters();
-        let others = group.replica_comparison(self.node()).others;
-        let contents: Vec<(NodeId, Content)> = others
-            .iter()
-            .filter(|other| voters.contains(&other.node) && other.agreement.serves())
-            .filter_map(|other| Some((other.node, other.content?)))
-            .filter(|(_, content)| content.index >= since && content.digest.is_some())
-            .collect();
-        let (_, of_leader) = contents.iter().find(|(node, _)| *node == leader)?;
-        let copies = contents.iter().filter(|(_, content)| content == of_leader);
-        (decode::<bool>(&answer).ok()? && copies.count() >= 2).then_some(leader)
+        decode::<bool>(&answer).ok().filter(|is_done| *is_done)?;
+        // The leader starts the comparison, but only the second voter's own report counts.
+        let content = self.ask_content(leader, group.target()).await?;
+        let mut witnesses = group.voters();
+        if witnesses.is_empty() {
+            // The stand-in for a store that failed to open may know no members.
+            witnesses = self.links().nodes();
+            witnesses.retain(|node| self.is_listed(*node, group.id));
+        }
+        witnesses.retain(|node| ![leader, self.node()].contains(node));
+        if content.index < since || content.digest.is_none() {
+            return None;
+        }
+        for witness in witnesses {
+            if self.ask_content(witness, group.target()).await == Some(content) {
+                return Some(leader);
+            }
+        }
+        None
     }
 
     /// Answers [`DigestCall::Confirm`], and starts the comparison that it needs.

@@ -67,6 +67,10 @@ pub(super) async fn damage_files(cluster: Arc<Cluster>) {
         if !cluster.is_stormy() {
             return;
         }
+        if cluster.needs_victim() {
+            faults::start(&cluster, absent.as_ref().unwrap_or(&node)).await;
+            continue;
+        }
         if let Some(absent) = absent {
             lose_writes_before_an_election(&cluster, &node, &absent, &earlier).await;
             continue;

@@ -36,6 +36,7 @@ mod scattered_damage;
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hasher};
 use std::ops::Range;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -143,6 +144,8 @@ struct Cluster {
     failed: mpsc::UnboundedSender<FailedProcess>,
     counts: Mutex<Counts>,
     damaged_places: Mutex<DamagedPlaces>,
+    /// Whether the added partition exists, but could not go on without the log of [`damage::VICTIM`].
+    needs_victim: AtomicBool,
     /// Cloned for each command that a client is waiting for, so that its reference count shows
     /// whether any is pending.
     waiting: Arc<()>,
@@ -182,6 +185,10 @@ impl Cluster {
 
     fn is_stormy(&self) -> bool {
         *self.phase.borrow() == Phase::Storm
+    }
+
+    fn needs_victim(&self) -> bool {
+        self.needs_victim.load(Ordering::Relaxed)
     }
 
     fn is_over(&self) -> bool {
@@ -433,6 +440,7 @@ impl Cluster {
             failed,
             counts: Mutex::default(),
             damaged_places: Mutex::default(),
+            needs_victim: AtomicBool::new(false),
             waiting: Arc::default(),
             begun: Instant::now(),
             trace: Mutex::default(),

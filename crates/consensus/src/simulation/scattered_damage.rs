@@ -23,6 +23,8 @@ use crate::storage::group_machine::AppliedState;
 const STORE: &str = "groups/1/records.redb";
 
 type RowName = (Table, Vec<u8>);
+/// The rows that can be read from each node's disk.
+type StoredRows = BTreeMap<NodeId, BTreeSet<RowName>>;
 
 /// The rows and the entries that have been damaged, each with the node on which that happened.
 #[derive(Default)]
@@ -42,6 +44,10 @@ pub(super) async fn damage_all_nodes(cluster: Arc<Cluster>) {
         }
         let hits_logs = cluster.chance.one_in(3);
         let ends_all = hits_logs && cluster.chance.one_in(2);
+        let stores = cluster.nodes.values().filter(|_| !hits_logs);
+        let stored: StoredRows = stores
+            .filter_map(|node| Some((node.id, readable_on(&node.disk.durable_copy())?)))
+            .collect();
         for node in cluster.nodes.values() {
             if node.process().is_some() && (ends_all || cluster.chance.one_in(6)) {
                 faults::end(&cluster, node, End::Killed);
@@ -49,7 +55,7 @@ pub(super) async fn damage_all_nodes(cluster: Arc<Cluster>) {
             if hits_logs {
                 damage_entry(&cluster, node);
             } else {
-                damage_rows(&cluster, node);
+                damage_rows(&cluster, node, &stored);
             }
         }
         // The reads find the damage, and the repairs begin.
@@ -59,6 +65,7 @@ pub(super) async fn damage_all_nodes(cluster: Arc<Cluster>) {
         sleep(cluster.chance.time(&ms(50, 600))).await;
         match cluster.chance.within(0..8) {
             _ if !cluster.is_stormy() => return,
+            _ if cluster.needs_victim() => {}
             0 | 1 => {
                 faults::end(&cluster, &victim, End::Killed);
                 cluster.note(|| format!("the disk of node {VICTIM} goes back in time"));
@@ -127,8 +134,8 @@ fn damage_entry(cluster: &Cluster, node: &Node) {
     cluster.count(|counts| counts.damaged_logs += 1);
 }
 
-/// Damages one segment file of a node, unless that would hit a row that is damaged on another.
-fn damage_rows(cluster: &Cluster, node: &Node) {
+/// Damages one segment file of a node, if two other disks have all rows that this hits.
+fn damage_rows(cluster: &Cluster, node: &Node, stored: &StoredRows) {
     let mut paths = node.disk.paths();
     paths.retain(|path| path.starts_with(STORE) && path.ends_with(".rows"));
     let Some(path) = cluster.chance.pick(&paths) else {
@@ -145,14 +152,17 @@ fn damage_rows(cluster: &Cluster, node: &Node) {
         }
     };
     let copy = node.disk.durable_copy();
-    let Some(before) = readable_on(&copy) else {
+    let Some(before) = stored.get(&node.id) else {
         return;
     };
     damage(&copy);
     let after = readable_on(&copy).unwrap_or_default();
     let mut places = lock(&cluster.damaged_places);
-    let is_elsewhere = |row: &RowName| places.rows.get(row).is_some_and(|other| *other != node.id);
-    if before.difference(&after).any(is_elsewhere) {
+    let is_scarce = |row: &RowName| {
+        let is_damaged_elsewhere = places.rows.get(row).is_some_and(|other| *other != node.id);
+        is_damaged_elsewhere || stored.values().filter(|rows| rows.contains(row)).count() < 3
+    };
+    if before.difference(&after).any(is_scarce) {
         return;
     }
     let lost = before.difference(&after);
