@@ -13,7 +13,7 @@ use bailiwick_envelope::certificate::TrustedMember;
 use bailiwick_envelope::reserve::{AbsentMember, PeriodKind, ReserveSummary, signers_needed};
 use bailiwick_service::failure::{Failure, FailureKind, OrFail};
 use bailiwick_types::{Name, PeerRole, Role, Slot, Timestamp};
-use tokio::time::Instant;
+use tokio::time::sleep;
 
 use super::DAY;
 use super::certify::{certify, missing_members, watch};
@@ -22,10 +22,19 @@ use crate::setup::command_key;
 
 /// How long an approver may be disconnected before its reserve is used, which is enough for a restart.
 const RESTART_TIME: Duration = Duration::from_secs(5);
-const POLL_INTERVAL: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// An approver that refuses to sign counts as absent once the keys end within this time. Until then
 /// the failure tells the operator of the disagreement.
 const URGENT: Duration = Duration::from_secs(3 * DAY);
+
+/// The approvers whose reserves take their place.
+struct Absence {
+    members: Vec<AbsentMember>,
+    names: Vec<Name>,
+    kind: PeriodKind,
+    /// The time that needs keys, as far as all these reserves reach.
+    time: Range<Timestamp>,
+}
 
 /// The renewal of one jurisdiction's keys.
 pub(super) struct Renewal<'a> {
@@ -69,30 +78,39 @@ impl<'a> Renewal<'a> {
         call: &CallForKeys,
         needed: Range<Timestamp>,
     ) -> Result<Timestamp, Failure> {
-        let disconnected = self.disconnected_members().await;
-        let mut obstacle = None;
-        if !disconnected.is_empty() {
-            match self.use_reserves(call, &disconnected, needed.clone()).await {
-                Ok(until) => return Ok(until),
-                Err(failure) => obstacle = Some(failure),
-            }
+        if let Some(absence) = self.lasting_absence(call, &needed).await {
+            return self.use_reserves(call, absence).await;
         }
-        let Err(mut failure) = self.ask_everybody(call).await else {
-            return Ok(call.not_after);
-        };
-        if obstacle.is_none() {
-            let silent = self.silent_members(call, needed.start).await;
-            if !silent.is_empty() {
-                match self.use_reserves(call, &silent, needed).await {
-                    Ok(until) => return Ok(until),
-                    Err(failure) => obstacle = Some(failure),
+        // Reserves can become usable during the wait, for example once a successor has started.
+        let becomes_usable = async {
+            loop {
+                sleep(POLL_INTERVAL).await;
+                if let Some(absence) = self.lasting_absence(call, &needed).await {
+                    break absence;
                 }
             }
-        }
-        if let Some(obstacle) = obstacle {
-            failure.why = format!("{}; {}", failure.why, obstacle.why);
-        }
-        Err(failure)
+        };
+        let absence = tokio::select! {
+            absence = Box::pin(becomes_usable) => Ok(absence),
+            asked = Box::pin(self.ask_everybody(call)) => match asked {
+                Ok(()) => return Ok(call.not_after),
+                Err(failure) => Err(failure),
+            },
+        };
+        let absence = match absence {
+            Ok(absence) => absence,
+            Err(mut failure) => {
+                let silent = self.silent_members(call, needed.start).await;
+                if silent.is_empty() {
+                    return Err(failure);
+                }
+                (self.check_reserves(call, &silent, &needed).await).map_err(|obstacle| {
+                    failure.why = format!("{}; {}", failure.why, obstacle.why);
+                    failure
+                })?
+            }
+        };
+        self.use_reserves(call, absence).await
     }
 
     async fn read_certificates(&self) -> Result<Certificates, Failure> {
@@ -118,22 +136,32 @@ impl<'a> Renewal<'a> {
         })
     }
 
-    /// Returns the members that stay disconnected from all vaults for a few seconds.
-    async fn disconnected_members(&self) -> Vec<(Role, Slot)> {
-        let until = Instant::now() + RESTART_TIME.min(self.wait);
-        loop {
-            let Some(services) = self.operator.services().await else {
-                return Vec::new();
-            };
-            let disconnected: Vec<(Role, Slot)> = (self.members())
-                .filter(|(role, member)| find_service(&services.connected, *role, member).is_none())
-                .map(|(role, member)| (role, member.slot))
-                .collect();
-            if disconnected.is_empty() || Instant::now() >= until {
-                return disconnected;
-            }
-            tokio::time::sleep(POLL_INTERVAL).await;
+    /// Returns the members that stay disconnected for a few seconds, if their reserves can be used.
+    async fn lasting_absence(
+        &self,
+        call: &CallForKeys,
+        needed: &Range<Timestamp>,
+    ) -> Option<Absence> {
+        self.current_absence(call, needed).await?;
+        sleep(RESTART_TIME.min(self.wait)).await;
+        self.current_absence(call, needed).await
+    }
+
+    /// Returns the members that no vault is connected to, if their reserves can be used.
+    async fn current_absence(
+        &self,
+        call: &CallForKeys,
+        needed: &Range<Timestamp>,
+    ) -> Option<Absence> {
+        let services = self.operator.services().await?;
+        let disconnected: Vec<(Role, Slot)> = (self.members())
+            .filter(|(role, member)| find_service(&services.connected, *role, member).is_none())
+            .map(|(role, member)| (role, member.slot))
+            .collect();
+        if disconnected.is_empty() {
+            return None;
         }
+        self.check_reserves(call, &disconnected, needed).await.ok()
     }
 
     /// Returns the members for which the draft of `call` still waits. It returns none if one of them
@@ -158,14 +186,13 @@ impl<'a> Renewal<'a> {
         missing
     }
 
-    /// Certifies the runs of periods that cover `needed`, as far as the reserves of the absent
-    /// members reach. Returns the end of the last one.
-    async fn use_reserves(
-        &mut self,
+    /// Checks that the others can certify the reserves of these members, from the start of `needed` on.
+    async fn check_reserves(
+        &self,
         call: &CallForKeys,
         absent: &[(Role, Slot)],
-        needed: Range<Timestamp>,
-    ) -> Result<Timestamp, Failure> {
+        needed: &Range<Timestamp>,
+    ) -> Result<Absence, Failure> {
         let jurisdiction = self.trust.jurisdiction;
         let what = format!("no keys were requested for {jurisdiction}");
         let refused = |why: String| {
@@ -224,12 +251,35 @@ impl<'a> Renewal<'a> {
             members.push(AbsentMember::new(role, member.slot, reviewers));
             names.push(name.clone());
         }
+        Ok(Absence {
+            members,
+            names,
+            kind,
+            time: needed.start..end,
+        })
+    }
+
+    /// Certifies the runs of periods that cover the time of an absence. Returns the end of the last.
+    async fn use_reserves(
+        &mut self,
+        call: &CallForKeys,
+        absence: Absence,
+    ) -> Result<Timestamp, Failure> {
+        let Absence {
+            members,
+            names,
+            kind,
+            time,
+        } = absence;
+        let jurisdiction = self.trust.jurisdiction;
+        let what = format!("no keys were requested for {jurisdiction}");
         note(&format!(
             "{jurisdiction}: using the reserve of {}",
             listed(&names, "")
         ));
-        let mut from = needed.start;
-        while from < end {
+        let certificates = self.read_certificates().await?;
+        let mut from = time.start;
+        while from < time.end {
             let (not_before, not_after) = kind.run_span(from);
             let run = CallForKeys {
                 key: command_key()?,
@@ -241,7 +291,9 @@ impl<'a> Renewal<'a> {
                 ..call.clone()
             };
             let is_same = |draft: &&CertificateDraft| {
-                is_for(draft, &run) && absent.iter().all(|seat| draft.signed.contains(seat))
+                is_for(draft, &run)
+                    && (members.iter())
+                        .all(|member| draft.signed.contains(&(member.role, member.slot)))
             };
             let draft = match certificates.drafts.iter().find(is_same) {
                 Some(draft) => draft.draft,
