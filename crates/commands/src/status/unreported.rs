@@ -247,6 +247,7 @@ mod tests {
             down: Vec::new(),
             at_risk: Vec::new(),
             faults: Vec::new(),
+            refusing: Vec::new(),
             bundles: Vec::new(),
             stores_records: None,
             answers_orders: None,
