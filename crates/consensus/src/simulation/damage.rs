@@ -25,7 +25,7 @@ use crate::storage::group_machine::{APPLIED_TABLE, AppliedState};
 
 /// The environment variable that switches damage on: `1` for one node, or [`ALL_NODES`].
 pub(super) const DAMAGE: &str = "BAILIWICK_DAMAGE";
-pub(super) const ALL_NODES: &str = "all";
+const ALL_NODES: &str = "all";
 /// The node whose disk is bad in every way.
 pub(super) const VICTIM: NodeId = NodeId(2);
 const PAGE_BYTES: usize = 4096;

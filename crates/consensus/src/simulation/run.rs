@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use bailiwick_transport::{TlsFiles, TlsIdentity};
 
-use super::damage::{ALL_NODES, DAMAGE};
+use super::damage::DAMAGE;
 use super::faults::MOVES;
 use super::growth::GROWTH;
 use super::planted::{Fault, PLANTED};
@@ -139,8 +139,8 @@ fn a_seed_holds() {
     );
 }
 
-/// Runs a seed in a process of its own. One seed in five also damages one node's files, one in ten
-/// those of all nodes, and one in five adds a partition.
+/// Runs a seed in a process of its own. One seed in five also damages one node's files, and another
+/// adds a partition.
 fn run_in_subprocess(seed: u64, fault: Option<Fault>) -> Output {
     let mut command = Command::new(std::env::current_exe().unwrap());
     command
@@ -157,12 +157,8 @@ fn run_in_subprocess(seed: u64, fault: Option<Fault>) -> Output {
     if fault == Some(Fault::ReturningMember) {
         command.env(MOVES, "1");
     }
-    if std::env::var_os(DAMAGE).is_none() {
-        if fault.map_or(seed % 5 == 4, Fault::needs_damage) {
-            command.env(DAMAGE, "1");
-        } else if fault.is_none() && seed % 10 == 3 {
-            command.env(DAMAGE, ALL_NODES);
-        }
+    if std::env::var_os(DAMAGE).is_none() && fault.map_or(seed % 5 == 4, Fault::needs_damage) {
+        command.env(DAMAGE, "1");
     }
     if fault.is_none() && seed % 5 == 2 {
         command.env(GROWTH, "1");

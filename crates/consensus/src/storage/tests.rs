@@ -406,6 +406,8 @@ fn open_machine(machine: impl StateMachine) -> GroupMachine {
 #[tokio::test]
 async fn a_store_with_enough_rows_in_memory_is_made_durable_at_once() {
     let mut machine = open_machine(Keeper);
+    // A kept state would count as a view of the store.
+    machine.past_states().pause();
     // Each round adds about 20 KiB, and a checkpoint is due at 32 KiB.
     for round in 0..4 {
         let entries = (1..=28).map(|index| proposal(1, 28 * round + index, 690));
