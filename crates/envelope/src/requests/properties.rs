@@ -262,6 +262,7 @@ mod tests {
                 must_encrypt,
                 pseudonym_keys,
                 is_narrowed: true,
+                has_findings: must_encrypt,
             };
             let mut request = request();
             let own = properties.bind(&mut request, SEED).expect("a list");
