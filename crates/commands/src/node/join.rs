@@ -82,7 +82,8 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
     if joined.node.organisation.is_none() || options.code.is_some() {
         compare(&bundle, options, &what)?;
     }
-    if has_lost_bundle || options.digest.is_some() {
+    // With --code, this is a first join again.
+    if (has_lost_bundle && options.code.is_none()) || options.digest.is_some() {
         compare_digest(&bundle, options, &what)?;
     }
     (bundle.check_dates(None, bailiwick_client::now())).map_err(refusal(&what))?;
