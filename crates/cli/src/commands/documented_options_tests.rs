@@ -1,22 +1,23 @@
 //! Checks that the guides mention only options that exist.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use clap::{Command, CommandFactory};
 
 use super::Arguments;
 
-/// The guides to check. Every option that they mention belongs to `bailiwick`, except on lines that
-/// run another program.
+/// The guides to check, and folders of them. Every option that they mention belongs to `bailiwick`,
+/// except on lines that run another program.
 const PAGES: [&str; 8] = [
-    "api",
-    "backup",
+    "auditors/audit.md",
+    "backends",
+    "backup.md",
     "clerks",
-    "legal-process",
-    "policies",
+    "command-line",
+    "reference/legal-process.md",
     "reviewers",
-    "runbooks",
-    "transparency",
+    "runbooks.md",
 ];
 
 const OTHER_PROGRAMS: [&str; 3] = ["cargo ", "curl ", "journalctl "];
@@ -30,15 +31,24 @@ fn options(command: &Command) -> BTreeSet<String> {
         .collect()
 }
 
+/// Reads a page, or all pages in a folder.
+fn read_pages(path: &Path) -> String {
+    match std::fs::read_dir(path) {
+        Ok(entries) => entries
+            .map(|entry| read_pages(&entry.expect("a page").path()))
+            .collect(),
+        Err(_) => std::fs::read_to_string(path).expect("the page"),
+    }
+}
+
 #[test]
 fn guides_mention_only_existing_options() {
     let mut command = Arguments::command();
     command.build();
     let known = options(&command);
     for page in PAGES {
-        let path = format!("{}/../../docs/{page}.md", env!("CARGO_MANIFEST_DIR"));
-        let text = std::fs::read_to_string(path).expect("the page");
-        let named: BTreeSet<String> = text
+        let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs");
+        let named: BTreeSet<String> = read_pages(&docs.join(page))
             .replace("\\\n", "")
             .lines()
             .filter(|line| !OTHER_PROGRAMS.iter().any(|program| line.contains(program)))
@@ -47,8 +57,8 @@ fn guides_mention_only_existing_options() {
             .filter(|option| option.starts_with(char::is_alphabetic))
             .map(str::to_owned)
             .collect();
-        assert!(!named.is_empty(), "{page}.md names none");
+        assert!(!named.is_empty(), "{page} names none");
         let unknown: Vec<&String> = named.difference(&known).collect();
-        assert!(unknown.is_empty(), "{page}.md names {unknown:?}");
+        assert!(unknown.is_empty(), "{page} names {unknown:?}");
     }
 }

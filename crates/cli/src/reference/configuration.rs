@@ -31,12 +31,14 @@ all required keys. A key that you add to such a file replaces the generated valu
 ";
 
 /// The crates that declare configuration structs.
-const CRATES: [&str; 8] = [
+const CRATES: [&str; 10] = [
     "approver",
     "casework",
     "console",
+    "daemon",
     "desk",
     "edge",
+    "keyholder",
     "service",
     "transport",
     "witness",
