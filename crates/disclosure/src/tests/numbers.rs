@@ -98,6 +98,7 @@ fn a_number_is_released_if_only_a_thief_may_have_replaced_it() {
 fn a_number_is_released_if_it_was_replaced_only_after_the_order() {
     let mut world = world();
     let case = approved_case(&mut world, &[NUMBER_IN_FORCE]);
+    world.sync();
     let (subjects, _) = world.assemble_case(&case, seat(Role::Workflow, 1)).unwrap();
     let stated = |issued_at, has_findings| {
         let mut rules = CarryRules::default();
