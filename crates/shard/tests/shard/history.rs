@@ -21,6 +21,7 @@ fn fit(earlier: &World, later: &World) -> Fit {
 fn a_fork_shows_in_the_log_or_in_the_blocks() {
     let mut common = World::ready();
     common.adopt();
+    common.by("vault-1", CommandBody::CountBlocks);
     let session = common.open("edge-1", 1);
     let with_block = |subject| {
         let mut world = common.clone();
