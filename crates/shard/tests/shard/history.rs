@@ -29,10 +29,10 @@ fn a_fork_shows_in_the_log_or_in_the_blocks() {
         world.append(&mut session.clone(), records);
         world
     };
-    let with_leaf = |accounts| {
+    let with_leaf = |number: u8| {
         let mut world = common.clone();
-        let case = "2026/1".to_owned();
-        let outcome = world.by("intake-1", CommandBody::LogLookups { case, accounts });
+        let case = format!("2026/{number}");
+        let outcome = world.by("intake-1", CommandBody::LogLookups { case, accounts: 1 });
         assert_eq!(outcome, Outcome::Accepted);
         world
     };
