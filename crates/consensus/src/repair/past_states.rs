@@ -39,7 +39,8 @@ struct PastState {
 #[derive(Default)]
 struct Kept {
     states: VecDeque<PastState>,
-    /// The state that was computed last, because a repair asks for several ranges of it.
+    /// The state that was computed last, because a repair asks for several ranges of it. It expires even
+    /// while it is in use, because it keeps reading files that this replica may have mended since.
     computed: Option<(LogId, Arc<StoreView>, Instant)>,
     is_paused: bool,
 }
@@ -116,11 +117,10 @@ impl GroupMachine {
         let current = Arc::new(self.store().durable_state());
         let mut states = vec![current];
         {
-            let mut kept = lock(&self.past_states().0);
-            if let Some((id, view, used_at)) = &mut kept.computed
+            let kept = lock(&self.past_states().0);
+            if let Some((id, view, _)) = &kept.computed
                 && *id == at
             {
-                *used_at = Instant::now();
                 return Ok(view.clone());
             }
             states.extend(kept.states.iter().rev().map(|past| past.state.clone()));
@@ -184,6 +184,6 @@ impl HostedGroup {
             age < least || (past.until > everywhere && age < LONGEST_KEEPING)
         });
         kept.computed
-            .take_if(|(.., used_at)| used_at.elapsed() >= least);
+            .take_if(|(.., computed_at)| computed_at.elapsed() >= least);
     }
 }
