@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::{OpenSession, ReadSession, SessionState};
+use bailiwick_envelope::schedule::WEEK;
 use bailiwick_threshold::{
     Sealer, SessionError, SessionParameters, open_searchable_session, open_session,
 };
@@ -117,8 +118,11 @@ impl LaneState {
         let period = live.certificate.body().periods.get(live.period).copied();
         // The saved start of the newest key period in use (the high-water mark) tracks only periods
         // that are not lasting. A lasting period, or a week of a reserve, may have begun before that
-        // time, so a period is too old only if it has also ended by then.
-        let is_running = |mark: Timestamp| period.is_some_and(|period| mark < period.not_after);
+        // time, so such a period is too old only if it has also ended by then.
+        let long_period = period
+            .filter(|period| self.is_lasting || period.not_after.since(period.not_before) >= WEEK);
+        let is_running =
+            |mark: Timestamp| long_period.is_some_and(|period| mark < period.not_after);
         let high_water = self
             .identity
             .high_water
