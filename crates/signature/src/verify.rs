@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use bailiwick_types::seal::{Revocation, VerifiedSignature};
 use bailiwick_types::Timestamp;
+use bailiwick_types::seal::{Revocation, VerifiedSignature};
 use x509_parser::extensions::ParsedExtension;
 use x509_parser::prelude::{FromDer, X509Certificate};
 use x509_parser::time::ASN1Time;

@@ -15,8 +15,8 @@ use bailiwick_envelope::case::PendingStep;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::Order;
-use bailiwick_types::account::number_or_address;
 use bailiwick_types::RequestState;
+use bailiwick_types::account::number_or_address;
 use serde::Deserialize;
 
 use super::assignment::{self, AssignmentForm};
