@@ -20,7 +20,7 @@ const PAGES: [&str; 8] = [
     "runbooks.md",
 ];
 
-const OTHER_PROGRAMS: [&str; 3] = ["cargo ", "curl ", "journalctl "];
+const OTHER_PROGRAMS: [&str; 4] = ["cargo ", "curl ", "journalctl ", "systemctl "];
 
 /// Returns the long options of a command and of all its subcommands.
 fn options(command: &Command) -> BTreeSet<String> {
