@@ -28,6 +28,8 @@ BELOW = ["calls", "threshold", "transport"]
 # New types that need not be `#[non_exhaustive]`, because they can never grow or were released in another crate. Give the
 # reason for each. Once a type is recorded, it can leave this list.
 EXHAUSTIVE = {
+    # This is a message between a key holder and its console, which only an `impl` of `CallFailure` names.
+    "calls::proxy::ProxiedReply",
     # These were released in the crate `signature`.
     "types::seal::Revocation",
     "types::seal::SealFailure",
