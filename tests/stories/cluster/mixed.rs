@@ -104,12 +104,6 @@ async fn an_upgrade_is_whole_when_the_last_node_has_it() -> anyhow::Result<()> {
     let mut cluster = prepared_blank_cluster(binary(), prepare).await?;
     set_up_cluster(&cluster).await?;
     in_force(&cluster, 1, &[LAST]).await?;
-    let file = import_file(&cluster.root().join("mixed.ndjson"), RECORDS)?;
-    let mut import = Import::start(binary(), &cluster, &file)?;
-    eventually("the begin of the import", PATIENCE, || async {
-        Ok((stored(&cluster).await? > 0).then_some(()))
-    })
-    .await?;
 
     // A request includes its order, and the earlier release has no command for that.
     let why = cluster
@@ -121,8 +115,13 @@ async fn an_upgrade_is_whole_when_the_last_node_has_it() -> anyhow::Result<()> {
     ensure!(why.contains(&format!("upgrade {LAST} first")), "{why}");
 
     // Upgrade the last vault under load.
-    let under_load = import.runs()?;
-    ensure!(under_load, "{}", import.said());
+    let file = import_file(&cluster.root().join("mixed.ndjson"), RECORDS)?;
+    let mut import = Import::start(binary(), &cluster, &file)?;
+    eventually("the begin of the import", PATIENCE, || async {
+        Ok((stored(&cluster).await? > 0).then_some(()))
+    })
+    .await?;
+    ensure!(import.runs()?, "the import ended early: {}", import.said());
     play(cluster.root(), LAST, "later")?;
     cluster.restart(LAST).await?;
     in_force(&cluster, CommandVersion::NEWEST.0.into(), &[]).await?;
