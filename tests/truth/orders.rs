@@ -185,6 +185,15 @@ impl Order {
             && holdings.any(|holding| holding.has_late_end && holding.until() <= self.window.from)
     }
 
+    /// Works like [`Self::has_late_end`], but also counts a confirmation abroad that the thief has sent.
+    pub(crate) fn has_late_move(&self, world: &World, account: &Account) -> bool {
+        let is_forged =
+            |holding: &Holding| holding.forged_move.is_some_and(|at| at < self.window.from);
+        let precedes_theft = self.issued_at < world.during(Stage::Theft).from;
+        self.has_late_end(world, account)
+            || (precedes_theft && account.holdings.iter().any(is_forged))
+    }
+
     /// Returns the records that lead to an account from a number, or from one use of an address.
     pub(crate) fn links(
         &self,

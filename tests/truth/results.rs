@@ -218,7 +218,7 @@ impl Results {
                 ),
                 (
                     has_late_end,
-                    says(Claim::LateEnd),
+                    says(Claim::LateEnd) || says(Claim::LateMove),
                     "an end was stored after the order",
                 ),
                 (is_shared, says(Claim::FitCount), "several accounts fit"),
@@ -405,6 +405,7 @@ impl<'a, 'b> Row<'a, 'b> {
                 }
                 (is_true, Class::Storage)
             }
+            (Claim::LateMove, _) => (order.has_late_move(world, self.truth()?), Class::Storage),
             (Claim::UnnamedLateEnd, _) => {
                 let mut accounts = order.possible(world, target).into_iter();
                 (
