@@ -221,7 +221,7 @@ impl<'a> Guard<'a> {
                 .collect();
             lines.extend(with_preserved(store, &about)?);
             // A request can also select a number that was replaced only after its order.
-            if place.0 == BY_REQUEST
+            if place.0 != BY_HOLD
                 && let Some(list) = request_extensions(store, RequestId(place.1))?
             {
                 lines.extend(with_carried_under(store, &about, &list.carry_rules())?);

@@ -78,6 +78,8 @@ pub(crate) fn freeze(
         }
     }
     store_entries(machine, &rd, &found)?;
+    // The home group's lists of protected scopes have no carry rules, and retention needs them.
+    extensions::keep(machine, &rd, list)?;
     let leaf_index = machine.log(LeafContent::Part(found.selection.clone()))?;
     let row = PartRow {
         selection: found.selection,

@@ -46,11 +46,19 @@ pub(crate) fn check(
         .unwrap_or_default())
 }
 
-/// Stores the list of a request that has been entered.
-pub(super) fn keep(
+/// Stores the list of a request that has been entered, or whose part this partition has fixed.
+pub(crate) fn keep(
     machine: &mut Machine<'_>,
     id: &RequestId,
     extensions: Option<&RequestExtensions>,
 ) -> Result<(), StoreError> {
     extensions.map_or(Ok(()), |list| write(machine.store, FILES, &key(id), list))
+}
+
+/// Deletes a request's list, if it has one.
+pub(crate) fn forget(machine: &mut Machine<'_>, id: &RequestId) -> Result<(), StoreError> {
+    if machine.store.get(FILES, &key(id))?.is_some() {
+        machine.store.delete(FILES, &key(id))?;
+    }
+    Ok(())
 }

@@ -315,6 +315,8 @@ fn forget_one(
     }
     if what == DeletionKind::Copies {
         forget_copies(machine, &RequestId(*id))?;
+    } else {
+        requests::extensions::forget(machine, &RequestId(*id))?;
     }
     Ok((gone + 1, true))
 }

@@ -3,15 +3,19 @@
 use bailiwick_envelope::ending::{Doubt, Ending, EndingKind};
 use bailiwick_envelope::extensions::{CarryRules, RequestProperties};
 use bailiwick_envelope::numbers::{NumberEnd, StoredEnd};
+use bailiwick_envelope::partition::{KeptScope, partition_of};
 use bailiwick_envelope::rank::{EventTime, Rank};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::theft::Sender;
-use bailiwick_shard::{Outcome, query};
-use bailiwick_types::Timestamp;
+use bailiwick_shard::{CommandBody, Outcome, query};
+use bailiwick_types::{Digest, Timestamp};
 
+use crate::deletions::purge;
 use crate::extensions::entering;
-use crate::number_order::{report_all, store};
+use crate::kept::{allow, keep};
+use crate::number_order::{delete, report_all, store};
 use crate::numbers::{ago, enter_scope, ready, selected, spans, window};
+use crate::retention::{kept, sweep};
 use crate::thefts::declare;
 use crate::world::*;
 
@@ -110,8 +114,12 @@ fn a_request_can_ignore_what_was_stored_after_its_order() {
     world.wait(1);
     let mut replaced = world.clone();
     confirm(&mut replaced, 2, 10);
+    // The policy's minimum retention keeps the deleted account's number.
+    let mut deleted = world.clone();
+    delete(&mut deleted, ago(10).start(), false);
+    assert_eq!(purge(&mut deleted), 0);
     end(&mut world, 10);
-    for (world, usual) in [(world, 0), (replaced, 1)] {
+    for (world, usual) in [(world, 0), (replaced, 1), (deleted, 0)] {
         assert_eq!(count_under(&world, &rules(world.now)), usual);
         assert_eq!(count_under(&world, &rules(issued_at)), usual + 1);
         let ends = [
@@ -120,6 +128,49 @@ fn a_request_can_ignore_what_was_stored_after_its_order() {
         ];
         assert_eq!(searched(&world).1, ends);
     }
+}
+
+#[test]
+fn a_partition_keeps_a_selected_number_that_was_replaced_after_the_order() {
+    let count = (2..)
+        .find(|count| partition_of(&subject(1), *count) > 0)
+        .unwrap();
+    let home = World::partitioned(count);
+    let mut world = World::further(&home, partition_of(&subject(1), count));
+    world.adopt();
+    confirm(&mut world, 1, 20);
+    let mut rules = CarryRules::default();
+    (rules.ended_late, rules.issued_at) = (vec![subject(1)], world.now);
+    world.wait(1);
+    confirm(&mut world, 2, 10);
+    let mut request = DisclosureRequest {
+        scope: window(6, 5),
+        not_after: START.plus(DAY * 60),
+        ..home.request(1, 1)
+    };
+    let list = RequestProperties::under_keys(1).bind_with_rules(&mut request, [1; 32], &rules);
+    let body = CommandBody::FreezeExtendedPart {
+        request: Box::new(request.clone()),
+        spent: Vec::new(),
+        extensions: list.unwrap(),
+    };
+    let Outcome::PartFrozen { selection, .. } = world.by("vault-1", body) else {
+        panic!("no part");
+    };
+    assert_eq!(selection.count, 2);
+
+    // The policy keeps a number for 60 days, so the older one is due.
+    world.now = START.plus(DAY * 41);
+    allow(&mut world, 10, 30);
+    assert_eq!(sweep(&mut world.clone()), 1);
+    let (id, scope) = (Digest(request.id().0), request.scope.clone());
+    keep(&mut world, KeptScope { id, scope });
+    assert_eq!((sweep(&mut world), kept(&world, 1)), (0, 2));
+
+    world.now = request.kept_until().plus(DAY * 31);
+    world.by("vault-1", CommandBody::Forget);
+    let list = query::request_extensions(&world.store, request.id()).unwrap();
+    assert_eq!(list, None);
 }
 
 #[test]
