@@ -310,7 +310,8 @@ impl CoverNote {
         // These properties need no list of extensions, so every release can take the request.
         properties.bind(request, seed_of(&bytes));
         let rules = self.carry_rules(request);
-        properties.is_narrowed = self.narrows_answer() || !rules.is_empty();
+        properties.is_narrowed =
+            self.narrows_answer() || self.may_open_former_numbers(request) || !rules.is_empty();
         BoundNote {
             bytes,
             properties,
@@ -325,6 +326,23 @@ impl CoverNote {
         self.opens_matched_logins
             || uses.any(|used| used.port.is_some() || used.is_whole_minute)
             || self.links.has_reservation(self.issued_at)
+    }
+
+    /// Returns whether the recipient may have to leave out a former holder, or a number that was
+    /// replaced in another jurisdiction. An account that a search found cannot be looked up earlier.
+    fn may_open_former_numbers(&self, request: &DisclosureRequest) -> bool {
+        request.scope.iter().any(|line| {
+            let first = self.aliases.get(&line.subject).unwrap_or(&line.subject);
+            self.people
+                .get(first)
+                .and_then(|person| person.found_by.as_deref())
+                .is_some_and(|targets| {
+                    line.asks_for_numbers_of(&line.subject)
+                        || targets
+                            .split(", ")
+                            .any(|target| target.parse::<IpAddr>().is_err())
+                })
+        })
     }
 
     /// Reads a request's note for its recipient. Returns `None` if the vaults have none: an earlier release entered the
@@ -555,6 +573,27 @@ mod tests {
             let open = |shown| CoverNote::open(&request, shown, &recipient(), &sealed);
             assert!(open(extensions.as_ref()).is_ok());
             assert_eq!(open(None).is_err(), is_narrowed);
+        }
+    }
+
+    #[test]
+    fn a_found_account_that_may_have_moved_is_kept_from_released_recipients() {
+        use bailiwick_types::Category::{Ip, Phone};
+
+        let subject = SubjectPseudonym([1; 16]);
+        for (found_by, asked, is_narrowed) in [
+            (None, Phone, false),
+            (Some("203.0.113.9"), Ip, false),
+            (Some("203.0.113.9"), Phone, true),
+            (Some("+493023125114"), Ip, true),
+            (Some("203.0.113.9, +493023125114"), Ip, true),
+        ] {
+            let mut request = view_about(&[subject]).request;
+            request.scope[0].categories = vec![asked];
+            let mut note = CoverNote::default();
+            note.people.entry(subject).or_default().found_by = found_by.map(str::to_owned);
+            note.bind(&mut request).bind_extensions(&mut request);
+            assert_eq!(request.has_extensions(), is_narrowed, "{found_by:?}");
         }
     }
 

@@ -129,6 +129,7 @@ pub(crate) async fn a_phone_number(cluster: &Running) -> anyhow::Result<()> {
     let enter = format!("{enter} --found found.json");
     case.types(INTAKE, &enter).await?;
     case.is_approved(SEARCHED).await?;
+    an_old_recipient_gets_no_shares(cluster, "2026/102").await?;
     // The court already has the number, and wants to know which account it belongs to.
     let list = "id,account\n1,rosa\n2,clara\n3,denis\n";
     std::fs::write(case.folder().join("list.csv"), list)?;
