@@ -6,12 +6,14 @@ use bailiwick_client::calls::Call;
 use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_topology::ClusterView;
 use bailiwick_transport::Procedure;
-use bailiwick_types::{RequestId, ShardId};
+use bailiwick_types::{Name, PeerRole, RequestId, ShardId};
 
 pub use crate::packed_evidence::READ_PACKED_EVIDENCE;
 
 /// The call of [`Procedure::ReadDirectory`].
 pub const READ_DIRECTORY: Call<(), ClusterView> = Call::new(Procedure::ReadDirectory);
+/// The call of [`Procedure::ListApprovers`].
+pub const LIST_APPROVERS: Call<(), Vec<(PeerRole, Name)>> = Call::new(Procedure::ListApprovers);
 /// The call of [`Procedure::NoteRequest`].
 pub const NOTE_REQUEST: Call<(ShardId, RequestId, IntakeNote), Accepted> =
     Call::new(Procedure::NoteRequest);

@@ -462,6 +462,8 @@ operations! {
     ReadBundlePart = 0x0292, "read-bundle-part", VAULT_CLIENTS => Vault;
     /// Read which versions of their bundles the members have reported to a vault.
     ReadBundleHolders = 0x0293, "read-bundle-holders", &[Operator, Auditor] => Vault;
+    /// Read the names of the approvers that are connected to a vault, for an administrator.
+    ListApprovers = 0x0294, "list-approvers", &[Reviewer] => Vault;
     /// Replace the keys that an approver has in reserve.
     ReserveKeys = 0x0410, "reserve-keys", APPROVERS => Vault;
     /// Read for which key periods each approver has keys in reserve.

@@ -14,7 +14,7 @@ use bailiwick_api::log::SignContinuation;
 use bailiwick_api::session::{AcknowledgeSession, OfferKeys, SignCertificate};
 use bailiwick_client::calls::{self, Call, SignedCall};
 use bailiwick_envelope::authorisation::Authorisation;
-use bailiwick_service::calls::{READ_DIRECTORY, READ_PACKED_EVIDENCE};
+use bailiwick_service::calls::{LIST_APPROVERS, READ_DIRECTORY, READ_PACKED_EVIDENCE};
 use bailiwick_service::{clock, publishing};
 use bailiwick_shard::query::{lasting_certificates, newest_certificates};
 use bailiwick_shard::{CommandBody, Proof};
@@ -161,6 +161,7 @@ impl Vault {
             reply(calls::READ_VERSIONS, || self.read_versions());
             answer(calls::REPORT_SERVICE, |m| ready(self.report_service(peer, &m)));
             reply(calls::READ_SERVICES, || ready(self.read_services()));
+            reply(LIST_APPROVERS, || ready(Ok(self.services.connected_approvers())));
             answer(calls::READ_OBSTACLES, |m| self.read_obstacles(peer, m));
             answer(publishing::PUBLISH_BUNDLE, |(manifest, index, part)| async move {
                 let bundles = self.bundles.clone();

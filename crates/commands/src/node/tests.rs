@@ -41,6 +41,10 @@ fn command(root: &Path, line: &str) -> Result<(), Failure> {
 
 /// Sets up the organisations `p` and `c`, and a folder with a card for each member.
 fn set_up(root: &Path) {
+    set_up_with_vaults_at(root, "localhost");
+}
+
+fn set_up_with_vaults_at(root: &Path, address: &str) {
     let run = |line: String| command(root, &line).unwrap();
     let init = |kind: &str, name: &str, more: &str| {
         run(format!(
@@ -67,7 +71,7 @@ fn set_up(root: &Path) {
                 rest += &init(
                     "vault",
                     &format!("v{number}"),
-                    " --region eu --address localhost",
+                    &format!(" --region eu --address {address}"),
                 );
             }
         }
@@ -361,7 +365,10 @@ fn a_stolen_edge_with_a_time_keeps_its_records() {
 fn both_administrators_must_accept_an_outage_by_its_name() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
-    set_up(root);
+    // The commands ask the vaults before an approver leaves, and must go on without an answer.
+    let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    set_up_with_vaults_at(root, &listener.local_addr().unwrap().to_string());
+    std::thread::spawn(move || listener.incoming().for_each(drop));
     let run = |line: &str| command(root, line).unwrap();
     let accept = "org trust @p/p.roster --yes --dir @c";
     for (kind, more, consequence) in [

@@ -7,6 +7,7 @@ use bailiwick_service::failure::Failure;
 use bailiwick_types::Name;
 use clap::Args;
 
+use super::attendance::{RemainingApprovers, running_approvers};
 use super::folder::{OrgFolder, refusal};
 use super::outages::{self, Finding, Outage, RecentDepartures};
 use crate::options::instant;
@@ -78,6 +79,13 @@ impl Consequences {
         let now = bailiwick_client::now();
         found.departures = RecentDepartures::with_change(&path, (before, after), now)?;
         let lost_keys = (found.departures.as_ref()).and_then(|recent| recent.lost_keys(before));
+        if found.departures.is_some() && lost_keys.is_none() {
+            let remaining = RemainingApprovers::between(before, after);
+            match running_approvers(folder) {
+                Some(running) => found.outages.extend(remaining.outage(&running)),
+                None => found.warnings.push(remaining.warning()),
+            }
+        }
         found.outages.extend(lost_keys);
         found.outages.extend(outages::missing_roles(before, after));
         (found.outages).extend(outages::undeclared_thefts(before, after));

@@ -2,6 +2,7 @@
 //! folder, and only `publish` and `revocations` need the cluster.
 
 mod admit;
+mod attendance;
 mod consequences;
 mod courier;
 pub mod folder;

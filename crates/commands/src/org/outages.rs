@@ -1,7 +1,7 @@
 //! Finds the changes of a roster that stop a part of the service, or that take away the keys of stored
 //! records. Each administrator must accept such a change by the name of its consequence.
 //!
-//! The `org` commands do not ask the cluster, so they judge by the rosters and by the times at which
+//! The `org` commands may have no network, so these checks use only the rosters and the times at which
 //! approvers have left.
 
 use std::path::{Path, PathBuf};

@@ -81,6 +81,15 @@ impl ServiceBoard {
             .collect()
     }
 
+    /// Returns the approvers that are connected now.
+    pub(crate) fn connected_approvers(&self) -> Vec<(PeerRole, Name)> {
+        self.connected_services()
+            .into_iter()
+            .filter(|service| service.role.committee().is_some())
+            .map(|service| (service.role, service.name))
+            .collect()
+    }
+
     /// Returns the services that are connected now, each with its latest report.
     fn connected_services(&self) -> Vec<ConnectedService> {
         let server = self.server.get().and_then(Weak::upgrade);
