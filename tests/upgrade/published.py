@@ -93,6 +93,8 @@ class PublishingCluster(Cluster):
 def upgrade(cluster, previous, new, samples, report):
     cluster.create(previous, samples / "policies/minimal.toml")
     cluster.publish(previous)
+    too_early = cluster.run(new, None, "org", "--dir", "provider", "publish")
+    require("runs an earlier release" in too_early.stderr, f"old vaults get a bundle that is not encrypted: {too_early.stderr}")
     for name in SERVICES:
         cluster.replace(name, new)
         cluster.publish(previous)
@@ -102,6 +104,8 @@ def upgrade(cluster, previous, new, samples, report):
     cluster.exchange_rosters(new)
     cluster.publish(new)
     require(cluster.is_encrypted("counsel"), "a vault can read counsel's bundle")
+    # Counsel can issue a reviewer's certificate in any name, so no reviewer may get the provider's plain bundle.
+    require(cluster.people_behind(new) == set(REVIEWERS), "exactly the reviewers should lack their bundles")
     report("All services have fetched the new release's bundles.")
 
     # Cards of release 1.1.0 get the keys to which bundles are encrypted (docs/upgrading.md).

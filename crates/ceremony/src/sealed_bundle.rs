@@ -8,7 +8,8 @@
 //! ```
 //!
 //! The manifest tells a vault what it may store. A member relies only on the bundle's own signature.
-//! If the count is 0, the bundle follows without encryption.
+//! If the count is 0, the bundle follows without encryption, and vaults [withhold it](SealedBundle::is_offered_to)
+//! from the other organisation.
 
 mod first_format;
 
@@ -16,7 +17,7 @@ use bailiwick_envelope::{
     Encoder, HpkeTag, IdentityKey, Signature, SignatureTag, SigningKey, keys, sha256,
 };
 use bailiwick_threshold::{DecapsulationKey, hpke};
-use bailiwick_types::{Digest, Role};
+use bailiwick_types::{Digest, PeerRole, Role};
 use rand_core::CryptoRng;
 use serde::{Deserialize, Serialize};
 
@@ -147,6 +148,20 @@ impl SealedBundle {
             .parts
             .first()
             .is_some_and(|part| part.starts_with(MARKER))
+    }
+
+    /// Returns whether the bundle is [not encrypted](Roster::publishes_in_plain).
+    pub fn is_plain(&self) -> bool {
+        self.parts
+            .first()
+            .and_then(|part| part.strip_prefix(MARKER))
+            .is_some_and(|rest| rest.starts_with(&0_u32.to_be_bytes()))
+    }
+
+    /// Returns whether a vault may give the bundle to a caller with this role. A plain one goes to no
+    /// role for which counsel can issue certificates, and so not even to the provider's reviewers.
+    pub fn is_offered_to(&self, role: PeerRole) -> bool {
+        !(self.is_plain() && matches!(role, PeerRole::ApproverLegalReview | PeerRole::Reviewer))
     }
 
     /// Decrypts the bundle's file with a member's bundle key.

@@ -169,7 +169,7 @@ impl Vault {
                 receiving.await.map_err(|_| Refusal::Unknown)
             });
             answer(publishing::LIST_BUNDLES, |m| ready(Ok(self.bundles.list(peer, m))));
-            answer(publishing::READ_BUNDLE_PART, |m| ready(Ok(self.bundles.part(&m))));
+            answer(publishing::READ_BUNDLE_PART, |m| ready(Ok(self.bundles.part_for(peer, &m))));
             reply(publishing::READ_BUNDLE_HOLDERS, || ready(Ok(self.bundles.holders())));
             reply(calls::READ_CLOCK, || ready(Ok(clock::now())));
             reply(REPORT_GROUPS, || ready(Ok(self.host.group_reports())));

@@ -2,6 +2,7 @@
 
 use bailiwick_envelope::{HashTag, HpkeTag, hash};
 use bailiwick_threshold::hpke;
+use bailiwick_types::PeerRole;
 use rand::Rng as _;
 
 use super::*;
@@ -78,12 +79,17 @@ fn only_a_vault_without_a_bundle_key_keeps_a_bundle_from_being_encrypted() {
     );
     assert!(sealed.open(&identity_key("olga")).is_err());
     assert_eq!(bundle.rosters().digest(), digest);
+    assert!(sealed.is_offered_to(PeerRole::Reviewer));
 
     drop_bundle_key(&mut provider, "vault-2");
     let bundle = provider.publish_bundle();
     let (text, sealed) = seal(&mut provider, &bundle);
     assert!(!sealed.has_first_format());
     assert_eq!(sealed.decrypt(None).unwrap(), text);
+    assert!(sealed.is_offered_to(PeerRole::Vault) && sealed.is_offered_to(PeerRole::Operator));
+    for kind in [Kind::Approver, Kind::Reviewer, Kind::Panel] {
+        assert!(!sealed.is_offered_to(kind.peer_role(Role::LegalReview)));
+    }
 }
 
 /// The content is built as docs/explanation/cryptography.md describes the format of release 1.1.0.

@@ -4,10 +4,11 @@
 use std::path::Path;
 use std::time::Duration;
 
-use bailiwick_ceremony::{Bundle, Kind, SealedBundle};
-use bailiwick_client::Cluster;
+use bailiwick_ceremony::{Bundle, Card, SealedBundle};
+use bailiwick_client::{Cluster, SendError};
+use bailiwick_service::calls::LIST_APPROVERS;
 use bailiwick_service::failure::{Failure, FailureKind};
-use bailiwick_service::publishing::{self, PART_TIMEOUT, PUBLISH_BUNDLE, UploadState};
+use bailiwick_service::publishing::{self, ASK_TIMEOUT, PART_TIMEOUT, PUBLISH_BUNDLE, UploadState};
 use bailiwick_service::revocations;
 use futures::future::join_all;
 
@@ -66,6 +67,9 @@ fn publish(
         // has ended. A vault that cannot be reached is reported below.
         revocations::publish(&tls, &vaults).await;
         let cluster = publishing::client(tls.clone());
+        if sealed.is_plain() {
+            ensure_upgraded(&cluster, &vaults).await?;
+        }
         let uploads = (vaults.iter()).map(|address| upload(&cluster, address, sealed));
         Ok(join_all(uploads).await)
     })?;
@@ -99,10 +103,14 @@ fn publish(
             format!("to {stored} of {} vaults", vaults.len()),
         ),
     ];
-    let mut by_hand: Vec<_> = bundle
-        .own
-        .all(Kind::Backend)
-        .map(|backend| &backend.card.name)
+    let is_fetched_by = |card: &Card| {
+        let role = card.kind.peer_role(bundle.own.committee);
+        let can_read = sealed.is_plain() || card.bundle_key().is_some();
+        card.kind.fetches_bundles() && sealed.is_offered_to(role) && can_read
+    };
+    let by_hand: Vec<_> = (bundle.own.members.iter())
+        .filter(|member| !is_fetched_by(&member.card))
+        .map(|member| &member.card.name)
         .collect();
     let keyless: Vec<_> = bundle
         .own
@@ -110,10 +118,9 @@ fn publish(
         .map(|card| &card.name)
         .collect();
     if !keyless.is_empty() {
-        let consequence = if bundle.own.publishes_in_plain() {
-            "the other organisation can read this bundle too"
+        let consequence = if sealed.is_plain() {
+            "only TLS protects this bundle, and the vaults give it to no reviewer"
         } else {
-            by_hand.extend(&keyless);
             "they cannot fetch it"
         };
         note(&format!(
@@ -155,6 +162,25 @@ fn publishing_is_off() -> Failure {
         "add [publishing] with `confirm_within = \"3d\"` to settings.toml, run `bailiwick org \
          renew`, and copy that bundle to your machines by hand",
     )
+}
+
+/// Fails if a vault is too old to withhold a plain bundle from the other organisation. Every vault
+/// that knows [`LIST_APPROVERS`] withholds it.
+async fn ensure_upgraded(cluster: &Cluster, vaults: &[String]) -> Result<(), Failure> {
+    for address in vaults {
+        let call = cluster.send_to_node_within(address, LIST_APPROVERS, &(), ASK_TIMEOUT);
+        if matches!(call.await, Err(SendError::TooOld(_))) {
+            return Err(Failure::refused(
+                WHAT,
+                format!(
+                    "the vault at {address} runs an earlier release, so it could not read this \
+                     bundle, and would show it to the other organisation"
+                ),
+                "upgrade the vaults first, or copy the bundle by hand",
+            ));
+        }
+    }
+    Ok(())
 }
 
 /// Gives a vault the parts in order, until it has the bundle.

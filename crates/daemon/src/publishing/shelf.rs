@@ -57,7 +57,7 @@ impl Shelf {
         })
     }
 
-    /// Returns the manifests of the stored bundles, and remembers the version that the caller has.
+    /// Returns the manifests of the bundles that the caller may fetch, and remembers the version that the caller has.
     pub fn list(&self, caller: &Identity, held: Option<BundleVersion>) -> Vec<BundleManifest> {
         if let Some(version) = held {
             let mut holders = lock(&self.holders);
@@ -67,8 +67,17 @@ impl Shelf {
             }
         }
         (lock(&self.stored).values())
+            .filter(|sealed| sealed.is_offered_to(caller.role))
             .map(|sealed| sealed.manifest.clone())
             .collect()
+    }
+
+    /// Returns the part with this digest, if the caller may fetch its bundle.
+    pub fn part_for(&self, caller: &Identity, digest: &Digest) -> Option<Vec<u8>> {
+        self.list(caller, None)
+            .iter()
+            .find(|manifest| manifest.parts.contains(digest))
+            .and_then(|_| self.part(digest))
     }
 
     /// Returns the part with this digest.
