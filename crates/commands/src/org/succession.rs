@@ -44,7 +44,7 @@ pub struct RequestOptions {
     /// The request, from `bailiwick org succeed`.
     #[arg(value_name = "FILE")]
     pub request: PathBuf,
-    /// The code that the successor's administrator has read to you. You are not asked then.
+    /// The code that the new administrator has read to you. You are not asked then.
     #[arg(long)]
     pub code: Option<String>,
     /// Do not ask for confirmation.
