@@ -4,6 +4,9 @@
 exchange: "{{ inventory_dir }}/{{ bailiwick_organisation }}-exchange"
 administrator: "{{ groups.administrator | first }}"
 organisation_folder: /var/lib/bailiwick-org
+# For each region with backups, the name of its key's files without their ending.
+backup_keys: >-
+  {{ dict(bailiwick_settings | default('') | regex_findall('(?ms)^.backup[.]([^]]+)].*?^key *= *"([^"]+)[.]writer"')) }}
 
 is_person: "{{ 'people' in group_names }}"
 member_role: >-

@@ -7,14 +7,16 @@
         dest: "{{ member_folder }}/organisation.bundle"
         mode: "0644"
 
-    - name: Copy the backup's key
+    - name: Copy the region's backup key
+      vars:
+        writer: "{{ hostvars[administrator].backup_writers.results | selectattr('item', 'eq', bailiwick_region) | first }}"
       ansible.builtin.copy:
-        content: "{{ hostvars[administrator].backup_writer.content | b64decode }}"
-        dest: /etc/bailiwick/backup.writer
+        content: "{{ writer.content | b64decode }}"
+        dest: /etc/bailiwick/{{ backup_keys[bailiwick_region] }}.writer
         owner: bailiwick
         mode: "0600"
       no_log: true
-      when: member_role == 'vault' and hostvars[administrator].backup_writer.content is defined
+      when: member_role == 'vault' and bailiwick_region in backup_keys
 
     - name: Copy the bucket's credentials
       ansible.builtin.copy:

@@ -4,13 +4,16 @@
     chdir: "{{ organisation_folder }}"
     creates: state.toml
 
-- name: Make the backup key
+# The key `backup` sorts first, and the other regions' keys are derived from it.
+- name: Make each region's backup key
   ansible.builtin.command:
-    cmd: bailiwick key generate backup --out backup.key
+    cmd: >-
+      bailiwick key generate backup --region {{ item.key }} --out {{ item.value }}.key
+      {{ '' if item.value == 'backup' else '--from backup.key' }}
     chdir: "{{ organisation_folder }}"
     # The private key should be moved offline, so its absence means nothing.
-    creates: backup.writer
-  when: "'[backup.' in bailiwick_settings | default('')"
+    creates: "{{ item.value }}.writer"
+  loop: "{{ backup_keys | dict2items | sort(attribute='value') }}"
 
 - name: Write the settings
   ansible.builtin.blockinfile:

@@ -4,7 +4,11 @@
 
 - name: Hand the vault's groups to other leaders
   when: member_role == 'vault'
-  delegate_to: "{{ groups.routine | first }}"
+  delegate_to: "{{ routine }}"
+  vars:
+    routine: "{{ groups.routine | first }}"
+    # In a delegated task, an address that is built from `inventory_hostname` would be the vault's.
+    ansible_host: "{{ hostvars[routine].ansible_host | default(routine) }}"
   block:
     - name: Find the groups that it leads
       ansible.builtin.command: "{{ operator_command }} status --output json"

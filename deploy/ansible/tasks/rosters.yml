@@ -60,12 +60,12 @@
         dest: "{{ exchange }}/out/"
         flat: true
 
-    - name: Read the key with which the vaults write backups
+    - name: Read the keys with which the vaults write backups
       ansible.builtin.slurp:
-        src: "{{ organisation_folder }}/backup.writer"
-      register: backup_writer
+        src: "{{ organisation_folder }}/{{ backup_keys[item] }}.writer"
+      register: backup_writers
       no_log: true
-      when: "'[backup.' in bailiwick_settings | default('')"
+      loop: "{{ backup_keys | list }}"
 
     - name: Publish a revocation list every day
       ansible.builtin.shell: |

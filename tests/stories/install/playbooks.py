@@ -22,12 +22,13 @@ SSH = """#!/bin/bash
 host=${@: -2:1}
 exec sh "$(dirname "$0")/logins/${host%%.*}" "${@: -1}"
 """
-# This stand-in also knows the two verbs of an upgrade.
+# This stand-in also knows the two verbs of an upgrade. Another thread reads its lists at any time, so each appears in one step.
+OTHER_VERBS = follow.STAND_INS["systemctl"].replace(">>/run/units", ">/run/units.new && mv /run/units.new /run/units")
 SYSTEMCTL = """#!/bin/sh
 case $1 in
 show) cat "/run/$5.pid" 2>/dev/null || echo 0 ;;
 restart) shift; printf '%s\\n' "$@" >/run/restarts.new; mv /run/restarts.new /run/restarts; while [ -e /run/restarts ]; do sleep 0.1; done ;;
-*) """ + follow.STAND_INS["systemctl"] + """ ;;
+*) """ + OTHER_VERBS + """ ;;
 esac
 """
 
@@ -115,6 +116,15 @@ def check_unchanged(output):
     require(counts and not any(map(int, counts)), "a second run has changed something")
 
 
+def check_one_at_a_time(output):
+    """Checks that each service is restarted, and found ready, before anything happens on the next one."""
+    for batch in output.split("PLAY [Upgrade the remaining machines]")[0].split("PLAY [Upgrade the services]")[1:]:
+        names = set(re.findall(r"^(?:ok|changed): \[([\w-]+)", batch, re.M))
+        require(len(names) == 1, f"{names} were upgraded together")
+        is_awaited = "TASK [Wait until the service is ready]" in batch.split("TASK [Restart the units]")[-1]
+        require(is_awaited or names == {"ops-1"}, f"the upgrade did not wait for {names}")
+
+
 def install(provider, counsel):
     for sender, receiver in [(provider, counsel), (counsel, provider)]:
         require("Send " in sender.run("install.yml"), f"{sender.name} is not told to send its roster")
@@ -162,10 +172,10 @@ def main(hosts):
 
     for host in machines:
         replace_program(host)
-    for administrator in [provider, counsel]:
-        administrator.run("upgrade.yml")
-    require(sorted(systemd.restarted) == sorted(follow.SERVERS), f"the upgrade has restarted {systemd.restarted}")
-    require(systemd.restarted[:3] == follow.VAULTS, f"the upgrade began with {systemd.restarted[:3]}")
+    for administrator, limit in [(provider, ["--limit", "vault:approver"]), (counsel, []), (provider, [])]:
+        check_one_at_a_time(administrator.run(*limit, "upgrade.yml"))
+    order = [name for kind in ["vault", "workflow", "legal", "edge", "desk", "ops"] for name in follow.SERVERS if name.startswith(kind)]
+    require(systemd.restarted == order, f"the upgrade has restarted {systemd.restarted}")
     check_unchanged(counsel.run("upgrade.yml"))
     reader.follow(follow.Step("", ["olga"], "bailiwick status --check", []))
     print("the playbooks have installed and upgraded a cluster that answers an order")
