@@ -270,7 +270,7 @@ class Procedures(Installation):
 
     def pin_new_key(self, organisation, name):
         """A person who has run no command since the approvers changed first needs the old key's last bundle (operators/succession.md,
-        "When a machine refuses the successor's bundle")."""
+        "When a machine refuses the new key's bundle")."""
         code, output = self.attempt(name, "bailiwick node join")
         if code:
             require("needs the consent of the old key" in output and not self.hosts[name].services, f"{name} refuses the new key")
@@ -288,7 +288,7 @@ class Procedures(Installation):
             wait_for(lambda: any(map(is_named, self.status()[1]["problems"])), f"status does not say that {name} has the objection")
 
     def replace_pseudonym_key(self):
-        """operators/succession.md, "A new pseudonym key". It ends with a number under the new key."""
+        """operators/pseudonym-key.md. It ends with a number under the new key."""
         def starts():
             return [row["starts"] for row in self.status()[1].get("pseudonym_keys", [])]
 
