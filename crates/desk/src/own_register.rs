@@ -1,7 +1,6 @@
 //! The desk's own register of authorities, and the HTTP handler that searches it for the order form.
 //! The desk follows changes of the file while it runs. `authorities` reads the cluster's register.
 
-use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -144,38 +143,9 @@ fn needs_logged_entry(entry: &AuthorityEntry, forum: &Policy, custody: &Policy) 
         && unlisted.all(|reach| reach.admits(&entry.name, entry.forum, entry.kind))
 }
 
-/// Returns whether the bytes of a logged entry are about the same authority, and differ from `entry`.
-fn contradicts(entry: &AuthorityEntry, logged: &[u8]) -> bool {
-    AuthorityEntry::from_bytes(logged)
-        .is_ok_and(|logged| logged.name == entry.name && logged.digest() != entry.digest())
-}
-
 impl Desk {
     fn own_policy(&self, jurisdiction: Jurisdiction) -> Option<&Policy> {
         self.policies.get(&jurisdiction).map(|file| &file.policy)
-    }
-
-    /// Returns whether the register in the vaults has another entry for this authority in one of
-    /// these `places`. One person can change the desk's file, but that register takes two.
-    pub(crate) async fn contradicts_log(
-        &self,
-        entry: &AuthorityEntry,
-        places: BTreeSet<Jurisdiction>,
-    ) -> Result<bool, Problem> {
-        for place in places {
-            if !self.custodies.contains_key(&place) {
-                continue;
-            }
-            let page = read_register_from(&self.cluster, place, &entry.name).await?;
-            if page
-                .authorities
-                .iter()
-                .any(|logged| contradicts(entry, &logged.entry))
-            {
-                return Ok(true);
-            }
-        }
-        Ok(false)
     }
 
     /// Returns the jurisdictions whose approvers would refuse an authority only because its entry has
@@ -226,18 +196,6 @@ mod tests {
     use std::time::Instant;
 
     use super::*;
-
-    #[test]
-    fn a_changed_contact_contradicts_the_logged_entry_of_the_same_authority() {
-        let register = Register::parse(include_str!("../../../config/register.toml")).unwrap();
-        let logged = register.authorities().next().unwrap();
-        let mut own = logged.clone();
-        assert!(!contradicts(&own, &logged.to_bytes()));
-        own.callback_contact += ", somebody@elsewhere.example";
-        assert!(contradicts(&own, &logged.to_bytes()));
-        own.name = "another-court".parse().unwrap();
-        assert!(!contradicts(&own, &logged.to_bytes()));
-    }
 
     fn station(number: usize) -> String {
         let town = ["Pune", "Créteil", "Köln"][number % 3];

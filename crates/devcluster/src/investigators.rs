@@ -1,5 +1,5 @@
-//! Enters the police and the prosecutor in the vaults' register of a new development cluster, so that
-//! their requests to preserve records are accepted. Once keys are certified, such a change would take a day.
+//! Enters the police, the prosecutor and a new court in the vaults' register of a new development cluster, so
+//! that they can have records preserved and get e-mails. Once keys are certified, such a change would take a day.
 
 use bailiwick_casework::{files, register::change};
 use bailiwick_client::register::{confirm_change, propose_change, read_register};
@@ -9,9 +9,9 @@ use bailiwick_service::failure::{Failure, OrFail};
 
 use super::ceremony::initialise_cluster;
 use super::layout::{Layout, OPERATOR, SECOND_OPERATOR, name};
-use super::people::{POLICE, PROSECUTOR};
+use super::people::{NEW_COURTS_ENTRY, POLICE, PROSECUTOR};
 
-/// Founds the cluster, and has both operators enter the two authorities, unless that was done before.
+/// Founds the cluster, and has both operators enter the three authorities, unless that was done before.
 pub(super) async fn register(layout: &Layout) -> Result<(), Failure> {
     let register = layout.root().join("register.toml");
     if layout.ceremony_mark().exists() || !register.exists() {
@@ -19,14 +19,16 @@ pub(super) async fn register(layout: &Layout) -> Result<(), Failure> {
     }
     let register = files::parse(&register, Register::parse)?;
     let entries = [POLICE, PROSECUTOR].map(|authority| register.authority(&name(authority)));
-    let entries: Vec<_> = entries.into_iter().flatten().collect();
+    let mut entries: Vec<_> = entries.into_iter().flatten().collect();
     let Some(jurisdiction) = entries.first().map(|entry| entry.forum) else {
         return Ok(());
     };
+    let new_court = Register::parse(NEW_COURTS_ENTRY).expect("the constant is a valid register");
+    entries.extend(new_court.authorities());
     let first = Caller::load(&layout.profile(OPERATOR))?;
     let second = Caller::load(&layout.profile(SECOND_OPERATOR))?;
     initialise_cluster(layout, &first, &mut |_| {}).await?;
-    let what = "could not enter the police and the prosecutor in the register";
+    let what = "could not enter the authorities in the register";
     let known = read_register(&first.cluster, jurisdiction)
         .await
         .or_fail(what)?;

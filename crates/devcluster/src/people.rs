@@ -28,8 +28,21 @@ pub const PROSECUTOR: &str = "staatsanwaltschaft-berlin";
 /// The prosecutor's e-mail address. No other authority has one in the register.
 pub const PROSECUTORS_ADDRESS: &str = "poststelle@sta.example.org";
 
-/// A court that is in no register, for trying a first order. The policy names it, so that registering it does not take a day.
+/// A court that is in no register file, for trying a first order. The policy names it and the vaults have
+/// [its entry](NEW_COURTS_ENTRY), so that registering it does not take a day.
 pub const NEW_COURT: &str = "amtsgericht-potsdam";
+
+/// The entry of [`NEW_COURT`], as a section of a register file.
+pub const NEW_COURTS_ENTRY: &str = r#"
+[[authorities]]
+name = "amtsgericht-potsdam"
+forum = "DE"
+kind = "court"
+competences = ["subscriber", "identification"]
+status = "active"
+keys = []
+callback_contact = "+49 331 2017 000, poststelle@ag.example.org"
+"#;
 
 /// Returns the name of the officer who signs an authority's orders. The officer's key is stored in
 /// `keys/` under this name.

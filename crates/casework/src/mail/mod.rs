@@ -28,6 +28,9 @@ pub struct CaseMail {
     pub address: Option<String>,
     /// The authority's whole contact in the register.
     pub contact: String,
+    /// Whether the desk's register has an address, but the logged register lacks that entry.
+    #[serde(default)]
+    pub is_unlogged: bool,
     /// The e-mails to the authority.
     pub sent: Vec<SentMail>,
     /// The e-mails that have come in reply.

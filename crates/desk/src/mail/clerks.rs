@@ -4,9 +4,8 @@
 //! # Security
 //! The address comes from the desk's own register, and never from an order or an
 //! e-mail. A thief who forwards a genuine order therefore cannot have its answer sent elsewhere. An
-//! entry that differs from the logged one gives neither an address nor a telephone number.
+//! entry that does not equal a logged one gives neither an address nor a telephone number.
 
-use std::collections::BTreeSet;
 use std::time::Instant;
 
 use axum::http::StatusCode;
@@ -26,6 +25,7 @@ use bailiwick_types::{Digest, Jurisdiction, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::Dispatch;
+use super::logged_entry::{LoggedEntry, not_logged};
 use super::outgoing::subject;
 use crate::Desk;
 use crate::inbox::Arrival;
@@ -84,23 +84,20 @@ pub(super) fn check_connected(desk: &Desk) -> Result<(), Problem> {
     desk.config.mail.as_ref().map(drop).ok_or_else(missing)
 }
 
-/// Refuses to write to an authority whose entry in the desk's file is not the logged one.
-pub(super) async fn check_logged(
+/// Returns whether an authority's entry is in effect in its own state or where its order was
+/// entered, and none of those jurisdictions has another.
+async fn is_logged(
     desk: &Desk,
     entry: &AuthorityEntry,
-    places: BTreeSet<Jurisdiction>,
-) -> Result<(), Problem> {
-    if desk.contradicts_log(entry, places).await? {
-        tracing::error!(authority = %entry.name, "the desk's register differs from the logged one");
-        let reason = "the authority's entry in the desk's register differs from the logged one";
-        return Err(Problem::new(
-            StatusCode::CONFLICT,
-            "shown_address",
-            "other_address",
-            reason,
-        ));
-    }
-    Ok(())
+    arrival: &Arrival,
+) -> Result<bool, Problem> {
+    let places = arrival
+        .entries
+        .iter()
+        .map(|entered| entered.jurisdiction)
+        .chain([entry.forum])
+        .collect();
+    Ok(LoggedEntry::read(desk, entry, places).await? == LoggedEntry::Equal)
 }
 
 /// Returns the arrival of a request, if the caller is a clerk wherever its order was entered.
@@ -138,20 +135,20 @@ pub(crate) async fn sort(
 pub(crate) async fn read(desk: Call<Desk>, of: OfRequest) -> Result<CaseMail, Problem> {
     let (id, arrival) = case_of(&desk, of)?;
     let register = desk.register.get();
-    let mut authority = addressee(&register, &arrival);
-    if let Some(entry) = authority
-        && desk
-            .contradicts_log(entry, [entry.forum, of.jurisdiction].into())
-            .await?
-    {
-        authority = None;
-    }
+    let authority = addressee(&register, &arrival)
+        .filter(|entry| addresses(&entry.callback_contact).next().is_some());
+    let is_unlogged = match authority {
+        Some(entry) => !is_logged(&desk, entry, &arrival).await?,
+        None => false,
+    };
+    let authority = authority.filter(|_| !is_unlogged);
     let contact = authority.map_or("", |entry| entry.callback_contact.as_str());
     let dispatches = arrival.mail.dispatches.into_iter();
     Ok(CaseMail {
         arrival: id,
         address: addresses(contact).next().map(str::to_owned),
         contact: contact.to_owned(),
+        is_unlogged,
         sent: dispatches.map(|dispatch| dispatch.mail).collect(),
         replies: desk.mailroom.items(|it| it.mail.reply_to == Some(id)),
     })
@@ -172,7 +169,9 @@ pub(crate) async fn send(
             let reason = "it is not the address of an active authority in the desk's register";
             conflict("shown_address", "other_address", reason)
         })?;
-    check_logged(&desk, authority, [authority.forum, of.jurisdiction].into()).await?;
+    if !is_logged(&desk, authority, &arrival).await? {
+        return Err(not_logged(authority));
+    }
     let file = (BASE64_STANDARD.decode(&new.file).ok())
         .filter(|file| file.len() <= MAILED_FILE_BYTES && new.kind.fits(file))
         .ok_or_else(|| {

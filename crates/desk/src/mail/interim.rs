@@ -3,6 +3,8 @@
 //! # Security
 //! As for every letter, the address comes from the desk's own register. Until that has the
 //! authority, the only known addresses are those that the order's sender chose, so nothing is sent.
+//! Two people must have logged the entry. The letter has no records, so it need not wait a day for that
+//! entry to take effect.
 
 use axum::http::StatusCode;
 use bailiwick_answer::Language;
@@ -10,15 +12,16 @@ use bailiwick_api::desk::{Nothing, OfArrivalLetter};
 use bailiwick_casework::mail::{
     Delivery, MAILED_FILE_BYTES, MailKind, NewMail, SentMail, Stationery, addresses,
 };
-use bailiwick_policy::Register;
 use bailiwick_policy::vocabulary::AuthorityStatus;
+use bailiwick_policy::{AuthorityEntry, Register};
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Name};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::Dispatch;
-use super::clerks::{LETTER, MAX_DISPATCHES, check_connected, check_logged};
+use super::clerks::{LETTER, MAX_DISPATCHES, check_connected};
+use super::logged_entry::{LoggedEntry, not_logged};
 use super::outgoing::subject;
 use crate::Desk;
 use crate::arrivals::no_such_arrival;
@@ -34,6 +37,14 @@ fn addressee<'a>(register: &'a Register, authority: &Name) -> Option<(&'a str, L
         (register.authority(authority)).filter(|it| it.status == AuthorityStatus::Active)?;
     let address = addresses(&entry.callback_contact).next()?;
     Some((address, Language::of_state(entry.forum)))
+}
+
+/// Returns whether two people have logged an entry, and no jurisdiction has another. No order says
+/// which state the authority belongs to, and the entry's own word may be false.
+async fn is_logged(desk: &Desk, entry: &AuthorityEntry) -> Result<bool, Problem> {
+    let places = desk.custodies.keys().copied().collect();
+    let logged = LoggedEntry::read(desk, entry, places).await?;
+    Ok(matches!(logged, LoggedEntry::Waiting | LoggedEntry::Equal))
 }
 
 /// Returns an arrival that has no request. The letters of any other belong to its requests.
@@ -69,11 +80,17 @@ pub(super) fn check(
 
 pub(crate) async fn read(desk: Call<Desk>, of: OfArrivalLetter) -> Result<Stationery, Problem> {
     let dispatches = unentered(&desk, of.arrival)?.mail.dispatches;
+    let register = desk.register.get();
+    // The page also offers a hold and a download, so it must not fail with one jurisdiction's vaults.
+    let can_send = match register.authority(&of.authority) {
+        Some(entry) if desk.config.mail.is_some() => is_logged(&desk, entry).await.unwrap_or(false),
+        _ => false,
+    };
     Ok(Stationery {
         letterhead: desk.config.letterhead.clone(),
         signatory: desk.config.signatory.clone(),
-        address: addressee(&desk.register.get(), &of.authority)
-            .filter(|_| desk.config.mail.is_some())
+        address: addressee(&register, &of.authority)
+            .filter(|_| can_send)
             .map(|(address, _)| address.to_owned()),
         sent: dispatches.into_iter().map(|it| it.mail).collect(),
     })
@@ -90,9 +107,10 @@ pub(crate) async fn send(
     }
     let register = desk.register.get();
     let (language, file) = check(&register, &of.authority, &new)?;
-    if let Some(entry) = register.authority(&of.authority) {
-        // No order says which state the authority belongs to, and the entry's own word may be false.
-        check_logged(&desk, entry, desk.custodies.keys().copied().collect()).await?;
+    if let Some(entry) = register.authority(&of.authority)
+        && !is_logged(&desk, entry).await?
+    {
+        return Err(not_logged(entry));
     }
     let now = clock::now();
     let sender = desk.config.letterhead.join("\n");

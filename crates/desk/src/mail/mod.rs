@@ -2,17 +2,19 @@
 //! The desk keeps them with their arrivals, and decides where each one belongs.
 //!
 //! ```text
-//! incoming   a new order, a reply to a case, or an e-mail of an unknown sender
-//! threads    the case to which an e-mail belongs
-//! outgoing   the e-mails that wait to be sent, and what becomes of them
-//! socket     the calls of the mail service
-//! clerks     the calls of the console
-//! interim    its calls for a letter about an order that cannot be entered yet
+//! incoming       a new order, a reply to a case, or an e-mail of an unknown sender
+//! threads        the case to which an e-mail belongs
+//! outgoing       the e-mails that wait to be sent, and what becomes of them
+//! logged_entry   whether two people have vouched for an authority's address
+//! socket         the calls of the mail service
+//! clerks         the calls of the console
+//! interim        its calls for a letter about an order that cannot be entered yet
 //! ```
 
 pub(super) mod clerks;
 mod incoming;
 pub(super) mod interim;
+mod logged_entry;
 mod outgoing;
 pub(super) mod socket;
 #[cfg(test)]

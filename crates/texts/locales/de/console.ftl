@@ -316,6 +316,7 @@ case_mail-send = Per E-Mail senden
 case_mail-send-again = Erneut per E-Mail senden
 case_mail-letter-goes-to = Per E-Mail geht das Schreiben unverschlüsselt an { $address }, die Adresse im Register. Nehmen Sie keine Daten auf.
 case_mail-no-address = Die Antwort kann nicht per E-Mail gehen, weil das Register keine Adresse dieser Behörde hat oder sie nicht aktiv ist.
+case_mail-not-logged = An diese Behörde kann keine E-Mail gehen, weil ihr Eintrag im protokollierten Register fehlt oder dort anders lautet. Bitten Sie das Grundrechtsgremium, beide zu vergleichen und den richtigen Eintrag zu protokollieren. Das dauert einen Tag. Verwenden Sie bis dahin nur Adresse und Rufnummer aus einem amtlichen Verzeichnis.
 case_mail-for-certificate = Die Adresse ist die im Register. Die Antwort wird für das Zertifikat der Behörde verschlüsselt, { $subject }.
 case_mail-goes-unsigned = Das Schreiben und die Echtheitsbescheinigung gehen ohne Unterschrift hinaus. Verlangt die Behörde eine, senden Sie zusätzlich ein unterschriebenes Exemplar.
 case_mail-with-passphrase = Die Adresse ist die im Register. Die Antwort wird mit einem Passwort verschlüsselt, das Sie einmal sehen und der Behörde am Telefon nennen.

@@ -418,6 +418,7 @@ case_mail-send-again = Send again by e-mail
 case_mail-letter-goes-to = By e-mail, the letter goes unencrypted to { $address }, the address in the register. Do not put records into it.
 
 case_mail-no-address = The answer cannot be e-mailed, because the register has no address of this authority, or it is not active.
+case_mail-not-logged = Nothing can be e-mailed to this authority, because the logged register lacks its entry or has another one. Ask the rights panel to compare the two and to log the right entry, which takes a day. Until then, use only an address and a number from an official directory.
 
 # Values: $subject
 case_mail-for-certificate = The address is the one in the register. The answer is encrypted to the authority's certificate, { $subject }.

@@ -312,6 +312,7 @@ case_mail-send = Envoyer par courriel
 case_mail-send-again = Renvoyer par courriel
 case_mail-letter-goes-to = Par courriel, la lettre part sans chiffrement à { $address }, l'adresse du registre. N'y mettez pas de données.
 case_mail-no-address = La réponse ne peut pas être envoyée par courriel, car le registre n'a pas d'adresse pour cette autorité, ou elle n'est pas active.
+case_mail-not-logged = Aucun courriel ne peut être envoyé à cette autorité, car son inscription manque au registre journalisé ou y est différente. Demandez au collège des droits fondamentaux de comparer les deux et de journaliser la bonne inscription, ce qui prend un jour. D'ici là, n'utilisez qu'une adresse et un numéro tirés d'un annuaire officiel.
 case_mail-for-certificate = L'adresse est celle du registre. La réponse est chiffrée pour le certificat de l'autorité, { $subject }.
 case_mail-goes-unsigned = La lettre et le certificat d'authenticité partent sans signature. Si l'autorité en exige une, envoyez aussi un exemplaire signé.
 case_mail-with-passphrase = L'adresse est celle du registre. La réponse est chiffrée avec une phrase secrète, que vous voyez une seule fois et donnez à l'autorité par téléphone.

@@ -1,4 +1,4 @@
-//! A court that no register knows e-mails a scan, is registered, and gets the answer by e-mail. Nobody
+//! A court that the desk does not know e-mails a scan, is registered, and gets the answer by e-mail. Nobody
 //! moves a file. The first answer bounces. The second is encrypted to a certificate, OpenSSL opens it,
 //! and a reply confirms it.
 //!
@@ -11,7 +11,7 @@ use anyhow::{Context, ensure};
 use bailiwick_cli::dev::layout::{CLERK, COLLEAGUE, Layout};
 use bailiwick_cli::dev::mail::{MailedOrder, RECORDS};
 use bailiwick_cli::dev::mailbox::{self, authenticated};
-use bailiwick_cli::dev::people::{NEW_COURT, PANEL};
+use bailiwick_cli::dev::people::{NEW_COURT, NEW_COURTS_ENTRY, PANEL};
 use bailiwick_tests::development::Development;
 use bailiwick_tests::eventually;
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -56,18 +56,14 @@ fn save_attachment(mail: &str, path: &Path) -> anyhow::Result<()> {
     Ok(std::fs::write(path, BASE64_STANDARD.decode(base64)?)?)
 }
 
-/// Adds the court to the register of each approver and of the desk, while they run. The policy names it, so
-/// it needs no entry in the vaults, which would take a day.
+/// Adds the court to the register of each approver and of the desk, while they run. The vaults have had its
+/// entry from the start, because logging it now would take a day.
 fn register(layout: &Layout) -> anyhow::Result<()> {
-    let entry = format!(
-        "\n[[authorities]]\nname = \"{NEW_COURT}\"\nforum = \"DE\"\nkind = \"court\"\nstatus = \"active\"\nkeys = []\n\
-         competences = [\"subscriber\", \"identification\"]\ncallback_contact = \"{NUMBER}, {ADDRESS}\"\n"
-    );
     let own_copies = (layout.services().into_iter())
         .map(|service| service.config.with_file_name("register.toml"))
         .filter(|file| file.exists());
     for file in own_copies.chain([layout.root().join("register.toml")]) {
-        let text = std::fs::read_to_string(&file)? + &entry;
+        let text = std::fs::read_to_string(&file)? + NEW_COURTS_ENTRY;
         bailiwick_service::files::replace(&file, text.as_bytes())?;
     }
     Ok(())

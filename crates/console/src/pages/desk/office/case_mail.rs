@@ -76,6 +76,9 @@ pub(super) fn add_form(
     mail: &CaseMail,
     ready: &[(&'static str, String)],
 ) {
+    if mail.is_unlogged {
+        return sheet.note(visit.say(w::NOT_LOGGED));
+    }
     let Some(address) = &mail.address else {
         return sheet.text(visit.say(w::NO_ADDRESS));
     };
