@@ -40,6 +40,7 @@ use bailiwick_types::{
 use super::Desk;
 use super::access::attributed;
 use super::orders::{found_files, salts};
+use super::state_file::not_saved;
 
 const HOUR: Duration = Duration::from_secs(3600);
 /// The range of a hold's duration in days. No policy may allow more.
@@ -275,7 +276,9 @@ pub(super) async fn place_found(
     let placed = place_with(&desk, jurisdiction, ask.hold, &people).await?;
     // The hold has answered the request, so its searches need no letter of their own.
     for search in searches {
-        desk.letters.settle(jurisdiction, search.request);
+        desk.letters
+            .settle(jurisdiction, search.request)
+            .map_err(not_saved)?;
     }
     Ok(placed)
 }

@@ -9,19 +9,18 @@
 //! The file contains no orders and no subjects.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
+use std::io;
+use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::intake::find_request;
 use bailiwick_client::{CallFailure, Cluster};
-use bailiwick_service::files;
 use bailiwick_types::{Jurisdiction, RequestId};
 use futures::future::join_all;
 
-/// The maximum number of tracked requests, enough for forty a day for a year. Beyond it, the
-/// request with the lowest id is dropped.
-const MAX_TRACKED: usize = 16_384;
+use super::state_file::StateFile;
+
 /// The maximum number of requests that the desk reads from the vaults each time it updates its list
 /// of replies that are still to be sent.
 const READS_PER_REFRESH: usize = 64;
@@ -31,7 +30,7 @@ pub(super) type RequestKey = (Jurisdiction, RequestId);
 
 /// The requests for which the desk still has to send an answer or a letter.
 pub(super) struct LettersDue {
-    path: PathBuf,
+    pub(super) file: StateFile,
     /// The requests whose authority still needs a reply. Once a request has left the review queue,
     /// its entry has the state that was last read from the vaults.
     requests: Mutex<BTreeMap<RequestKey, Option<Box<RequestView>>>>,
@@ -68,19 +67,13 @@ fn parse(line: &str) -> Option<RequestKey> {
 }
 
 impl LettersDue {
-    /// Loads the tracked requests from a data folder. A missing or unreadable file counts as empty.
-    pub(super) fn open(data: &Path) -> Self {
-        let path = data.join("letters");
-        let requests = std::fs::read_to_string(&path)
-            .unwrap_or_default()
-            .lines()
-            .filter_map(parse)
-            .map(|noted| (noted, None))
-            .collect();
-        Self {
-            requests: Mutex::new(requests),
-            path,
-        }
+    /// Loads the tracked requests from a data folder.
+    pub(super) fn open(data: &Path) -> io::Result<Self> {
+        let (file, requests) = StateFile::open(data, "letters", parse)?;
+        Ok(Self {
+            file,
+            requests: Mutex::new(requests.into_iter().map(|noted| (noted, None)).collect()),
+        })
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<RequestKey, Option<Box<RequestView>>>> {
@@ -93,37 +86,36 @@ impl LettersDue {
     }
 
     /// Adds a request to the desk's list of requests whose authority still needs a reply.
-    pub(super) fn note(&self, jurisdiction: Jurisdiction, request: RequestId) {
-        let mut requests = self.lock();
-        if requests.contains_key(&(jurisdiction, request)) {
-            return;
+    pub(super) fn note(&self, jurisdiction: Jurisdiction, request: RequestId) -> io::Result<()> {
+        if self.has(jurisdiction, request) {
+            return Ok(());
         }
-        requests.insert((jurisdiction, request), None);
-        if requests.len() > MAX_TRACKED {
-            requests.pop_first();
-        }
-        self.save(&requests);
+        self.add_missing([(jurisdiction, request)].into())
     }
 
-    /// Stops tracking a request once the authority has been informed. Returns whether it was
-    /// tracked.
-    pub(super) fn settle(&self, jurisdiction: Jurisdiction, request: RequestId) -> bool {
+    /// Adds those of `found` that the list lacks.
+    pub(super) fn add_missing(&self, mut found: BTreeSet<RequestKey>) -> io::Result<()> {
         let mut requests = self.lock();
-        let was_noted = requests.remove(&(jurisdiction, request)).is_some();
-        if was_noted {
-            self.save(&requests);
-        }
-        was_noted
+        found.retain(|noted| !requests.contains_key(noted));
+        self.save(requests.keys().chain(&found))?;
+        requests.extend(found.into_iter().map(|noted| (noted, None)));
+        Ok(())
     }
 
-    fn save(&self, requests: &BTreeMap<RequestKey, Option<Box<RequestView>>>) {
-        let lines: String = requests
-            .keys()
-            .map(|(jurisdiction, request)| format!("{jurisdiction} {request}\n"))
-            .collect();
-        if let Err(error) = files::replace(&self.path, lines.as_bytes()) {
-            tracing::warn!(%error, "letters that are due are not noted, and are forgotten at the next start");
+    /// Stops tracking a request once the authority has been informed.
+    pub(super) fn settle(&self, jurisdiction: Jurisdiction, request: RequestId) -> io::Result<()> {
+        let settled = (jurisdiction, request);
+        let mut requests = self.lock();
+        if requests.contains_key(&settled) {
+            self.save(requests.keys().filter(|noted| **noted != settled))?;
+            requests.remove(&settled);
         }
+        Ok(())
+    }
+
+    fn save<'a>(&self, requests: impl Iterator<Item = &'a RequestKey>) -> io::Result<()> {
+        self.file
+            .save(requests.map(|(jurisdiction, request)| format!("{jurisdiction} {request}")))
     }
 
     /// Returns the requests that still need a reply to their authority and are not known to have
@@ -190,7 +182,9 @@ impl LettersDue {
             // Either no letter is due, or the request ended so long ago that the vaults have
             // deleted it.
             Ok(_) => {
-                self.settle(noted.0, noted.1);
+                if let Err(error) = self.settle(noted.0, noted.1) {
+                    tracing::warn!(%error, "a request that needs no letter stays on the list");
+                }
             }
             Err(_) => {}
         }
@@ -205,30 +199,37 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_letter_stays_due_until_somebody_has_sent_it() {
+    fn a_letter_stays_due_until_somebody_has_sent_it() -> io::Result<()> {
         let folder = tempfile::tempdir().expect("a folder");
         let jurisdiction: Jurisdiction = "DE".parse().expect("a state");
         let [first, second] = [1, 2].map(|byte| RequestId([byte; 32]));
         let noted = |letters: &LettersDue| -> Vec<RequestId> {
             letters.lock().keys().map(|(_, request)| *request).collect()
         };
-        let letters = LettersDue::open(folder.path());
+        let letters = LettersDue::open(folder.path())?;
         for request in [first, second, first] {
-            letters.note(jurisdiction, request);
+            letters.note(jurisdiction, request)?;
         }
-        let letters = LettersDue::open(folder.path());
+        let letters = LettersDue::open(folder.path())?;
         assert_eq!(noted(&letters), [first, second]);
-        assert!(letters.settle(jurisdiction, first) && !letters.settle(jurisdiction, first));
-        assert_eq!(noted(&LettersDue::open(folder.path())), [second]);
+        letters.settle(jurisdiction, first)?;
+        assert_eq!(noted(&LettersDue::open(folder.path())?), [second]);
+
+        // A folder in place of the temporary file makes every write fail.
+        std::fs::create_dir(folder.path().join("letters.new"))?;
+        assert!(letters.note(jurisdiction, first).is_err());
+        assert!(letters.settle(jurisdiction, second).is_err());
+        assert_eq!(noted(&letters), [second]);
+        Ok(())
     }
 
     #[test]
-    fn an_answer_stays_due_after_its_records_were_opened() {
+    fn an_answer_stays_due_after_its_records_were_opened() -> io::Result<()> {
         let folder = tempfile::tempdir().expect("a folder");
-        let letters = LettersDue::open(folder.path());
+        let letters = LettersDue::open(folder.path())?;
         let mut view = in_review(request("DE"), Awaited::Recipient);
         let noted = (view.request.jurisdiction, view.id);
-        letters.note(noted.0, noted.1);
+        letters.note(noted.0, noted.1)?;
         let nobody = BTreeSet::new();
         for (state, is_left) in [
             (RequestState::Releasing, true),
@@ -243,6 +244,7 @@ mod tests {
             assert_eq!(letters.has(noted.0, noted.1), is_left, "{state}");
         }
         assert!(letters.to_read(&nobody).is_empty());
+        Ok(())
     }
 
     #[test]

@@ -37,6 +37,8 @@ mod requests;
 mod routes;
 mod sent;
 mod signers;
+mod state_file;
+mod stores;
 mod texts;
 mod user_notice;
 mod yearly_report;
@@ -79,6 +81,7 @@ use order_book::OrderBook;
 use others_requests::OthersRequests;
 use own_register::OwnRegister;
 use sent::SentReplies;
+use stores::Stores;
 
 pub use config::DeskConfig;
 
@@ -263,9 +266,13 @@ impl Desk {
         let sealed: Vec<Jurisdiction> = custodies.keys().copied().collect();
         let source = TrustSource::open(&config.trust, &config.data, config.trust_signer);
         let trusted = service::load_trust(&source, &sealed)?;
-        let inbox = Arc::new(inbox(&config, &custodies)?);
-        let letters = Arc::new(LettersDue::open(&config.data));
-        let sent = Arc::new(SentReplies::open(&config.data));
+        let Stores {
+            inbox,
+            letters,
+            sent,
+            order_book,
+        } = Stores::open(&config.data, inbox(&config, &custodies)?, clock::now())
+            .context("cannot read the desk's lists")?;
         Ok(Self {
             leaders: LeaderWatch::start(cluster.clone(), jurisdictions),
             trust: trusted.trust,
@@ -282,9 +289,7 @@ impl Desk {
             sent,
             sending_extension: Arc::default(),
             others: Arc::default(),
-            order_book: OrderBook::open(&config.data, clock::now())
-                .context("cannot read the order book")?
-                .into(),
+            order_book,
             has_passkeys: AtomicBool::new(false),
             console_fault: Arc::default(),
             config,
@@ -388,6 +393,7 @@ impl Health for Desk {
             .chain(&inbox)
             .chain(self.console_fault.get())
             .cloned()
+            .chain(state_file::faults(&self.config.data))
             .chain(self.trust_comparison.faults())
             .chain(self.register.fault())
             .chain(without_leader)

@@ -42,6 +42,7 @@ use bailiwick_types::{Jurisdiction, Name, Timestamp};
 use super::Desk;
 use super::access::attributed;
 use super::others_requests::records_wait;
+use super::state_file::not_saved;
 
 /// The maximum number of one jurisdiction's requests that appear in the clerks' to-do list, most
 /// urgent first. The rights panel has a separate limit of the same size.
@@ -415,16 +416,20 @@ pub(super) async fn mark_sent(
     desk.home_shard(asked.jurisdiction).await?;
     let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
     let completion = Completion::of(&view, clock::now());
-    if completion.is_some() && desk.letters.settle(asked.jurisdiction, asked.request) {
-        if completion == Some(Completion::Reply) {
-            let request = (asked.jurisdiction, asked.request);
-            desk.sent.note(request, &desk.caller.id, clock::now());
-        }
-        desk.refresh_notice_of(asked).await;
-        Ok(Nothing {})
-    } else {
-        Err(Problem::missing("request", "no letter about it is due"))
+    if completion.is_none() || !desk.letters.has(asked.jurisdiction, asked.request) {
+        return Err(Problem::missing("request", "no letter about it is due"));
     }
+    if completion == Some(Completion::Reply) {
+        let request = (asked.jurisdiction, asked.request);
+        desk.sent
+            .note(request, &desk.caller.id, clock::now())
+            .map_err(not_saved)?;
+    }
+    desk.letters
+        .settle(asked.jurisdiction, asked.request)
+        .map_err(not_saved)?;
+    desk.refresh_notice_of(asked).await;
+    Ok(Nothing {})
 }
 
 pub(super) async fn holdings(

@@ -9,19 +9,18 @@
 //! or reference. Version 1 has the same lines, except the first.
 
 use std::collections::BTreeMap;
-use std::fs::OpenOptions;
-use std::io::{self, Write};
-use std::path::{Path, PathBuf};
+use std::io;
+use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bailiwick_api::request::RequestView;
 use bailiwick_policy::Order;
 use bailiwick_report::yearly::RequestFacts;
-use bailiwick_service::files;
 use bailiwick_types::{Digest, Quarter, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::inbox::{Arrival, Inbox};
+use super::state_file::StateFile;
 
 /// The number of past years for which the sheet can be built.
 pub(super) const PAST_YEARS: u32 = 3;
@@ -31,7 +30,7 @@ const VERSION: u32 = 2;
 
 /// The facts about all requests of recent years. Its methods block on the disk.
 pub(super) struct OrderBook {
-    path: PathBuf,
+    file: StateFile,
     /// The time since which the book is complete.
     pub(super) began_at: Timestamp,
     requests: Mutex<BTreeMap<RequestId, RequestFacts>>,
@@ -45,50 +44,39 @@ enum Line {
     Request(RequestId, Box<RequestFacts>),
 }
 
-impl Line {
-    /// The line break comes first, so that a line never continues one that a crash has cut off.
-    fn write(&self, text: &mut Vec<u8>) -> io::Result<()> {
-        text.push(b'\n');
-        Ok(serde_json::to_writer(text, self)?)
-    }
-}
-
 impl OrderBook {
     /// Reads the book of a data folder, or begins one. A damaged book keeps its readable lines, and
     /// counts as complete only from `now` on. A book of a later release is an error, and stays as
     /// it is.
     pub(super) fn open(data: &Path, now: Timestamp) -> io::Result<Self> {
-        let path = data.join("order-book");
-        let text = files::optional(std::fs::read(&path))?.unwrap_or_default();
+        let mut version = VERSION;
+        let (file, lines) = StateFile::open(data, "order-book", |text| {
+            let line = serde_json::from_str::<Line>(text).ok();
+            if let Some(Line::Version(stated)) = line {
+                version = stated;
+            }
+            // The lines of a later release are not damage.
+            line.or((version > VERSION).then_some(Line::Version(version)))
+        })?;
+        if version > VERSION {
+            return Err(io::Error::other(format!(
+                "{} has format version {version}, but this program reads only versions up to \
+                 {VERSION}",
+                data.join("order-book").display()
+            )));
+        }
         let mut began_at = None;
-        let mut is_damaged = false;
         let mut requests = BTreeMap::new();
-        for line in text
-            .split(|byte| *byte == b'\n')
-            .filter(|line| !line.is_empty())
-        {
-            match serde_json::from_slice(line) {
-                Ok(Line::Version(..=VERSION)) => {}
-                Ok(Line::Version(version)) => {
-                    return Err(io::Error::other(format!(
-                        "{} has format version {version}, but this program reads only versions up \
-                         to {VERSION}",
-                        path.display()
-                    )));
-                }
-                Ok(Line::Began(at)) => began_at = Some(at),
-                Ok(Line::Request(id, facts)) => drop(requests.insert(id, *facts)),
-                Err(_) => is_damaged = true,
+        for line in lines {
+            match line {
+                Line::Version(_) => {}
+                Line::Began(at) => began_at = Some(at),
+                Line::Request(id, facts) => drop(requests.insert(id, *facts)),
             }
         }
-        if is_damaged {
-            tracing::warn!(
-                "the order book is damaged, so the yearly sheet may lack earlier orders"
-            );
-        }
-        let began_at = began_at.filter(|_| !is_damaged);
+        let began_at = began_at.filter(|_| !file.was_damaged);
         let book = Self {
-            path,
+            file,
             began_at: began_at.unwrap_or(now),
             requests: Mutex::new(requests),
         };
@@ -126,19 +114,15 @@ impl OrderBook {
         arrival: Option<(Digest, Arrival)>,
         now: Timestamp,
     ) -> io::Result<()> {
-        let mut requests = self.lock();
-        let facts = requests
-            .entry(view.id)
-            .or_insert_with(|| RequestFacts::new(view, now));
-        add_order(facts, order);
-        if let Some((id, arrival)) = &arrival {
-            add_arrival(facts, *id, arrival);
-        }
-        let mut text = Vec::new();
-        Line::Request(view.id, Box::new(facts.clone())).write(&mut text)?;
-        let mut file = OpenOptions::new().append(true).open(&self.path)?;
-        file.write_all(&text)?;
-        file.sync_data()
+        self.change(now, |requests| {
+            let facts = requests
+                .entry(view.id)
+                .or_insert_with(|| RequestFacts::new(view, now));
+            add_order(facts, order);
+            if let Some((id, arrival)) = &arrival {
+                add_arrival(facts, *id, arrival);
+            }
+        })
     }
 
     /// Changes the facts, deletes those that are too old for any sheet, and writes the whole book.
@@ -152,13 +136,15 @@ impl OrderBook {
         // One more year is kept, so that a request in January still joins its order of December.
         let first_year = Quarter::of(now).year() - PAST_YEARS - 1;
         requests.retain(|_, facts| Quarter::of(facts.logged_at).year() >= first_year);
-        let mut text = Vec::new();
-        Line::Version(VERSION).write(&mut text)?;
-        Line::Began(self.began_at).write(&mut text)?;
-        for (id, facts) in requests.iter() {
-            Line::Request(*id, Box::new(facts.clone())).write(&mut text)?;
-        }
-        files::replace(&self.path, &text)
+        let entries = requests
+            .iter()
+            .map(|(id, facts)| Line::Request(*id, Box::new(facts.clone())));
+        let lines: Vec<String> = [Line::Version(VERSION), Line::Began(self.began_at)]
+            .into_iter()
+            .chain(entries)
+            .map(|line| serde_json::to_string(&line))
+            .collect::<Result<_, _>>()?;
+        self.file.save(lines)
     }
 }
 
@@ -204,6 +190,7 @@ fn add_arrival(facts: &mut RequestFacts, id: Digest, arrival: &Arrival) {
 mod tests {
     use std::time::Duration;
 
+    use bailiwick_service::files;
     use bailiwick_testkit::views::view_about;
 
     use super::*;
@@ -243,10 +230,11 @@ mod tests {
     {
         let data = tempfile::tempdir()?;
         let book = OrderBook::open(data.path(), MONDAY)?;
-        enter(&book, 1)?;
-        let text = std::fs::read(&book.path)?;
-        std::fs::write(&book.path, &text[..text.len() - 9])?;
         enter(&book, 2)?;
+        enter(&book, 3)?;
+        let path = data.path().join("order-book");
+        let text = std::fs::read(&path)?;
+        std::fs::write(&path, &text[..text.len() - 9])?;
         let later = MONDAY.plus(YEAR);
         for now in [later, later.plus(YEAR)] {
             let book = OrderBook::open(data.path(), now)?;
@@ -264,20 +252,22 @@ mod tests {
         let data = tempfile::tempdir()?;
         let book = OrderBook::open(data.path(), MONDAY)?;
         enter(&book, 1)?;
-        let text = std::fs::read_to_string(&book.path)?;
-        let unmarked = text.strip_prefix("\n{\"version\":2}").expect("a mark");
+        let path = data.path().join("order-book");
+        let text = std::fs::read_to_string(&path)?;
+        let unmarked = text.strip_prefix("{\"version\":2}").expect("a mark");
 
-        std::fs::write(&book.path, unmarked)?;
+        files::replace(&path, unmarked.as_bytes())?;
         let earlier = OrderBook::open(data.path(), MONDAY.plus(YEAR))?;
         assert_eq!((earlier.began_at, earlier.lock().len()), (MONDAY, 1));
 
         let later = "\n{\"version\":3}\n{\"case\":[]}";
-        std::fs::write(&book.path, later)?;
+        files::replace(&path, later.as_bytes())?;
         let error = OrderBook::open(data.path(), MONDAY)
             .err()
             .expect("an error");
         assert!(error.to_string().contains("has format version 3"));
-        assert_eq!(std::fs::read_to_string(&book.path)?, later);
+        assert_eq!(std::fs::read_to_string(&path)?, later);
+        assert!(crate::state_file::faults(data.path()).is_empty());
         Ok(())
     }
 

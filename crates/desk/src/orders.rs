@@ -37,6 +37,7 @@ use sha2::Sha256;
 use super::access::{PERSON, attributed};
 use super::entry_reply::{EntryReply, WarningLine, submission_problem, warning_lines};
 use super::inbox::EnteredOrder;
+use super::state_file::not_saved;
 use super::{Custody, Desk};
 
 /// How long to wait for other jurisdictions' related requests. It is short because the request has
@@ -208,7 +209,9 @@ pub(super) async fn enter_found(
         if let Some(id) = asked.arrival {
             desk.note_search(id, &search).await?;
         }
-        desk.letters.settle(jurisdiction, search.request);
+        desk.letters
+            .settle(jurisdiction, search.request)
+            .map_err(not_saved)?;
     }
     Ok(reply)
 }
@@ -398,14 +401,16 @@ impl Desk {
             })
             .await?;
         }
-        if let Ok(order) = order {
-            self.note_in_book(view.clone(), order, arrival.zip(kept))
-                .await;
-        }
         // Only the console needs a list of the requests that still await a reply. A case management
         // system keeps its own.
         if self.config.console.is_some() {
-            self.letters.note(jurisdiction, view.id);
+            self.letters
+                .note(jurisdiction, view.id)
+                .map_err(not_saved)?;
+        }
+        if let Ok(order) = order {
+            self.note_in_book(view.clone(), order, arrival.zip(kept))
+                .await?;
         }
         let elsewhere = self.elsewhere(jurisdiction, &accounts, digest).await;
         let records = match view.state {

@@ -169,7 +169,10 @@ async fn scan_next_page(desk: &Desk, jurisdiction: Jurisdiction) {
             let waits = is_ours && view.state == RequestState::Disclosed;
             if waits && view.request.purpose != Purpose::Search {
                 // This desk's clerks send the answer, so track the request until they have.
-                desk.letters.note(jurisdiction, request);
+                if let Err(error) = desk.letters.note(jurisdiction, request) {
+                    tracing::error!(%error, "cannot list an answer as due");
+                    continue;
+                }
             }
             read.insert(request, waits.then(|| approved_line(&view)));
         }

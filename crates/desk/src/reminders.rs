@@ -11,7 +11,8 @@
 //! committee and slot of each reviewer who has yet to decide.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::io;
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -24,7 +25,7 @@ use bailiwick_service::exposition::registered;
 use bailiwick_service::{clock, files};
 use bailiwick_transport::TlsFiles;
 use bailiwick_transport::http::HttpConnection;
-use bailiwick_types::Timestamp;
+use bailiwick_types::{Digest, Timestamp};
 use hmac::{Hmac, KeyInit, Mac};
 use hyper::{Request, StatusCode, Uri};
 use prometheus_client::metrics::counter::Counter;
@@ -39,6 +40,7 @@ use tokio_rustls::TlsConnector;
 use zeroize::Zeroizing;
 
 use super::config::RemindersSection;
+use super::state_file::StateFile;
 
 /// How long to wait for the webhook's response to a reminder.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
@@ -201,25 +203,25 @@ fn due_reminders(entry: &QueueEntry, section: &RemindersSection, now: Timestamp)
 /// The ids of the reminders that the receiver has accepted, saved one per line in a file in the
 /// data folder.
 struct SentReminders {
-    path: PathBuf,
-    ids: BTreeSet<String>,
+    file: StateFile,
+    ids: BTreeSet<Digest>,
 }
 
 impl SentReminders {
-    fn open(path: PathBuf) -> Self {
-        let ids = std::fs::read_to_string(&path)
-            .unwrap_or_default()
-            .lines()
-            .map(str::to_owned)
-            .collect();
-        Self { path, ids }
+    fn open(data: &Path) -> io::Result<Self> {
+        let (file, ids) = StateFile::open(data, "reminded", |line| line.parse::<Digest>().ok())?;
+        let sent = Self {
+            file,
+            ids: ids.into_iter().collect(),
+        };
+        if sent.file.was_damaged {
+            sent.save()?;
+        }
+        Ok(sent)
     }
 
-    fn save(&self) {
-        let lines: Vec<&str> = self.ids.iter().map(String::as_str).collect();
-        if let Err(error) = files::replace(&self.path, lines.join("\n").as_bytes()) {
-            tracing::warn!(%error, "sent reminders are not noted, and may be sent again");
-        }
+    fn save(&self) -> io::Result<()> {
+        self.file.save(self.ids.iter().map(Digest::to_string))
     }
 }
 
@@ -234,7 +236,7 @@ impl Reminders {
     /// Creates the sender from its configuration. It records sent reminders in the folder `data`.
     ///
     /// # Errors
-    /// As [`Webhook::new`].
+    /// As [`Webhook::new`], and if the list of sent reminders cannot be read.
     pub(super) fn new(
         section: &RemindersSection,
         tls: &TlsFiles,
@@ -243,7 +245,7 @@ impl Reminders {
         Ok(Self {
             section: section.clone(),
             webhook: Webhook::new(section, tls)?,
-            sent: SentReminders::open(data.join("reminded")),
+            sent: SentReminders::open(data)?,
         })
     }
 }
@@ -308,21 +310,20 @@ impl Reminders {
     /// every jurisdiction, so the ids of sent reminders that are not in it can be forgotten.
     async fn send_new(&mut self, reminders: Vec<Reminder>, whole: bool, metrics: &ReminderMetrics) {
         if whole {
-            let wanted: BTreeSet<_> = reminders
-                .iter()
-                .map(|reminder| reminder.id.to_string())
-                .collect();
+            let wanted: BTreeSet<_> = reminders.iter().map(|reminder| reminder.id).collect();
             self.sent.ids.retain(|id| wanted.contains(id));
         }
         for reminder in reminders {
-            let id = reminder.id.to_string();
+            let id = reminder.id;
             if self.sent.ids.contains(&id) {
                 continue;
             }
             match delivered(&self.webhook, &reminder, metrics).await {
                 DeliveryOutcome::Taken => {
                     self.sent.ids.insert(id);
-                    self.sent.save();
+                    if let Err(error) = self.sent.save() {
+                        tracing::error!(%error, "a reminder may be sent again after a restart");
+                    }
                 }
                 DeliveryOutcome::Rejected => {}
                 DeliveryOutcome::Unanswered => return,

@@ -6,25 +6,29 @@
 //! ```
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::io;
+use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use bailiwick_service::files;
 use bailiwick_types::{Name, Timestamp};
 
 use super::letters_due::RequestKey;
+use super::state_file::StateFile;
 
 /// How long a line is kept. Vaults delete most requests 400 days after their end.
 pub(super) const KEPT: Duration = Duration::from_secs(2 * 365 * 24 * 3600);
 
+/// A request, with when and by whom its reply was marked as sent.
+pub(super) type SentReply = (RequestKey, (Timestamp, Name));
+
 /// The replies that have been sent to authorities.
 pub(super) struct SentReplies {
-    path: PathBuf,
+    pub(super) file: StateFile,
     replies: Mutex<BTreeMap<RequestKey, (Timestamp, Name)>>,
 }
 
-fn parse(line: &str) -> Option<(RequestKey, (Timestamp, Name))> {
+fn parse(line: &str) -> Option<SentReply> {
     let mut parts = line.split(' ');
     let noted = (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?);
     let at = Timestamp::parse_rfc3339(parts.next()?).ok()?;
@@ -32,14 +36,13 @@ fn parse(line: &str) -> Option<(RequestKey, (Timestamp, Name))> {
 }
 
 impl SentReplies {
-    /// Loads the replies from a data folder. A missing or unreadable file counts as empty.
-    pub(super) fn open(data: &Path) -> Self {
-        let path = data.join("sent");
-        let text = std::fs::read_to_string(&path).unwrap_or_default();
-        Self {
-            replies: Mutex::new(text.lines().filter_map(parse).collect()),
-            path,
-        }
+    /// Loads the replies from a data folder.
+    pub(super) fn open(data: &Path) -> io::Result<Self> {
+        let (file, replies) = StateFile::open(data, "sent", parse)?;
+        Ok(Self {
+            file,
+            replies: Mutex::new(replies.into_iter().collect()),
+        })
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<RequestKey, (Timestamp, Name)>> {
@@ -52,30 +55,41 @@ impl SentReplies {
     }
 
     /// Records that a person has marked a request's reply as sent.
-    pub(super) fn note(&self, request: RequestKey, by: &Name, now: Timestamp) {
-        let mut replies = self.lock();
-        replies.retain(|_, (at, _)| now < at.plus(KEPT));
-        replies.insert(request, (now, by.clone()));
-        self.save(&replies);
+    pub(super) fn note(&self, request: RequestKey, by: &Name, now: Timestamp) -> io::Result<()> {
+        self.change(|replies| {
+            replies.retain(|_, (at, _)| now < at.plus(KEPT));
+            replies.insert(request, (now, by.clone()));
+        })
     }
 
     /// Records that a request's reply has not reached the authority after all.
-    pub(super) fn forget(&self, request: RequestKey) {
-        let mut replies = self.lock();
-        replies.remove(&request);
-        self.save(&replies);
+    pub(super) fn forget(&self, request: RequestKey) -> io::Result<()> {
+        self.change(|replies| drop(replies.remove(&request)))
     }
 
-    fn save(&self, replies: &BTreeMap<RequestKey, (Timestamp, Name)>) {
-        let lines: String = replies
-            .iter()
-            .map(|((jurisdiction, request), (at, by))| {
-                format!("{jurisdiction} {request} {at} {by}\n")
-            })
-            .collect();
-        if let Err(error) = files::replace(&self.path, lines.as_bytes()) {
-            tracing::warn!(%error, "cannot write the list of sent replies");
-        }
+    /// Adds those of `found` that the list lacks.
+    pub(super) fn add_missing(&self, found: impl IntoIterator<Item = SentReply>) -> io::Result<()> {
+        self.change(|replies| {
+            for (request, reply) in found {
+                replies.entry(request).or_insert(reply);
+            }
+        })
+    }
+
+    /// Changes the list on disk, and then in memory.
+    fn change(
+        &self,
+        change: impl FnOnce(&mut BTreeMap<RequestKey, (Timestamp, Name)>),
+    ) -> io::Result<()> {
+        let mut replies = self.lock();
+        let mut changed = replies.clone();
+        change(&mut changed);
+        self.file
+            .save(changed.iter().map(|((jurisdiction, request), (at, by))| {
+                format!("{jurisdiction} {request} {at} {by}")
+            }))?;
+        *replies = changed;
+        Ok(())
     }
 }
 
@@ -86,17 +100,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_sent_reply_is_remembered_after_a_restart_for_two_years() {
+    fn a_sent_reply_is_remembered_after_a_restart_for_two_years() -> io::Result<()> {
         let folder = tempfile::tempdir().expect("a folder");
         let [first, second] =
             [1, 2].map(|id| ("DE".parse().expect("a state"), RequestId([id; 32])));
         let mila: Name = "mila".parse().expect("a name");
         let monday = Timestamp(1_800_000_000_000_123);
-        SentReplies::open(folder.path()).note(first, &mila, monday);
-        let sent = SentReplies::open(folder.path());
+        SentReplies::open(folder.path())?.note(first, &mila, monday)?;
+        let sent = SentReplies::open(folder.path())?;
         assert_eq!(sent.get(first), Some((monday, mila.clone())));
         assert_eq!(sent.get(second), None);
-        sent.note(second, &mila, monday.plus(KEPT));
-        assert_eq!(SentReplies::open(folder.path()).get(first), None);
+        sent.note(second, &mila, monday.plus(KEPT))?;
+        assert_eq!(SentReplies::open(folder.path())?.get(first), None);
+        Ok(())
     }
 }

@@ -36,19 +36,16 @@ struct Listing {
 }
 
 impl Desk {
-    /// Records a request that the desk has entered. A failure does not undo the entry, and the next
-    /// update of the book writes the facts again.
+    /// Records a request that the desk has entered.
     pub(super) async fn note_in_book(
         &self,
         view: RequestView,
         order: Order,
         arrival: Option<(Digest, Arrival)>,
-    ) {
+    ) -> Result<(), Problem> {
         let book = self.order_book.clone();
-        let noted = self.in_inbox(move |_| book.note_entry(&view, &order, arrival, clock::now()));
-        if noted.await.is_err() {
-            tracing::warn!("cannot write the order book");
-        }
+        self.in_inbox(move |_| book.note_entry(&view, &order, arrival, clock::now()))
+            .await
     }
 
     /// Adds a jurisdiction's requests to `listing`.

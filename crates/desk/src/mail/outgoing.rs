@@ -217,13 +217,13 @@ impl Mailroom {
             match delivery {
                 Delivery::Sent | Delivery::Confirmed if !own.is_delivered() => {
                     if let Some(by) = own.mail.by.as_ref().filter(|_| is_reply) {
-                        self.sent.note(request, by, now);
+                        self.sent.note(request, by, now)?;
                     }
-                    self.letters.settle(request.0, request.1);
+                    self.letters.settle(request.0, request.1)?;
                 }
                 Delivery::Bounced if !is_answered_otherwise => {
-                    self.letters.note(request.0, request.1);
-                    self.sent.forget(request);
+                    self.letters.note(request.0, request.1)?;
+                    self.sent.forget(request)?;
                 }
                 _ => {}
             }

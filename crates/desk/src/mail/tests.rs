@@ -28,8 +28,8 @@ fn register() -> Register {
 fn open(data: &TempDir) -> Mailroom {
     let keys = vec![DecapsulationKey::from_bytes(&[1; 32])];
     let inbox = Inbox::open(data.path(), keys, INBOX_BYTES).expect("an inbox");
-    let letters = LettersDue::open(data.path());
-    let sent = SentReplies::open(data.path());
+    let letters = LettersDue::open(data.path()).expect("a disk");
+    let sent = SentReplies::open(data.path()).expect("a disk");
     Mailroom::new(inbox.into(), letters.into(), sent.into())
 }
 
@@ -100,7 +100,7 @@ fn post_answer(room: &Mailroom, arrival: Digest, number: u8) -> io::Result<bool>
 fn case(room: &Mailroom) -> Digest {
     let arrival = deliver(room, &from(COURT));
     send_all(room);
-    room.letters.note(request().0, request().1);
+    room.letters.note(request().0, request().1).expect("a disk");
     arrival
 }
 
