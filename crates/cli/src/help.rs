@@ -69,7 +69,10 @@ const OPERATOR_GROUPS: [(&str, &[&str]); 6] = [
             "replicas",
         ],
     ),
-    ("Backups and recovery", &["snapshot", "recover"]),
+    (
+        "Backups and recovery",
+        &["snapshot", "recover", "restore-desk"],
+    ),
     (
         "Attacks and thefts",
         &["freeze", "unfreeze", "stolen", "endings"],

@@ -91,12 +91,31 @@ pub struct DeskConfig {
     /// The people who are told when new work waits. Without this section, nobody is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notices: Option<NoticesSection>,
+    /// The backup of the desk's cases. Without this section, a lost disk loses them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backup: Option<DeskBackupSection>,
     /// How the service writes its log messages.
     #[serde(default)]
     pub log: LogSection,
     /// The file that these settings came from, which is read again with each new trust file.
     #[serde(skip)]
     pub file: Option<PathBuf>,
+}
+
+/// The backup of a desk's cases.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DeskBackupSection {
+    /// The `.writer` file of a key that `bailiwick key generate backup` has made for this desk alone.
+    pub key: PathBuf,
+    /// An existing folder on a disk that survives the loss of the desk, in the desk's own region.
+    pub folder: PathBuf,
+    /// The time between two updates of the backup.
+    #[serde(default = "default_backup_every")]
+    pub every_seconds: u32,
+    /// The number of daily copies, including today's. The desk deletes older ones.
+    #[serde(default = "default_backup_days")]
+    pub keep_days: u16,
 }
 
 /// Reminders by webhook.
@@ -155,6 +174,14 @@ pub struct NoticesSection {
     /// The least time between two notices to the same people. An emergency does not wait for it.
     #[serde(default = "default_pause")]
     pub pause_minutes: u32,
+}
+
+fn default_backup_every() -> u32 {
+    60
+}
+
+fn default_backup_days() -> u16 {
+    7
 }
 
 fn default_pause() -> u32 {
@@ -217,6 +244,22 @@ impl DeskConfig {
             rebase(&base, [&mut mail.socket]);
             if (config.console.as_ref()).is_some_and(|it| it.socket == mail.socket) {
                 return Err(refuse(path, "mail.socket", "it is the console's socket"));
+            }
+        }
+        if let Some(backup) = &mut config.backup {
+            rebase(&base, [&mut backup.key, &mut backup.folder]);
+            if backup.folder.starts_with(&config.data) {
+                return Err(refuse(
+                    path,
+                    "backup.folder",
+                    "it is inside the data folder",
+                ));
+            }
+            if backup.every_seconds == 0 {
+                return Err(refuse(path, "backup.every_seconds", "zero"));
+            }
+            if backup.keep_days == 0 {
+                return Err(refuse(path, "backup.keep_days", "zero"));
             }
         }
         if config.kept_days == 0 {

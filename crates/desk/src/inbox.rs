@@ -57,6 +57,9 @@ pub(super) struct Arrival {
     pub(super) mail: MailRecord,
     #[serde(default)]
     pub(super) notice: NoticeRecord,
+    /// The time of the backup from which the arrival was restored, until a clerk has checked its case.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) restored_from: Option<Timestamp>,
     /// The size of the arrival's files on disk.
     #[serde(skip)]
     bytes: u64,
@@ -281,6 +284,7 @@ impl Inbox {
             closed_at: None,
             mail,
             notice: NoticeRecord::default(),
+            restored_from: None,
             bytes: needed as u64,
         };
         self.write(id, CASE, &serde_json::to_vec(&arrival)?)?;
@@ -288,6 +292,32 @@ impl Inbox {
         // The sender may delete its copy now, so the arrival's own folder must survive a power cut.
         files::sync_folder(&self.folder)?;
         self.lock().insert(id, arrival);
+        Ok(true)
+    }
+
+    /// Adds an arrival from a backup, or only its unreadable originals if the inbox has the arrival.
+    /// Returns whether it was added. `original` fetches a file by its SHA-256.
+    pub(super) fn add_missing(
+        &self,
+        id: Digest,
+        arrival: &Arrival,
+        original: impl Fn(&Digest) -> Option<Vec<u8>>,
+    ) -> io::Result<bool> {
+        files::create_private_folder(&self.folder.join(id.to_string()))?;
+        for (number, file) in arrival.files.iter().enumerate() {
+            let name = number.to_string();
+            if self.read(id, &name).is_err()
+                && let Some(contents) = original(file)
+            {
+                self.write(id, &name, &contents)?;
+            }
+        }
+        if self.get(id).is_some() {
+            return Ok(false);
+        }
+        self.write(id, CASE, &serde_json::to_vec(arrival)?)?;
+        files::sync_folder(&self.folder)?;
+        self.lock().insert(id, arrival.clone());
         Ok(true)
     }
 

@@ -85,6 +85,10 @@ impl LettersDue {
         self.lock().contains_key(&(jurisdiction, request))
     }
 
+    pub(super) fn all(&self) -> BTreeSet<RequestKey> {
+        self.lock().keys().copied().collect()
+    }
+
     /// Adds a request to the desk's list of requests whose authority still needs a reply.
     pub(super) fn note(&self, jurisdiction: Jurisdiction, request: RequestId) -> io::Result<()> {
         if self.has(jurisdiction, request) {

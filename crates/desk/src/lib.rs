@@ -10,6 +10,7 @@ mod accounts;
 mod arrivals;
 mod assignments;
 mod authorities;
+mod backup;
 mod call_backs;
 mod cases;
 mod compat;
@@ -45,7 +46,7 @@ mod yearly_report;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
@@ -57,6 +58,7 @@ use bailiwick_envelope::request::Recipient;
 use bailiwick_policy::Policy;
 use bailiwick_service::access::{ACCESS_LOG, AccessLog, TrustedPeople};
 use bailiwick_service::current::Current;
+use bailiwick_service::data_lock::DataLock;
 use bailiwick_service::health::{self, Health, ServiceKind};
 use bailiwick_service::http::local::{LocalCaller, serve_local};
 use bailiwick_service::reporting::{self, Reporting, TrustComparison};
@@ -73,6 +75,7 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 use zeroize::Zeroizing;
 
+use backup::BackupHealth;
 use inbox::Inbox;
 use inbox_keys::InboxKeys;
 use letters_due::LettersDue;
@@ -83,6 +86,7 @@ use own_register::OwnRegister;
 use sent::SentReplies;
 use stores::Stores;
 
+pub use backup::DeskBackup;
 pub use config::DeskConfig;
 
 /// The deadline for a call to the cluster.
@@ -118,6 +122,7 @@ struct Desk {
     mailroom: Arc<Mailroom>,
     others: Arc<OthersRequests>,
     order_book: Arc<OrderBook>,
+    backup: Arc<Mutex<BackupHealth>>,
     /// Held while an extension of secrecy goes to the vaults, so that an outdated one is not sent last.
     sending_extension: Arc<tokio::sync::Mutex<()>>,
     /// Whether all vaults are known to support passkey signatures on statements and panel
@@ -205,6 +210,7 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         let tls = service::read_identity(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::Intake, &config.name)?;
         service::prepare_data(&config.data)?;
+        let _lock = DataLock::take(&config.data)?;
         let desk = Arc::new(Desk::start(config.clone(), &tls)?);
         bailiwick_service::watcher::start(&tls, Some(&desk.source));
         revocations::follow_cluster(&desk.cluster, stop.clone());
@@ -218,6 +224,10 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         // The background tasks are aborted when this set is dropped.
         let mut beside = JoinSet::new();
         beside.spawn(reminders::watch(desk.cluster.clone(), sender, metrics));
+        if let Some(section) = config.backup.clone() {
+            let (data, health) = (config.data.clone(), desk.backup.clone());
+            beside.spawn(backup::keep_writing(section, data, desk.stores(), health));
+        }
         let routes = reload::Routes::new(&desk);
         desk.answer_console(routes.console.router(), stop.clone());
         let router = routes.programs.router();
@@ -290,6 +300,7 @@ impl Desk {
             sending_extension: Arc::default(),
             others: Arc::default(),
             order_book,
+            backup: Arc::default(),
             has_passkeys: AtomicBool::new(false),
             console_fault: Arc::default(),
             config,
@@ -297,6 +308,15 @@ impl Desk {
             served: ArcSwap::default(),
             policies,
         })
+    }
+
+    fn stores(&self) -> Stores {
+        Stores {
+            inbox: self.inbox.clone(),
+            letters: self.letters.clone(),
+            sent: self.sent.clone(),
+            order_book: self.order_book.clone(),
+        }
     }
 
     /// Starts the background tasks that work with this state.
@@ -386,6 +406,11 @@ impl Health for Desk {
         let inbox = (unreadable > 0).then(|| {
             format!("{unreadable} arrivals in the inbox are damaged, or their key is gone")
         });
+        let backup = self
+            .backup
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .fault();
         let mail = self.config.mail.iter();
         self.source
             .fault()
@@ -394,6 +419,7 @@ impl Health for Desk {
             .chain(self.console_fault.get())
             .cloned()
             .chain(state_file::faults(&self.config.data))
+            .chain(backup)
             .chain(self.trust_comparison.faults())
             .chain(self.register.fault())
             .chain(without_leader)

@@ -103,6 +103,7 @@ impl Desk {
             mailroom: self.mailroom.clone(),
             others: self.others.clone(),
             order_book: self.order_book.clone(),
+            backup: self.backup.clone(),
             has_passkeys: AtomicBool::new(false),
             console_fault: self.console_fault.clone(),
             config,

@@ -2,6 +2,7 @@
 //! retried and sent only once.
 
 use std::collections::BTreeSet;
+use std::path::PathBuf;
 
 use bailiwick_api::queue::LegalCategory;
 use bailiwick_api::request::RequestState;

@@ -135,6 +135,12 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "Cancel an extension of secrecy. Only a second clerk can, in the console.",
             user_notice::cancel_extension,
         ),
+        post(
+            "/v1/arrivals/{arrival}/checked",
+            "checkRestoredCase",
+            "Let a restored case's notices and answers go out again. Only a clerk can, in the console.",
+            user_notice::restored::check,
+        ),
         get(
             "/v1/user-notices",
             "listUserNotices",

@@ -54,6 +54,10 @@ impl SentReplies {
         self.lock().get(&request).cloned()
     }
 
+    pub(super) fn all(&self) -> Vec<SentReply> {
+        self.lock().clone().into_iter().collect()
+    }
+
     /// Records that a person has marked a request's reply as sent.
     pub(super) fn note(&self, request: RequestKey, by: &Name, now: Timestamp) -> io::Result<()> {
         self.change(|replies| {

@@ -205,6 +205,9 @@ shapes! {
         /// Whether an e-mail about the order is unread. The console opens no records meanwhile.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub has_unread_mail: Option<bool>,
+        /// The time of the backup from which the case was restored. Nothing goes out until a clerk has checked it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub restored_from: Option<Moment>,
     }
 
     /// Selects authorities from the desk's own register. Without parameters, it selects all.
@@ -319,6 +322,7 @@ impl KeptOrder {
             order,
             arrival,
             has_unread_mail: None,
+            restored_from: None,
         }
     }
 }

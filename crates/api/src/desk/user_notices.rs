@@ -94,6 +94,9 @@ shapes! {
         pub lost: Vec<OfRequest>,
         /// When the desk deletes the case's files. Absent while they are still needed.
         pub kept_until: Option<Moment>,
+        /// The time of the backup from which the case was restored. Nothing goes out until a clerk has checked it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub restored_from: Option<Moment>,
     }
 
     /// A notice on the clerks' list of things to do.

@@ -34,6 +34,7 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
         ("mailed_before", _) => CODE_MAILED_BEFORE,
         ("other_address", _) => CODE_OTHER_ADDRESS,
         ("not_logged", _) => crate::texts::case_mail::NOT_LOGGED,
+        ("restored", _) => CODE_RESTORED,
         ("secret", "notice") => CODE_SECRET_NOTICE,
         ("not_due", "notice") => CODE_NOT_DUE_NOTICE,
         ("vaults_not_told", _) => CODE_VAULTS_NOT_TOLD,

@@ -14,6 +14,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::{Dispatch, MailRecord, Mailroom, lock};
 use crate::texts::outgoing as text;
+use crate::user_notice::restored::unchecked;
 
 /// How long a clerk's e-mail may wait. A request can be recalled at any time, and that is checked
 /// only when the clerk sends the answer.
@@ -29,11 +30,14 @@ pub(super) enum NotPosted {
     Repeated,
     /// The e-mail has records, and no clerk has read a reply about its case.
     UnreadReply,
+    /// The case was restored from a backup, and no clerk has checked it.
+    Unchecked,
 }
 
 impl From<NotPosted> for Problem {
     fn from(reason: NotPosted) -> Self {
         let (field, code, reason) = match reason {
+            NotPosted::Unchecked => return unchecked(),
             NotPosted::Repeated => (
                 "id",
                 "mailed_before",
@@ -122,6 +126,10 @@ impl Mailroom {
         let id = dispatch.mail.id;
         if self.find_dispatch(|it| it.mail.id == id).is_some() {
             return Ok(Err(NotPosted::Repeated));
+        }
+        let case = self.inbox.get(arrival).ok_or(io::ErrorKind::NotFound)?;
+        if case.restored_from.is_some() && !case.entries.is_empty() {
+            return Ok(Err(NotPosted::Unchecked));
         }
         if self.is_held_back(arrival, &dispatch) {
             return Ok(Err(NotPosted::UnreadReply));

@@ -143,6 +143,20 @@ fn an_order_is_one_arrival_with_one_acknowledgement_across_restarts() -> io::Res
 }
 
 #[test]
+fn a_restored_case_sends_no_answer_until_it_is_checked() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let stores = crate::stores::tests::open(data.path(), 1)?;
+    let (case, _) = crate::stores::tests::enter(&stores, 7, false)?;
+    let room = Mailroom::new(stores.inbox, stores.letters, stores.sent);
+    room.inbox
+        .update(case, |case| case.hold_for_check(MONDAY))?;
+    assert!(!post_answer(&room, case, 1)?);
+    room.inbox.update(case, |case| case.restored_from = None)?;
+    assert!(post_answer(&room, case, 1)?);
+    Ok(())
+}
+
+#[test]
 fn forged_automatic_and_repeated_mail_gets_no_acknowledgement() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);

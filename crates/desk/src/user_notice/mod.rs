@@ -5,6 +5,7 @@
 mod findings;
 mod lost;
 mod record;
+pub(super) mod restored;
 mod same_case;
 #[cfg(test)]
 mod tests;
@@ -161,6 +162,10 @@ impl Desk {
                 .then_some(id)
         });
         for id in extended {
+            // A restored case may have missed a longer extension, which its own would replace.
+            if self.inbox.is_case_unchecked(id) {
+                continue;
+            }
             if self.send_extension(id).await.is_err() {
                 tracing::warn!("cannot tell the vaults of an extended secrecy");
             }
@@ -321,6 +326,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<NoticeCas
     case.due = (arrival.notice_due(desk.config.notice_time(), now)).map(Into::into);
     case.secret_until = arrival.secret_until().map(Into::into);
     case.extensions.clone_from(&record.extensions);
+    case.restored_from = arrival.restored_from.map(Into::into);
     case.can_confirm = arrival.confirmable(now).is_ok();
     case.waiting = count(record.waiting().len());
     case.delivered = count(reported(Some(true)));

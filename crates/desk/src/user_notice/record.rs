@@ -19,6 +19,7 @@ use serde::{Deserialize, Serialize};
 
 use super::findings::{Disclosure, Findings, Users};
 use super::lost::DisclosureCopy;
+use super::restored::unchecked;
 use crate::inbox::Arrival;
 
 /// The maximum number of extensions of one order: one a month for twenty years.
@@ -208,6 +209,7 @@ impl Arrival {
         let disclosed = self.findings().and_then(|it| it.disclosed.as_ref());
         match (self.notice_stage(now), disclosed) {
             (NoticeStage::Secret, _) => Err(secret()),
+            _ if self.restored_from.is_some() => Err(unchecked()),
             _ if self.findings().is_some_and(|it| it.is_mixed) => {
                 let reason = "the case has several orders: tell each one's users yourself, and \
                               state `notice-settled`";

@@ -78,6 +78,14 @@ impl Inbox {
         replies > 0
     }
 
+    /// Returns whether any arrival of the case was restored, and has not been checked.
+    pub(super) fn is_case_unchecked(&self, id: Digest) -> bool {
+        self.whole_case(id).into_iter().any(|id| {
+            self.get(id)
+                .is_some_and(|arrival| arrival.restored_from.is_some())
+        })
+    }
+
     /// Returns the oldest confirmations whose notices the backend may see now.
     pub(super) fn offered(&self, now: Timestamp) -> Vec<Confirmation> {
         let mut confirmed = self.collect(|id, arrival| Some((id, arrival.offered(now)?.clone())));

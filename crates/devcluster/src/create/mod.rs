@@ -189,6 +189,7 @@ pub(super) fn desk(ports: Ports) -> DeskConfig {
         console: None,
         mail: None,
         notices: None,
+        backup: None,
         log: log(),
     }
 }

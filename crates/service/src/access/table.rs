@@ -76,6 +76,7 @@ table! {
     "POST /v1/arrivals/{arrival}/notice", Clerk, Jurisdiction, "confirm-notice";
     "POST /v1/arrivals/{arrival}/secrecy", Program | Clerk, Jurisdiction, "extend-secrecy";
     "POST /v1/arrivals/{arrival}/secrecy/cancellation", Clerk, Jurisdiction, "cancel-extension";
+    "POST /v1/arrivals/{arrival}/checked", Clerk, Jurisdiction, "check-restored";
     "GET /v1/user-notices", Program | Backend, Always, "fetch-notices";
     "POST /v1/user-notices/{notice}/delivery", Program | Backend, Always, "report-notice";
     "GET /v1/arrivals/{arrival}/letter", Clerk, Always;

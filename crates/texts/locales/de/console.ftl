@@ -305,6 +305,8 @@ case_mail-discard = Verwerfen
 case_mail-noted = Von der Liste nehmen
 case_mail-unread = Eine E-Mail zu diesem Vorgang ist ungelesen und kann die Anordnung berichtigen oder zurücknehmen. Daten werden erst geöffnet oder versandt, wenn sie gelesen und von der Liste genommen ist.
 case_mail-held-back = Die Daten werden zurückgehalten
+case_mail-restored-checked = Ich habe diesen Vorgang geprüft
+case_mail-restored = Dieser Vorgang wurde aus der Sicherung vom { $time } wiederhergestellt, und alles Spätere fehlt. Suchen Sie im Postfach und in der Post nach einer längeren Geheimhaltung, einer Berichtigung oder einer Rücknahme, und klären Sie, ob die Antwort schon versandt ist. Bis zur Prüfung des Vorgangs geht keine Mitteilung und keine Antwort hinaus.
 case_mail-to-case = Vorgang öffnen
 case_mail-correspondence = E-Mails
 case_mail-column-e-mail = Nachricht
@@ -1690,6 +1692,7 @@ service_error-unusable-certificate = Das Zertifikat der Behörde ist nicht verwe
 
 service_error-code-mailed-before = Diese E-Mail wurde schon gesendet und ging nicht noch einmal hinaus. Die Seite des Vorgangs zeigt sie.
 service_error-code-other-address = Der Eintrag der Behörde im Register hat sich geändert, daher wurde nichts gesendet. Öffnen Sie den Vorgang erneut.
+service_error-code-restored = Dieser Vorgang wurde aus einer Sicherung wiederhergestellt, daher wurde nichts gesendet. Prüfen Sie ihn zuerst auf der Seite „Der ganze Fall“.
 service_error-code-secret-notice = Die Anordnung ist noch geheim, daher darf niemand den Nutzer unterrichten. Es wurde nichts geändert.
 service_error-code-not-due-notice = Der Vorgang hat sich geändert, oder seine Mitteilung ist schon bestätigt. Öffnen Sie die Seite erneut.
 service_error-code-vaults-not-told = Die Änderung der Geheimhaltung ist vermerkt, hat die Server aber nicht erreicht. Sie wird stündlich erneut gesendet.

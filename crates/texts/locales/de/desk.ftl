@@ -21,3 +21,7 @@ cover-with-passphrase =
 ## outgoing: The subject of an e-mail.
 
 outgoing-our-case = Unser Zeichen
+
+## restore: The basis of an extended secrecy that a backup lacked.
+
+restore-longer-secrecy = Nach der Wiederherstellung der Eingangsstelle auf den Servern gefunden

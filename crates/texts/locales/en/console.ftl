@@ -401,6 +401,11 @@ case_mail-discard = Discard
 case_mail-noted = Take off the list
 case_mail-unread = An e-mail about this case is unread, and may correct or withdraw the order. No records are opened or sent until a clerk has read it and taken it off the list.
 case_mail-held-back = The records are held back
+case_mail-restored-checked = I have checked this case
+
+# Values: $time
+case_mail-restored = This case was restored from the backup of { $time }, and anything later is missing. Look in the mailbox and the post for a longer secrecy, a correction or a withdrawal, and find out whether the answer has been sent. No notice or answer goes out until a clerk has checked the case.
+
 case_mail-to-case = Open the case
 case_mail-correspondence = E-mails
 case_mail-column-e-mail = E-mail
@@ -2001,6 +2006,7 @@ service_error-unusable-certificate = The authority's certificate cannot be used,
 
 service_error-code-mailed-before = This e-mail has been sent before, and was not sent again. The case's page shows it.
 service_error-code-other-address = The authority's entry in the register has changed, so nothing was sent. Open the case again.
+service_error-code-restored = This case was restored from a backup, so nothing was sent. Check it on the page “The whole case” first.
 service_error-code-secret-notice = The order is still secret, so nobody may tell the user. Nothing was changed.
 service_error-code-not-due-notice = The case has changed, or its notice has been confirmed already. Open the page again.
 service_error-code-vaults-not-told = The desk has recorded the change of secrecy, but could not tell the vaults. It tries again every hour.

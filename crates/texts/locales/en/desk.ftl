@@ -22,3 +22,7 @@ cover-with-passphrase =
 ## outgoing: The subject of an e-mail.
 
 outgoing-our-case = Our case
+
+## restore: The basis of an extended secrecy that a backup lacked.
+
+restore-longer-secrecy = Found in the vaults after the desk was restored

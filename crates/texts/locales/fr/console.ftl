@@ -301,6 +301,8 @@ case_mail-discard = Supprimer
 case_mail-noted = Retirer de la liste
 case_mail-unread = Un courriel sur ce dossier n'a pas été lu, et peut corriger ou retirer la demande. Aucune donnée n'est ouverte ni envoyée avant qu'il ait été lu et retiré de la liste.
 case_mail-held-back = Les données sont retenues
+case_mail-restored-checked = J'ai vérifié ce dossier
+case_mail-restored = Ce dossier a été restauré à partir de la sauvegarde du { $time }, et tout ce qui a suivi manque. Cherchez dans la messagerie et le courrier une prolongation du secret, une correction ou un retrait, et vérifiez si la réponse a été envoyée. Aucun avis ni aucune réponse ne part avant la vérification du dossier.
 case_mail-to-case = Ouvrir le dossier
 case_mail-correspondence = Courriels
 case_mail-column-e-mail = Courriel
@@ -1686,6 +1688,7 @@ service_error-unusable-certificate = Le certificat de l'autorité est inutilisab
 
 service_error-code-mailed-before = Ce courriel a déjà été envoyé, et n'a pas été renvoyé. La page du dossier l'indique.
 service_error-code-other-address = L'inscription de l'autorité au registre a changé, et rien n'a été envoyé. Rouvrez le dossier.
+service_error-code-restored = Ce dossier a été restauré à partir d'une sauvegarde, et rien n'a été envoyé. Vérifiez-le d'abord sur la page « Le dossier complet ».
 service_error-code-secret-notice = L'injonction est encore secrète, et personne ne peut informer l'utilisateur. Rien n'a été modifié.
 service_error-code-not-due-notice = Le dossier a changé, ou son avis a déjà été confirmé. Rouvrez la page.
 service_error-code-vaults-not-told = Le bureau a enregistré la modification du secret, mais n'a pas pu la transmettre aux serveurs. Il réessaie toutes les heures.

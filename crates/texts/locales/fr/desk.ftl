@@ -21,3 +21,7 @@ cover-with-passphrase =
 ## outgoing: The subject of an e-mail.
 
 outgoing-our-case = Notre dossier
+
+## restore: The basis of an extended secrecy that a backup lacked.
+
+restore-longer-secrecy = Retrouvée sur les serveurs après la restauration du bureau

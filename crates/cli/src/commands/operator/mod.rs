@@ -10,6 +10,7 @@ pub mod freeze;
 pub mod jurisdiction;
 pub mod policy;
 pub mod recover;
+pub mod restore_desk;
 pub mod revoke;
 mod signers;
 pub mod snapshot;
@@ -31,6 +32,7 @@ use freeze::FreezeOptions;
 use jurisdiction::JurisdictionVerb;
 use policy::PolicyVerb;
 use recover::RecoverArguments;
+use restore_desk::RestoreDeskOptions;
 use revoke::RevokeVerb;
 use snapshot::SnapshotVerb;
 use theft::TheftOptions;
@@ -81,6 +83,8 @@ pub enum OperatorVerb {
     Snapshot(SnapshotVerb),
     /// Make a stopped survivor the only voter of groups that have lost their quorum, offline.
     Recover(RecoverArguments),
+    /// Give a stopped desk the cases from its backup, or only verify that backup.
+    RestoreDesk(RestoreDeskOptions),
     /// Check a service on this machine: files, certificate, ports, disk, clock, log, peers.
     Diagnose(DiagnoseOptions),
     /// Run a test order from record to receipt on the live cluster, and publish how long it took.
@@ -110,6 +114,7 @@ pub(super) fn run(verb: &OperatorVerb, global: &GlobalOptions) -> Result<(), Fai
         OperatorVerb::Signers { code: jurisdiction } => signers::run(*jurisdiction, global),
         OperatorVerb::Snapshot(verb) => snapshot::run(verb, global),
         OperatorVerb::Recover(options) => recover::run(options, global.output()),
+        OperatorVerb::RestoreDesk(options) => restore_desk::run(options, global.output()),
         OperatorVerb::Diagnose(options) => diagnose::diagnose(options, global.output()),
         OperatorVerb::Drill(options) => drill::run(options, global.output()),
         OperatorVerb::Debug(options) => diagnose::debug(options, global),

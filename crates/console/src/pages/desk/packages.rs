@@ -166,7 +166,7 @@ pub(super) async fn open_records(visit: &Visit, asked: &ToOpen) -> Result<Respon
         jurisdiction: asked.jurisdiction,
         request: asked.request,
     };
-    if let Some(refusal) = mailbox::refuse_while_unread(visit, &of).await? {
+    if let Some(refusal) = mailbox::refuse_while_held_back(visit, &of).await? {
         return Ok(refusal);
     }
     let _: PackageList = upstream.post(&visit.person, "/v1/packages", asked).await?;

@@ -12,6 +12,7 @@ use bailiwick_service::clock;
 use bailiwick_types::Digest;
 use serde::Deserialize;
 
+use super::restored;
 use super::sheet::{Part, Sheet, link};
 use crate::page_error::PageError;
 use crate::pages::case::facts::{Value, instant};
@@ -127,28 +128,35 @@ pub(super) async fn sort(
     Ok(Redirect::to(&visit.console.address(&next)).into_response())
 }
 
-/// Returns whether an e-mail about a request's order is unread.
-pub(super) async fn has_unread(visit: &Visit, of: &OfRequest) -> Result<bool, PageError> {
-    let kept = kept_order(visit, of).await?;
-    Ok(kept.is_some_and(|kept| kept.has_unread_mail == Some(true)))
+/// Adds the reasons for which a request's records are held back, each with its remedy. Returns
+/// whether there is any.
+pub(super) async fn add_obstacles(
+    visit: &Visit,
+    sheet: &mut Sheet,
+    of: &OfRequest,
+) -> Result<bool, PageError> {
+    let Some(kept) = kept_order(visit, of).await? else {
+        return Ok(false);
+    };
+    let has_unread = kept.has_unread_mail == Some(true);
+    if has_unread {
+        sheet.note(visit.say(w::UNREAD));
+        sheet.add(Part::Links(vec![link(visit, "/mail", visit.say(w::SORT))]));
+    }
+    if let Some(taken_at) = kept.restored_from {
+        restored::add_check(visit, sheet, kept.arrival, taken_at);
+    }
+    Ok(has_unread || kept.restored_from.is_some())
 }
 
-/// Says that an e-mail about the case is unread, and leads to it.
-pub(super) fn warn_of_unread(visit: &Visit, sheet: &mut Sheet) {
-    sheet.note(visit.say(w::UNREAD));
-    sheet.add(Part::Links(vec![link(visit, "/mail", visit.say(w::SORT))]));
-}
-
-/// Returns the page that a clerk gets in place of a request's records while an e-mail about its order is unread.
-pub(in crate::pages::desk) async fn refuse_while_unread(
+/// Returns the page that a clerk gets in place of a request's records while they are held back.
+pub(in crate::pages::desk) async fn refuse_while_held_back(
     visit: &Visit,
     of: &OfRequest,
 ) -> Result<Option<Response>, PageError> {
-    Ok(has_unread(visit, of).await?.then(|| {
-        let mut sheet = Sheet::below(visit, w::HELD_BACK, "/");
-        warn_of_unread(visit, &mut sheet);
-        (StatusCode::CONFLICT, sheet.show()).into_response()
-    }))
+    let mut sheet = Sheet::below(visit, w::HELD_BACK, "/");
+    let is_held_back = add_obstacles(visit, &mut sheet, of).await?;
+    Ok(is_held_back.then(|| (StatusCode::CONFLICT, sheet.show()).into_response()))
 }
 
 /// Describes all e-mails to be sorted as one arrival, for a row of the task list. Returns `None` if

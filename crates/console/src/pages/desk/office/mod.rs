@@ -24,6 +24,7 @@ mod order_case;
 mod register;
 pub(crate) mod reminders;
 mod report;
+mod restored;
 mod search;
 mod sheet;
 mod signing;
@@ -89,6 +90,7 @@ pub(super) fn routes() -> Router<Arc<Console>> {
                 .layer(DefaultBodyLimit::max(DISCARDED)),
         )
         .route("/orders/{order}/secrecy", post(user_notice::change_secrecy))
+        .route("/orders/{order}/checked", post(restored::check))
         .route("/orders/{order}/mail", post(case_mail::send))
         .route(
             "/orders/{order}/waiting",

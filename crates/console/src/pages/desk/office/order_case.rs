@@ -155,9 +155,7 @@ pub(super) async fn show(
         name: visit.say(if is_sent { cases::ANSWER_SENT } else { name }),
         meaning: visit.say(meaning),
     });
-    if mailbox::has_unread(&visit, &case_mail::first_request(&case)?).await? {
-        mailbox::warn_of_unread(&visit, &mut sheet);
-    }
+    mailbox::add_obstacles(&visit, &mut sheet, &case_mail::first_request(&case)?).await?;
     sheet.subheading(visit.say(w::PARTS));
     let columns = [
         w::PART,
@@ -259,7 +257,7 @@ pub(super) async fn download(
     let (case, outline) = read(&visit, id, language).await?;
     if outline.opened().next().is_some()
         && let Some(refusal) =
-            mailbox::refuse_while_unread(&visit, &case_mail::first_request(&case)?).await?
+            mailbox::refuse_while_held_back(&visit, &case_mail::first_request(&case)?).await?
     {
         return Ok(refusal);
     }

@@ -14,6 +14,7 @@ use bailiwick_api::moment::Moment;
 use bailiwick_types::{Digest, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
+use super::restored;
 use super::sheet::{Form, FormInput, Link, NO_HINT, Part, Row, Sheet};
 use crate::moments;
 use crate::page_error::PageError;
@@ -213,6 +214,9 @@ async fn page(visit: &Visit, id: Digest, typed: &FormInput) -> Result<Response, 
         name: visit.say(name),
         meaning: visit.say(meaning),
     });
+    if let Some(taken_at) = notice.restored_from {
+        restored::add_check(visit, &mut sheet, id, taken_at);
+    }
     if notice.stopped > 0 {
         sheet.note(visit.say(w::STOPPED));
     }

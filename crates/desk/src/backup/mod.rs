@@ -1,0 +1,90 @@
+//! The desk's own backup, which is a folder with one complete copy for each day. The desk keeps
+//! today's copy up to date. docs/operators/desk-backup.md explains how it is used.
+//!
+//! ```text
+//! owner           a random id, which the data folder of the desk that writes here has too
+//! <day>/state     all cases and lists, as JSON; it is written after the originals that it names
+//! <day>/<name>    one file that an authority has sent
+//! ```
+//!
+//! # Security
+//! Every file but `owner` is encrypted and authenticated like a part of the vaults' backups, so the
+//! desk cannot read its own backup. No key of the desk is in it. An original's name is a keyed hash.
+
+mod restore;
+#[cfg(test)]
+mod tests;
+mod writer;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::path::Path;
+
+use bailiwick_report::yearly::RequestFacts;
+use bailiwick_service::backup_key::{PartPlace, WriterKey};
+use bailiwick_service::files;
+use bailiwick_types::{Digest, RequestId, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use crate::inbox::Arrival;
+use crate::letters_due::RequestKey;
+use crate::sent::SentReply;
+
+pub use restore::DeskBackup;
+pub(crate) use writer::{BackupHealth, keep_writing};
+
+/// The newest version of [`State`]. It is the first byte of the file's plaintext, and the time of
+/// the copy follows it.
+const VERSION: u8 = 1;
+const STATE: &str = "state";
+const OWNER: &str = "owner";
+/// The name of the data folder's copy of [`OWNER`].
+const OWN_ID: &str = "backup-owner";
+
+/// Everything that a desk knows, except for the originals.
+#[derive(Serialize, Deserialize)]
+struct State {
+    arrivals: BTreeMap<Digest, Arrival>,
+    letters: BTreeSet<RequestKey>,
+    sent: Vec<SentReply>,
+    book_began_at: Timestamp,
+    book: BTreeMap<RequestId, RequestFacts>,
+}
+
+/// Returns the day of a time in UTC, such as `2027-01-31`.
+fn day_of(time: Timestamp) -> String {
+    time.to_string()[..10].to_owned()
+}
+
+/// Lists the days in a backup's folder, the oldest first. Not all of them need be complete.
+fn days(folder: &Path) -> io::Result<Vec<String>> {
+    let mut days: Vec<String> = files::entries(folder)?
+        .iter()
+        .filter_map(|path| Some(path.file_name()?.to_str()?.to_owned()))
+        .filter(|name| Timestamp::parse_rfc3339(&format!("{name}T00:00:00Z")).is_ok())
+        .collect();
+    days.sort();
+    Ok(days)
+}
+
+/// Returns the newest day with a complete copy. A day in the future is left from a wrong clock.
+fn newest_day(folder: &Path, now: Timestamp) -> io::Result<Option<String>> {
+    let today = day_of(now);
+    Ok(days(folder)?
+        .into_iter()
+        .rfind(|day| *day <= today && folder.join(day).join(STATE).exists()))
+}
+
+fn original_name(key: &WriterKey, arrival: Digest, file: &Digest) -> String {
+    key.tag(format!("desk original {arrival} {file}").as_bytes())
+        .to_string()
+}
+
+/// Returns the place that binds a file's encryption to its name.
+fn place(name: &str) -> PartPlace<'_> {
+    PartPlace {
+        object: name,
+        number: 0,
+        is_last: true,
+    }
+}

@@ -1,0 +1,163 @@
+//! Reads a desk's backup, and adds to a data folder what that lacks.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, ensure};
+use bailiwick_service::backup_key::BackupKey;
+use bailiwick_service::data_lock::DataLock;
+use bailiwick_service::{files, service};
+use bailiwick_types::{Digest, Timestamp};
+
+use super::{OWN_ID, OWNER, STATE, State, VERSION, days, newest_day, original_name, place};
+use crate::inbox::Inbox;
+use crate::letters_due::RequestKey;
+use crate::order_book::OrderBook;
+use crate::stores::Stores;
+use crate::{DeskConfig, custodies, inbox};
+
+/// One day's copy in a desk's backup.
+pub struct DeskBackup {
+    folder: PathBuf,
+    key: BackupKey,
+    /// All days in the folder. Any of them can supply an original.
+    days: Vec<String>,
+    taken_at: Timestamp,
+    state: State,
+}
+
+impl DeskBackup {
+    /// Decrypts the copy of `day`, such as `2027-01-31`, or else the newest one.
+    ///
+    /// # Errors
+    /// Fails if there is no such copy, if it is damaged, or if another key or a later release wrote it.
+    pub fn open(
+        folder: &Path,
+        key: BackupKey,
+        day: Option<String>,
+        now: Timestamp,
+    ) -> anyhow::Result<Self> {
+        let days = days(folder).with_context(|| format!("cannot read {}", folder.display()))?;
+        let day = day
+            .or(newest_day(folder, now)?)
+            .with_context(|| format!("{} has no backup of a desk", folder.display()))?;
+        let path = folder.join(day).join(STATE);
+        let sealed =
+            std::fs::read(&path).with_context(|| format!("cannot read {}", path.display()))?;
+        let plaintext = key
+            .open(place(STATE), &sealed)
+            .with_context(|| format!("{} is damaged, or belongs to another key", path.display()))?;
+        let (&[version, time @ ..], json) = plaintext
+            .split_first_chunk::<9>()
+            .context("the copy has no header")?;
+        ensure!(
+            version <= VERSION,
+            "{} has format version {version}, but this program reads only versions up to {VERSION}",
+            path.display()
+        );
+        Ok(Self {
+            folder: folder.to_owned(),
+            key,
+            days,
+            taken_at: Timestamp(u64::from_be_bytes(time)),
+            state: serde_json::from_slice(json)?,
+        })
+    }
+
+    /// Returns the time at which the copy was written. The desk's later changes are missing.
+    pub fn taken_at(&self) -> Timestamp {
+        self.taken_at
+    }
+
+    /// Returns the number of the copy's cases and e-mails.
+    pub fn arrivals(&self) -> usize {
+        self.state.arrivals.len()
+    }
+
+    /// Decrypts every original, and returns the arrivals of which one is missing or damaged.
+    pub fn incomplete_arrivals(&self) -> Vec<Digest> {
+        self.state
+            .arrivals
+            .iter()
+            .filter(|(id, arrival)| {
+                arrival
+                    .files
+                    .iter()
+                    .any(|file| self.original(**id, file).is_none())
+            })
+            .map(|(id, _)| *id)
+            .collect()
+    }
+
+    fn original(&self, arrival: Digest, file: &Digest) -> Option<Vec<u8>> {
+        let name = original_name(self.key.writer(), arrival, file);
+        self.days.iter().rev().find_map(|day| {
+            let sealed = std::fs::read(self.folder.join(day).join(&name)).ok()?;
+            self.key.open(place(&name), &sealed)
+        })
+    }
+
+    /// Adds to a stopped desk the arrivals and originals that it lacks or cannot read, encrypted under
+    /// its present keys. Returns the number of added arrivals. An interrupted call can be repeated.
+    ///
+    /// # Errors
+    /// Fails if the desk is running, or if its keys or its data folder cannot be used.
+    pub fn restore(&self, config: &DeskConfig, now: Timestamp) -> anyhow::Result<usize> {
+        service::prepare_data(&config.data)?;
+        let _lock = DataLock::take(&config.data)?;
+        self.restore_into(&config.data, inbox(config, &custodies(config)?)?, now)
+    }
+
+    pub(super) fn restore_into(
+        &self,
+        data: &Path,
+        inbox: Inbox,
+        now: Timestamp,
+    ) -> anyhow::Result<usize> {
+        self.restore_book(data, now)?;
+        let stores = Stores::open(data, inbox, now)?;
+        self.restore_lists(&stores)?;
+        let mut added = 0;
+        for (id, arrival) in &self.state.arrivals {
+            let mut arrival = arrival.clone();
+            arrival.hold_for_check(self.taken_at);
+            let is_added = stores
+                .inbox
+                .add_missing(*id, &arrival, |file| self.original(*id, file))?;
+            added += usize::from(is_added);
+        }
+        if let Some(owner) = files::optional(std::fs::read(self.folder.join(OWNER)))? {
+            files::replace(&data.join(OWN_ID), &owner)?;
+        }
+        Ok(added)
+    }
+
+    /// The desk reads the requests since the backup from the vaults, so the book is complete again.
+    fn restore_book(&self, data: &Path, now: Timestamp) -> anyhow::Result<()> {
+        let mut book = OrderBook::open(data, now)?;
+        book.began_at = book.began_at.min(self.state.book_began_at);
+        Ok(book.change(now, |requests| {
+            for (id, facts) in &self.state.book {
+                requests.entry(*id).or_insert_with(|| facts.clone());
+            }
+        })?)
+    }
+
+    /// For a case that the desk still has, its own lists are newer than the backup's.
+    fn restore_lists(&self, stores: &Stores) -> anyhow::Result<()> {
+        let is_lost = |request: &RequestKey| {
+            stores.inbox.of_request(request.0, request.1).is_none()
+                && stores.sent.get(*request).is_none()
+                && !stores.letters.has(request.0, request.1)
+        };
+        let letters = self.state.letters.iter().copied().filter(is_lost).collect();
+        let sent: Vec<_> = self
+            .state
+            .sent
+            .iter()
+            .filter(|(request, _)| is_lost(request))
+            .cloned()
+            .collect();
+        stores.letters.add_missing(letters)?;
+        Ok(stores.sent.add_missing(sent)?)
+    }
+}

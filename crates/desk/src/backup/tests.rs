@@ -1,0 +1,168 @@
+//! Writes backups of a desk, loses its data, and restores them.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use bailiwick_envelope::sha256;
+use bailiwick_service::backup_key::{self, BackupKey};
+use bailiwick_threshold::DecapsulationKey;
+use tempfile::TempDir;
+
+use super::writer::Writer;
+use super::*;
+use crate::config::DeskBackupSection;
+use crate::inbox::Inbox;
+use crate::stores::Stores;
+use crate::stores::tests::{MONDAY, enter, open};
+
+const DAY: Duration = Duration::from_secs(86_400);
+
+/// A backup's folder and keys, and the data folders `old` and `new`.
+struct Site(TempDir);
+
+impl Site {
+    fn new() -> anyhow::Result<Self> {
+        let site = Self(tempfile::tempdir()?);
+        for folder in ["backup", "old", "new"] {
+            std::fs::create_dir(site.path(folder))?;
+        }
+        backup_key::generate(&site.path("desk.key"))?;
+        Ok(site)
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.0.path().join(name)
+    }
+
+    fn writer(&self, data: &str, stores: &Stores) -> Writer {
+        let section = DeskBackupSection {
+            key: self.path("desk.writer"),
+            folder: self.path("backup"),
+            every_seconds: 60,
+            keep_days: 2,
+        };
+        Writer::new(section, self.path(data), stores.clone())
+    }
+
+    fn backup(&self, now: Timestamp) -> anyhow::Result<DeskBackup> {
+        let key = BackupKey::read(&self.path("desk.key"))?;
+        DeskBackup::open(&self.path("backup"), key, None, now)
+    }
+
+    fn restore(&self, data: &str, key: u8) -> anyhow::Result<usize> {
+        let keys = vec![DecapsulationKey::from_bytes(&[key; 32])];
+        let inbox = Inbox::open(&self.path(data), keys, u64::MAX)?;
+        let now = MONDAY.plus(DAY);
+        self.backup(now)?.restore_into(&self.path(data), inbox, now)
+    }
+}
+
+#[test]
+fn a_desk_with_other_keys_gets_every_case_and_duty_back() -> anyhow::Result<()> {
+    let site = Site::new()?;
+    let old = open(&site.path("old"), 1)?;
+    let mut writer = site.writer("old", &old);
+    let (_, answered) = enter(&old, 1, true)?;
+    writer.update(MONDAY)?;
+    let (case, due) = enter(&old, 2, false)?;
+    writer.update(MONDAY)?;
+    for file in files::entries(&site.path("backup").join(day_of(MONDAY)))? {
+        assert!(!String::from_utf8_lossy(&std::fs::read(file)?).contains("order"));
+    }
+
+    // The new desk is started too early, and must leave the backup alone.
+    let early = open(&site.path("new"), 2)?;
+    let refused = site
+        .writer("new", &early)
+        .update(MONDAY)
+        .expect_err("a foreign folder");
+    assert!(format!("{refused:#}").contains("restore-desk"));
+
+    assert_eq!((site.restore("new", 2)?, site.restore("new", 2)?), (2, 0));
+    let new = open(&site.path("new"), 2)?;
+    assert_eq!(new.letters.all(), [due].into());
+    assert_eq!(new.sent.get(answered), old.sent.get(answered));
+    assert_eq!(*new.order_book.lock(), *old.order_book.lock());
+    assert_eq!(new.inbox.file(case, &sha256(b"order 2"))?, b"order 2");
+    assert_eq!(
+        new.inbox
+            .measure(|case| case.restored_from == Some(MONDAY))
+            .0,
+        2
+    );
+    site.writer("new", &new).update(MONDAY)
+}
+
+#[test]
+fn a_restore_mends_damage_and_keeps_newer_work() -> anyhow::Result<()> {
+    let site = Site::new()?;
+    let old = open(&site.path("old"), 1)?;
+    let (damaged, _) = enter(&old, 1, false)?;
+    let (sound, settled) = enter(&old, 2, false)?;
+    let mut writer = site.writer("old", &old);
+    writer.update(MONDAY)?;
+    old.letters.settle(settled.0, settled.1)?;
+    std::fs::write(site.path(&format!("old/inbox/{sound}/0")), "?")?;
+    let refused = writer
+        .update(MONDAY.plus(DAY))
+        .expect_err("a damaged original");
+    assert!(format!("{refused:#}").contains("lacks 1 originals"));
+    std::fs::write(site.path(&format!("old/inbox/{damaged}/case")), "?")?;
+
+    assert_eq!(site.restore("old", 1)?, 1);
+    let mended = open(&site.path("old"), 1)?;
+    assert_eq!(
+        (mended.inbox.unreadable, mended.letters.all().len()),
+        (0, 1)
+    );
+    let is_held = |id| {
+        mended
+            .inbox
+            .get(id)
+            .map(|case| case.restored_from.is_some())
+    };
+    assert_eq!([damaged, sound].map(is_held), [Some(true), Some(false)]);
+
+    std::fs::remove_dir_all(site.path("backup").join(day_of(MONDAY)))?;
+    assert_eq!(
+        site.backup(MONDAY.plus(DAY))?.incomplete_arrivals(),
+        [sound]
+    );
+    Ok(())
+}
+
+#[test]
+fn copies_expire_except_for_the_last() -> anyhow::Result<()> {
+    let site = Site::new()?;
+    let mut writer = site.writer("old", &open(&site.path("old"), 1)?);
+    let time = |day: u32| MONDAY.plus(DAY * day);
+    for (today, kept) in [
+        (0, &[0][..]),
+        (1, &[0, 1]),
+        (2, &[1, 2]),
+        (9, &[2, 9]),
+        (9, &[9]),
+    ] {
+        writer.update(time(today))?;
+        let kept: Vec<String> = kept.iter().map(|day| day_of(time(*day))).collect();
+        assert_eq!(days(&site.path("backup"))?, kept);
+    }
+    writer.update(time(3))?;
+    assert_eq!(
+        site.backup(time(4))?.taken_at(),
+        time(3),
+        "the clock was ahead"
+    );
+    Ok(())
+}
+
+#[test]
+fn a_key_of_the_vaults_is_refused() -> anyhow::Result<()> {
+    let site = Site::new()?;
+    let path = backup_key::generate_for_region(&site.path("vaults.key"), &"eu".parse()?)?;
+    std::fs::rename(path, site.path("desk.writer"))?;
+    let mut writer = site.writer("old", &open(&site.path("old"), 1)?);
+    let refused = writer.update(MONDAY).expect_err("a region's key");
+    assert!(refused.to_string().contains("a key of the vaults"));
+    Ok(())
+}

@@ -1,0 +1,194 @@
+//! Writes the desk's backup, and deletes its expired copies.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, ensure};
+use bailiwick_envelope::sha256;
+use bailiwick_service::backup_key::WriterKey;
+use bailiwick_service::{clock, files};
+use bailiwick_types::{Digest, Timestamp};
+
+use super::{OWN_ID, OWNER, STATE, State, VERSION, day_of, days, newest_day, original_name, place};
+use crate::config::DeskBackupSection;
+use crate::stores::Stores;
+
+const DAY: Duration = Duration::from_secs(86_400);
+/// How long one update may take. The first of a day copies the whole inbox.
+const PATIENCE: Duration = Duration::from_secs(3600);
+
+/// The state of the backup, for the desk's health.
+#[derive(Default)]
+pub(crate) struct BackupHealth {
+    /// The start of the update that is in progress.
+    busy_since: Option<Instant>,
+    /// The reason that the last update failed.
+    failure: Option<String>,
+}
+
+impl BackupHealth {
+    pub(crate) fn fault(&self) -> Option<String> {
+        if self
+            .busy_since
+            .is_some_and(|start| start.elapsed() > PATIENCE)
+        {
+            return Some("backup: an update has taken more than an hour".to_owned());
+        }
+        self.failure.clone()
+    }
+}
+
+/// Keeps the backup of one data folder.
+pub(super) struct Writer {
+    section: DeskBackupSection,
+    data: PathBuf,
+    stores: Stores,
+    /// The day and the digest of the last state that was written with all its originals.
+    written: Option<(String, Digest)>,
+}
+
+/// Updates the backup for as long as the desk runs.
+pub(crate) async fn keep_writing(
+    section: DeskBackupSection,
+    data: PathBuf,
+    stores: Stores,
+    health: Arc<Mutex<BackupHealth>>,
+) {
+    let pause = Duration::from_secs(section.every_seconds.into());
+    let mut writer = Writer::new(section, data, stores);
+    let lock = || health.lock().unwrap_or_else(PoisonError::into_inner);
+    loop {
+        lock().busy_since = Some(Instant::now());
+        let update = tokio::task::spawn_blocking(move || (writer.update(clock::now()), writer));
+        let Ok((outcome, returned)) = update.await else {
+            return;
+        };
+        writer = returned;
+        let failure = outcome.err().map(|error| format!("backup: {error:#}"));
+        if let Some(failure) = &failure {
+            tracing::error!("{failure}");
+        }
+        *lock() = BackupHealth {
+            busy_since: None,
+            failure,
+        };
+        tokio::time::sleep(pause).await;
+    }
+}
+
+impl Writer {
+    pub(super) fn new(section: DeskBackupSection, data: PathBuf, stores: Stores) -> Self {
+        Self {
+            section,
+            data,
+            stores,
+            written: None,
+        }
+    }
+
+    /// Deletes the expired copies, and brings today's up to date.
+    pub(super) fn update(&mut self, now: Timestamp) -> anyhow::Result<()> {
+        let key = WriterKey::read(&self.section.key)?;
+        ensure!(
+            key.region().is_none(),
+            "{} is a key of the vaults: make one for the desk, without --region",
+            self.section.key.display()
+        );
+        let folder = self.section.folder.clone();
+        self.claim_folder()
+            .and_then(|()| self.expire(now))
+            .and_then(|()| self.copy(&key, now))
+            .with_context(|| folder.display().to_string())
+    }
+
+    /// Keeps a new and empty desk from replacing the backup that it should be restored from.
+    fn claim_folder(&self) -> anyhow::Result<()> {
+        let (own_path, owner_path) = (self.data.join(OWN_ID), self.section.folder.join(OWNER));
+        let own = files::optional(std::fs::read(&own_path))?;
+        if let Some(owner) = files::optional(std::fs::read(&owner_path))? {
+            ensure!(
+                own == Some(owner),
+                "it has the backup of another data folder: run `bailiwick operator restore-desk`, \
+                 or choose an empty folder"
+            );
+            return Ok(());
+        }
+        let id = own.unwrap_or_else(|| hex::encode(bailiwick_random::bytes::<16>()).into_bytes());
+        files::replace(&own_path, &id)?;
+        Ok(files::replace(&owner_path, &id)?)
+    }
+
+    /// The newest complete copy stays, however old it is.
+    fn expire(&self, now: Timestamp) -> anyhow::Result<()> {
+        let folder = &self.section.folder;
+        let last_expired = day_of(now.minus(DAY * u32::from(self.section.keep_days)));
+        let newest = newest_day(folder, now)?;
+        for day in days(folder)? {
+            if day <= last_expired && Some(&day) != newest.as_ref() {
+                std::fs::remove_dir_all(folder.join(day))?;
+            }
+        }
+        Ok(())
+    }
+
+    fn copy(&mut self, key: &WriterKey, now: Timestamp) -> anyhow::Result<()> {
+        let state = self.read_state();
+        let json = serde_json::to_vec(&state)?;
+        let day = day_of(now);
+        let copy = self.section.folder.join(&day);
+        let written = Some((day, sha256(&json)));
+        if self.written == written && copy.join(STATE).exists() {
+            return Ok(());
+        }
+        files::create_private_folder(&copy)?;
+        let unreadable = self.copy_originals(key, &state, &copy)?;
+        let plaintext = [&[VERSION][..], &now.0.to_be_bytes(), &json].concat();
+        files::replace(&copy.join(STATE), &key.seal(place(STATE), &plaintext)?)?;
+        files::sync_parent(&copy)?;
+        ensure!(
+            unreadable == 0,
+            "it lacks {unreadable} originals, which are damaged in the inbox"
+        );
+        self.written = written;
+        Ok(())
+    }
+
+    /// A reply is noted as sent before its letter is settled, so this order misses neither.
+    fn read_state(&self) -> State {
+        let stores = &self.stores;
+        let arrivals = stores.inbox.select(|_| true).into_iter().collect();
+        let letters = stores.letters.all();
+        let sent = stores.sent.all();
+        State {
+            arrivals,
+            letters,
+            sent,
+            book_began_at: stores.order_book.began_at,
+            book: stores.order_book.lock().clone(),
+        }
+    }
+
+    /// Adds the originals that `copy` lacks. Returns the number of those that cannot be read.
+    fn copy_originals(&self, key: &WriterKey, state: &State, copy: &Path) -> anyhow::Result<usize> {
+        let inbox = &self.stores.inbox;
+        let mut unreadable = 0;
+        for (id, arrival) in &state.arrivals {
+            for file in &arrival.files {
+                let name = original_name(key, *id, file);
+                if copy.join(&name).exists() {
+                    continue;
+                }
+                match inbox.file(*id, file) {
+                    Ok(original) => {
+                        files::place(&copy.join(&name), &key.seal(place(&name), &original)?)?;
+                    }
+                    // The arrival may have been deleted in the meantime.
+                    Err(_) => unreadable += usize::from(inbox.get(*id).is_some()),
+                }
+            }
+        }
+        files::sync_folder(copy)?;
+        Ok(unreadable)
+    }
+}

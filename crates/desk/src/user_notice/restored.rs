@@ -1,0 +1,124 @@
+//! Holds a restored case until a clerk has checked it. The backup may lack a longer secrecy, a
+//! correction or a withdrawal that the desk learnt of just before it was lost.
+
+use bailiwick_answer::Language;
+use bailiwick_api::desk::{ExtendSecrecy, Nothing, OfArrival};
+use bailiwick_service::clock;
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_types::{Name, Timestamp};
+
+use super::record::conflict;
+use crate::Desk;
+use crate::inbox::Arrival;
+use crate::texts::restore as text;
+
+/// Returns the refusal to send anything about a case that no clerk has checked.
+pub(crate) fn unchecked() -> Problem {
+    let reason = "the case was restored from a backup: a clerk must check it on the case's page";
+    conflict("arrival", "restored", reason)
+}
+
+impl Arrival {
+    /// Marks an arrival from the backup of `taken_at`, and stops its undelivered notices.
+    pub(crate) fn hold_for_check(&mut self, taken_at: Timestamp) {
+        self.restored_from.get_or_insert(taken_at);
+        self.notice
+            .confirmation
+            .take_if(|confirmed| !confirmed.waiting.is_empty());
+    }
+
+    /// Ends the hold. The desk then sends its extensions to the vaults again, so it first adopts a
+    /// longer secrecy that they know.
+    pub(super) fn note_check(&mut self, by: Name, now: Timestamp) -> Result<(), Problem> {
+        let longer = self
+            .secret_until()
+            .filter(|until| now < *until && Some(*until) > self.notice.extended_until());
+        if let Some(until) = longer
+            && self.restored_from.is_some()
+            && !self.notice.extensions.is_empty()
+        {
+            let order = self.findings().and_then(|found| found.disclosed.as_ref());
+            let language = order.map_or(Language::English, |order| Language::of_state(order.forum));
+            let basis = language.of(text::LONGER_SECRECY).to_owned();
+            self.extend_secrecy(ExtendSecrecy::new(until.into(), basis), by, now)?;
+        }
+        self.restored_from = None;
+        Ok(())
+    }
+}
+
+pub(crate) async fn check(
+    desk: Call<Desk>,
+    asked: OfArrival,
+    _: Nothing,
+) -> Result<Nothing, Problem> {
+    desk.own_case(&desk.caller, asked.arrival)?;
+    desk.refresh_notice(asked.arrival).await?;
+    let by = desk.caller.id.clone();
+    desk.try_update(asked.arrival, move |arrival| {
+        arrival.note_check(by, clock::now())
+    })
+    .await?;
+    Ok(Nothing {})
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use bailiwick_api::desk::{NoticeStage, OfRequest};
+    use bailiwick_testkit::parties::name;
+    use bailiwick_types::Category;
+
+    use super::super::findings::{Disclosure, Findings, Users};
+    use super::*;
+    use crate::stores::tests::{MONDAY, enter, open};
+
+    #[test]
+    fn a_restored_case_tells_nobody_and_shortens_no_secrecy() -> anyhow::Result<()> {
+        let data = tempfile::tempdir()?;
+        let stores = open(data.path(), 1)?;
+        let (id, (jurisdiction, request)) = enter(&stores, 1, true)?;
+        let mut case = stores.inbox.get(id).expect("the case");
+        let mut findings = Findings {
+            entries: 1,
+            is_over: true,
+            unsettled: vec![OfRequest {
+                jurisdiction,
+                request,
+            }],
+            disclosed: Some(Disclosure {
+                forum: jurisdiction,
+                authority: name("court"),
+                reference: String::new(),
+                legal_basis: String::new(),
+                approved_at: MONDAY,
+            }),
+            ..Findings::default()
+        };
+        case.note_findings(findings.clone(), MONDAY);
+        let mut users = Users::default();
+        users
+            .named
+            .insert("ada".to_owned(), [Category::Phone].into());
+        assert!(case.confirm_notice(id, users, name("mila"), MONDAY).is_ok());
+        assert!(case.offered(MONDAY).is_some());
+
+        case.hold_for_check(MONDAY);
+        assert_eq!(case.notice_stage(MONDAY), NoticeStage::Due);
+        assert!(case.offered(MONDAY).is_none() && case.confirmable(MONDAY).is_err());
+        assert!(case.note_check(name("mila"), MONDAY).is_ok());
+        assert!(case.offered(MONDAY).is_none() && case.confirmable(MONDAY).is_ok());
+
+        // The backup has the first extension, and only the vaults have the second.
+        let [first, second] = [1, 2].map(|days| MONDAY.plus(Duration::from_secs(days * 86_400)));
+        let extension = ExtendSecrecy::new(first.into(), "a decision".to_owned());
+        assert!(case.extend_secrecy(extension, name("mila"), MONDAY).is_ok());
+        case.hold_for_check(MONDAY);
+        findings.secret_until = Some(second);
+        case.note_findings(findings, MONDAY);
+        assert!(case.note_check(name("noah"), MONDAY).is_ok());
+        assert_eq!(case.notice.extended_until(), Some(second));
+        Ok(())
+    }
+}
