@@ -43,6 +43,13 @@ impl GroupSpec {
     pub(crate) fn founders(&self) -> impl Iterator<Item = NodeId> {
         self.voters.iter().chain(&self.learners).copied()
     }
+
+    /// Returns whether the maker may create the group although its files are damaged. Other voters
+    /// must be able to show that the group has no data, and the directory is opened with its initial
+    /// voters even after it has begun.
+    pub(crate) fn can_be_created_again(&self) -> bool {
+        self.id != GroupId::DIRECTORY && self.voters.len() > 1
+    }
 }
 
 /// A group's leader as this node knows it.

@@ -338,6 +338,20 @@ impl Host {
     /// # Errors
     /// [`HostError`].
     pub fn ensure_group(&self, spec: GroupSpec) -> BoxFuture<'_, Result<(), HostError>> {
+        self.open_group(spec, false)
+    }
+
+    /// Works like [`Host::ensure_group`] for a group that has begun, and never initialises it. The
+    /// `voters` of `spec` are the initial voters that are still members.
+    ///
+    /// # Errors
+    /// [`HostError`].
+    pub fn join_group(&self, mut spec: GroupSpec) -> BoxFuture<'_, Result<(), HostError>> {
+        let is_first_voter = std::mem::take(&mut spec.voters).contains(&self.node());
+        self.open_group(spec, is_first_voter)
+    }
+
+    fn open_group(&self, spec: GroupSpec, is_late: bool) -> BoxFuture<'_, Result<(), HostError>> {
         Box::pin(async move {
             let _one = self.files_lock.lock().await;
             if self.is_closed() {
@@ -353,6 +367,11 @@ impl Host {
                 Some(group) => group,
                 None => {
                     Box::pin(self.restore_entries(&spec)).await?;
+                    if is_late {
+                        Box::pin(self.join_late(spec.id)).await?;
+                    } else {
+                        Box::pin(self.resume_creation(&spec)).await?;
+                    }
                     let (options, reports) = (&self.options, &self.loss_reports);
                     let group = HostedGroup::start(options, &self.wal, &self.links, reports, &spec);
                     let group = Arc::new(group.await?);
@@ -376,7 +395,7 @@ impl Host {
         // exists.
         let makes = maker.map(MemberId::original) == Some(group.member);
         if !makes
-            || group.machine.is_damaged()
+            || (group.machine.is_damaged() && !spec.can_be_created_again())
             || initialised.map_err(|e| stopped(e.to_string()))?
         {
             return Ok(());

@@ -128,7 +128,7 @@ pub(crate) fn in_log(state: &GroupState, node: NodeId) -> io::Result<Option<Memb
 }
 
 /// Returns whether the group was once on this disk and was removed, which leaves an empty folder.
-fn was_removed(disk: &dyn Disk, group: GroupId) -> io::Result<bool> {
+pub(super) fn was_removed(disk: &dyn Disk, group: GroupId) -> io::Result<bool> {
     let directory = group_directory(group);
     Ok(disk.exists(&directory)? && disk.list(&directory)?.is_empty())
 }

@@ -153,6 +153,17 @@ impl Host {
         })
     }
 
+    /// Returns whether another node's log has or had entries of a group, unless the node is silent or
+    /// still repairs that log. An earlier release, which cannot answer, counts as having some.
+    pub(crate) async fn ask_has_entries(&self, node: NodeId, target: Target) -> Option<bool> {
+        let call = encode(&DigestCall::Entry(target, 0)).ok()?;
+        let Some(reply) = self.ask_for_repair(node, call).await.ok()? else {
+            return Some(true);
+        };
+        let copy: EntryCopy = decode(&reply).ok()?;
+        (!copy.is_starting).then_some(copy.entry.is_some() || !copy.is_covered)
+    }
+
     /// Answers [`DigestCall::Entry`] from a member, even if the group has not started here yet.
     pub(crate) async fn answer_entry(&self, target: Target, index: u64) -> io::Result<Bytes> {
         let log = self.wal().group(target.group);

@@ -161,6 +161,11 @@ impl LossReports {
         saved
     }
 
+    /// Returns whether any node has reported a loss since the start.
+    pub(crate) fn has_any(&self) -> bool {
+        !self.reporters.borrow().is_empty()
+    }
+
     /// Returns whether a loss rests on the word of this node alone.
     fn is_only_reporter(&self, node: NodeId) -> bool {
         self.reporters.borrow().iter().eq([&node])
@@ -401,8 +406,11 @@ impl Inquirer {
             return Ok(());
         }
         let has_caught_up = self.catch_up(&findings, furthest).await?;
-        if !has_caught_up && end == LogEnd::Reported {
+        if !has_caught_up && end >= LogEnd::Reported {
             note_loss(self.stored_end().await?);
+        }
+        if !self.inquiry.admits_leaders() {
+            return Ok(());
         }
         if end != LogEnd::Intact {
             // The doubt must not leave the disk before the entries that resolve it are there.
@@ -432,7 +440,8 @@ impl Inquirer {
         }
     }
 
-    /// Waits until the log reaches `furthest`. Returns `false` if the time is up first.
+    /// Waits until the log reaches `furthest`. Returns `false` if the time is up first, or if the
+    /// inquiry must begin anew because no voter has that entry any more.
     async fn catch_up(&self, findings: &Findings, furthest: Option<LogId>) -> io::Result<bool> {
         let begun = Instant::now();
         while self.inquiry.log_end() == findings.end {
@@ -455,10 +464,31 @@ impl Inquirer {
                 }
             } else if is_late(self.patience(findings.end, &ahead)) {
                 break;
+            } else if is_late(self.timings.inquiry_patience) {
+                if self.is_gone(furthest, findings).await? {
+                    self.inquiry
+                        .advance(findings.end, Stage::Asking(Vec::new()));
+                    break;
+                }
+                sleep(self.timings.election_min).await;
             }
             sleep(self.timings.heartbeat / 5).await;
         }
         Ok(false)
+    }
+
+    /// Returns whether all nodes whose logs reached `furthest` say that they end before it now.
+    async fn is_gone(&self, furthest: Option<LogId>, findings: &Findings) -> io::Result<bool> {
+        let own = Position::read(&self.raft).await?;
+        for (node, earlier) in &findings.answers {
+            if earlier.last == furthest {
+                let answer = self.ask(*node, &own).await?;
+                if answer.is_none_or(|(_, now)| now.last >= furthest) {
+                    return Ok(false);
+                }
+            }
+        }
+        Ok(true)
     }
 
     /// Returns the last entry that the leader has committed in its own term, if it is still heard.

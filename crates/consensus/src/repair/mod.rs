@@ -26,4 +26,6 @@ pub(crate) mod reversion;
 pub(crate) mod scrub;
 pub(crate) mod store;
 pub(crate) mod tables;
+#[cfg(test)]
+mod traffic;
 pub(crate) mod watch;

@@ -98,7 +98,7 @@ pub(super) async fn write(cluster: Arc<Cluster>, group: Group, edge: &'static st
     let mut stored = Vec::new();
     let mut is_open = false;
     while !cluster.is_over() {
-        sleep(cluster.chance.time(&cluster.pauses)).await;
+        sleep(cluster.pause()).await;
         if !is_open {
             let (command, _) = edge.open(cluster.log_time(&group));
             let outcome = carry_out(&cluster, &group, &command).await;
@@ -160,7 +160,7 @@ pub(super) async fn enrol(cluster: Arc<Cluster>, group: Group) {
         return;
     }
     for number in 0.. {
-        sleep(cluster.chance.time(&cluster.pauses) * 3).await;
+        sleep(cluster.pause() * 3).await;
         // Reuse a few names, because the number of enrolled services is limited.
         let service = format!("intake-{}", number % 7);
         let name = service.parse().unwrap();
@@ -187,7 +187,7 @@ pub(super) async fn enrol(cluster: Arc<Cluster>, group: Group) {
 pub(super) async fn read(cluster: Arc<Cluster>, group: Group) {
     let mut leader: Option<NodeId> = None;
     while !cluster.is_over() {
-        sleep(cluster.chance.time(&cluster.pauses)).await;
+        sleep(cluster.pause()).await;
         let Some((node, process)) = leader
             .take()
             .and_then(|leader| cluster.node(leader))

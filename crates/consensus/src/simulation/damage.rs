@@ -25,7 +25,7 @@ use crate::storage::group_machine::{APPLIED_TABLE, AppliedState};
 
 /// The environment variable that switches damage on: `1` for one node, or [`ALL_NODES`].
 pub(super) const DAMAGE: &str = "BAILIWICK_DAMAGE";
-const ALL_NODES: &str = "all";
+pub(super) const ALL_NODES: &str = "all";
 /// The node whose disk is bad in every way.
 pub(super) const VICTIM: NodeId = NodeId(2);
 const PAGE_BYTES: usize = 4096;
@@ -66,10 +66,6 @@ pub(super) async fn damage_files(cluster: Arc<Cluster>) {
         }
         if !cluster.is_stormy() {
             return;
-        }
-        if cluster.needs_victim() {
-            faults::start(&cluster, absent.as_ref().unwrap_or(&node)).await;
-            continue;
         }
         if let Some(absent) = absent {
             lose_writes_before_an_election(&cluster, &node, &absent, &earlier).await;

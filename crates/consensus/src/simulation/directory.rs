@@ -9,7 +9,7 @@ use bailiwick_types::NodeId;
 use tokio::time::{sleep, timeout};
 
 use super::{Cluster, Group};
-use crate::group::GroupSpec;
+use crate::error::HostError;
 use crate::host::Host;
 use crate::membership::report::{GroupReport, MemberReport};
 use crate::membership::steps::{Judge, Wanted, next_step};
@@ -55,14 +55,15 @@ impl Judge for PatientJudge {
     }
 }
 
-/// Returns the `GroupSpec` with which a node opens the group. It has no initial voters once the
-/// group has started, so that the group is not created twice.
-pub(super) fn spec(group: &Group, entry: &Entry) -> GroupSpec {
+/// Opens a group on a node as a vault does, so that it is not created twice.
+pub(super) async fn open(host: &Host, group: &Group, entry: &Entry) -> Result<(), HostError> {
     let mut spec = group.spec();
     if entry.has_begun {
-        spec.voters.clear();
+        spec.voters.retain(|voter| entry.members.contains(voter));
+        host.join_group(spec).await
+    } else {
+        host.ensure_group(spec).await
     }
-    spec
 }
 
 /// Returns the group's leader and its report. If several nodes claim to lead, the highest term
@@ -124,7 +125,7 @@ pub(super) async fn steer(cluster: Arc<Cluster>, group: Group) {
             match (entry.belongs_on(node.id), has_it) {
                 (true, false) => {
                     // This can fail if the node's process is about to end.
-                    let _ = host.ensure_group(spec(&group, &entry)).await;
+                    let _ = open(&host, &group, &entry).await;
                 }
                 (false, _) if entry.has_begun && (has_it || cluster.is_over() && is_stored()) => {
                     cluster.note(|| format!("{} leaves node {}", group.shard, node.id));

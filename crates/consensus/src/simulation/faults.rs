@@ -10,7 +10,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-use super::directory::{Entry, spec};
+use super::directory::{Entry, open};
 use super::node::{DiskLatency, End, Node};
 use super::{Cluster, Group, ms, us};
 use crate::error::HostError;
@@ -72,10 +72,7 @@ pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
         }
     }
     for group in cluster.groups_on_node(node.id) {
-        let Err(error) = host
-            .ensure_group(spec(&group, &cluster.entry(&group)))
-            .await
-        else {
+        let Err(error) = open(&host, &group, &cluster.entry(&group)).await else {
             continue;
         };
         if !node.runs(&host) {

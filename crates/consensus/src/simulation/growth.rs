@@ -3,7 +3,6 @@
 //! The steps are those of a vault: it creates the group, logs the growth in the home group, and copies
 //! the layout, the enrolments and the keys. A run ends only after the partition has stored records.
 
-use std::sync::atomic::Ordering;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
@@ -11,11 +10,10 @@ use bailiwick_envelope::certificate::kid;
 use bailiwick_envelope::layout::Layout;
 use bailiwick_shard::{CommandBody, Outcome, query};
 use bailiwick_storage::StoreView;
-use bailiwick_types::{KeyId, NodeId, ShardId, SubjectPseudonym};
+use bailiwick_types::{KeyId, ShardId, SubjectPseudonym};
 use tokio::time::sleep;
 
 use super::clients::carry_out;
-use super::damage::{self, VICTIM};
 use super::records::{self, BEGINNING};
 use super::{Cluster, Group, POLL_INTERVAL, ms};
 use crate::locks::lock;
@@ -38,24 +36,6 @@ pub(super) fn is_on() -> bool {
 /// Returns whether the run still waits for the added partition's first records.
 pub(super) fn is_pending(cluster: &Cluster) -> bool {
     is_on() && lock(&cluster.counts).added_records == 0
-}
-
-/// Protects the victim's log until the other two voters have joined the added partition. It may have
-/// the only copy of the group's members until then, whose loss needs an operator.
-async fn wait_for_other_voters(cluster: Arc<Cluster>, added: Group) {
-    let mut missing = added.voters.clone();
-    missing.retain(|node| *node != VICTIM);
-    let has_joined = |node: NodeId| {
-        let host = cluster.node(node).and_then(|node| node.host());
-        let replica = host.and_then(|host| host.find_group(added.id));
-        replica.is_some_and(|replica| replica.is_listed() && replica.voters().contains(&node))
-    };
-    while !missing.is_empty() && added.voters.contains(&VICTIM) {
-        cluster.needs_victim.store(true, Ordering::Relaxed);
-        sleep(POLL_INTERVAL / 10).await;
-        missing.retain(|node| !has_joined(*node));
-    }
-    cluster.needs_victim.store(false, Ordering::Relaxed);
 }
 
 /// Returns one of the subjects whose addresses a shard accepts.
@@ -88,9 +68,6 @@ pub(super) async fn add_partition(cluster: &Arc<Cluster>, added: &Group) -> Opti
     sleep(cluster.chance.time(&ms(0, 3000))).await;
     cluster.note(|| format!("{} is added", added.shard));
     cluster.enter(added, |entry| entry.voters.clone_from(&added.voters));
-    if damage::is_on() {
-        tokio::spawn(wait_for_other_voters(cluster.clone(), added.clone()));
-    }
     send(added, "genesis", records::genesis(added.shard)).await?;
     send(added, "adoption", records::adoption()).await?;
 

@@ -68,6 +68,7 @@ impl Place {
 impl History {
     /// Records that an invariant was violated.
     pub(super) fn record_violation(&self, what: String) {
+        tracing::error!("violation: {what}");
         lock(&self.violations).push(what);
     }
 

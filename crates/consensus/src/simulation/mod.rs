@@ -29,14 +29,14 @@ mod history;
 mod network;
 mod node;
 pub(crate) mod planted;
-mod records;
+pub(crate) mod records;
 mod run;
 mod scattered_damage;
+mod trace;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hasher};
 use std::ops::Range;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -62,6 +62,10 @@ use crate::options::{Clock, RaftTimings};
 const STORM: Duration = Duration::from_secs(5);
 /// The same if all nodes are damaged, which needs segment files.
 const LONG_STORM: Duration = Duration::from_secs(9);
+/// Clients slow down once a run has lasted this much longer than its faults.
+const FULL_SPEED: Duration = Duration::from_secs(2);
+/// Their pauses then grow up to this factor.
+const LONGEST_PAUSE_FACTOR: u32 = 20;
 /// The time after the last fault within which all groups must have recovered.
 const RECOVERY: Duration = Duration::from_secs(60);
 /// How often to check whether the groups have started or recovered.
@@ -144,8 +148,6 @@ struct Cluster {
     failed: mpsc::UnboundedSender<FailedProcess>,
     counts: Mutex<Counts>,
     damaged_places: Mutex<DamagedPlaces>,
-    /// Whether the added partition exists, but could not go on without the log of [`damage::VICTIM`].
-    needs_victim: AtomicBool,
     /// Cloned for each command that a client is waiting for, so that its reference count shows
     /// whether any is pending.
     waiting: Arc<()>,
@@ -158,6 +160,16 @@ struct Cluster {
     quiet: Range<Duration>,
     /// The range of durations for which a node stays down.
     outages: Range<Duration>,
+}
+
+fn storm_length() -> Duration {
+    if growth::is_on() {
+        growth::STORM
+    } else if damage::hits_all_nodes() {
+        LONG_STORM
+    } else {
+        STORM
+    }
 }
 
 fn ms(from: u64, to: u64) -> Range<Duration> {
@@ -187,8 +199,15 @@ impl Cluster {
         *self.phase.borrow() == Phase::Storm
     }
 
-    fn needs_victim(&self) -> bool {
-        self.needs_victim.load(Ordering::Relaxed)
+    /// Draws the pause before a client's next request. It grows after the faults, so that a long wait
+    /// for one group does not cost thousands of commands in the others.
+    fn pause(&self) -> Duration {
+        let calm = self
+            .begun
+            .elapsed()
+            .saturating_sub(storm_length() + FULL_SPEED);
+        let factor = (1 + calm.as_secs() as u32).min(LONGEST_PAUSE_FACTOR);
+        self.chance.time(&self.pauses) * factor
     }
 
     fn is_over(&self) -> bool {
@@ -304,20 +323,6 @@ impl Cluster {
             End::PowerCut | End::TornPowerCut => counts.power_cuts += 1,
         });
         node.end(self, end);
-    }
-
-    /// Adds the status of all replicas and of the directory to the trace.
-    fn describe(&self) {
-        for node in self.nodes.values() {
-            let status = node.host().map(|host| host.group_status());
-            self.note(|| format!("node {}: {status:#?}", node.id));
-            for group in &self.groups {
-                let fault = node.host().and_then(|host| host.replica_fault(group.id));
-                self.note(|| format!("node {} in {}: {fault:?}", node.id, group.shard));
-            }
-        }
-        let directory = lock(&self.directory).clone();
-        self.note(|| format!("{directory:#?}"));
     }
 
     fn report(&self) -> run::Report {
@@ -440,7 +445,6 @@ impl Cluster {
             failed,
             counts: Mutex::default(),
             damaged_places: Mutex::default(),
-            needs_victim: AtomicBool::new(false),
             waiting: Arc::default(),
             begun: Instant::now(),
             trace: Mutex::default(),
@@ -474,8 +478,9 @@ impl Cluster {
 /// Runs the whole simulation for one seed, and returns its report.
 async fn live(seed: u64, is_told: bool) -> run::Report {
     let cluster = Cluster::new(seed, node::timings(), is_told);
+    tokio::spawn(trace::follow_replicas(cluster.clone()));
     if !cluster.begin().await {
-        cluster.describe();
+        trace::describe_cluster(&cluster);
         let text = "a group does not begin though nothing is wrong".to_owned();
         cluster.history.record_violation(text);
         return cluster.report();
@@ -509,14 +514,7 @@ async fn live(seed: u64, is_told: bool) -> run::Report {
             );
         }));
     }
-    sleep(if growth::is_on() {
-        growth::STORM
-    } else if damage::hits_all_nodes() {
-        LONG_STORM
-    } else {
-        STORM
-    })
-    .await;
+    sleep(storm_length()).await;
     cluster.phase.send_replace(Phase::Calm);
     cluster.note(|| "calm".to_owned());
     let _ = storm.await;
@@ -606,7 +604,7 @@ async fn calm_down(cluster: &Arc<Cluster>) {
         }
     }
     if let Some(problem) = problem {
-        cluster.describe();
+        trace::describe_cluster(cluster);
         let text = format!("{problem} after {} s without a fault", RECOVERY.as_secs());
         cluster.history.record_violation(text);
         cluster.phase.send_replace(Phase::Whole);

@@ -17,12 +17,12 @@ use bailiwick_shard::{
 use bailiwick_types::store::MemoryStore;
 use bailiwick_types::{
     Category, ClusterId, CommandKey, Digest, KeyId, Name, RecordId, Role, SessionId, SessionNonce,
-    ShardId, Slot, Threshold, Timestamp,
+    ShardId, Slot, SubjectPseudonym, Threshold, Timestamp,
 };
 use bytes::Bytes;
 
 /// The time at which a simulation starts: 2027-01-15T08:00:00Z.
-pub(super) const BEGINNING: Timestamp = Timestamp(1_800_000_000_000_000);
+pub(crate) const BEGINNING: Timestamp = Timestamp(1_800_000_000_000_000);
 /// The number of records in each block.
 pub(super) const RECORDS: u64 = 2;
 /// The size of each dummy part in a session header. Parts are never decrypted here.
@@ -111,7 +111,7 @@ fn offer(draft: Digest, role: Role, slot: Slot) -> KeyOffer {
 }
 
 /// The edges of every shard.
-pub(super) const EDGES: [&str; 2] = ["edge-1", "edge-2"];
+pub(crate) const EDGES: [&str; 2] = ["edge-1", "edge-2"];
 
 /// Returns a shard's first command.
 pub(super) fn genesis(shard: ShardId) -> CommandBody {
@@ -129,7 +129,7 @@ pub(super) fn adoption() -> CommandBody {
 
 /// Returns the commands that take a shard from genesis to its first key certificate, and the id of
 /// the certificate's key period.
-pub(super) fn setup_commands(shard: ShardId) -> (Vec<Bytes>, KeyId) {
+pub(crate) fn setup_commands(shard: ShardId) -> (Vec<Bytes>, KeyId) {
     let mut store = MemoryStore::default();
     let mut commands = Vec::new();
     let mut take = |by: &str, what: String, body, store: &mut MemoryStore| {
@@ -189,7 +189,7 @@ fn edge_key(edge: &str) -> SigningKey {
 }
 
 /// An edge that writes to one shard.
-pub(super) struct Edge {
+pub(crate) struct Edge {
     shard: ShardId,
     name: Name,
     key: SigningKey,
@@ -207,15 +207,15 @@ struct Session {
 }
 
 /// A command that appends a block, with the identifiers needed to look the block up later.
-pub(super) struct Block {
-    pub(super) command: Bytes,
+pub(crate) struct Block {
+    pub(crate) command: Bytes,
     pub(super) sid: SessionId,
     pub(super) number: u16,
     pub(super) manifest: Digest,
 }
 
 impl Edge {
-    pub(super) fn new(shard: ShardId, edge: &str, kid: KeyId) -> Self {
+    pub(crate) fn new(shard: ShardId, edge: &str, kid: KeyId) -> Self {
         Self {
             shard,
             name: name(edge),
@@ -227,7 +227,7 @@ impl Edge {
     }
 
     /// Starts a new session, and returns the command that opens it together with its id.
-    pub(super) fn open(&mut self, now: Timestamp) -> (Bytes, SessionId) {
+    pub(crate) fn open(&mut self, now: Timestamp) -> (Bytes, SessionId) {
         self.sessions += 1;
         let number = self.sessions;
         let mut nonce = [0; 16];
@@ -276,6 +276,16 @@ impl Edge {
 
     /// Builds the session's next block, or returns `None` if no session is open.
     pub(super) fn block(&mut self) -> Option<Block> {
+        let shard = self.shard;
+        self.block_with(RECORDS, |id| super::growth::subject_in(shard, id.0[0] % 8))
+    }
+
+    /// Builds a block of `count` records. `subject` gets a hash that differs for each of them.
+    pub(crate) fn block_with(
+        &mut self,
+        count: u64,
+        subject: impl Fn(Digest) -> SubjectPseudonym,
+    ) -> Option<Block> {
         let session = self.session.as_mut()?;
         let number = session.next;
         let record = |at: u64| {
@@ -285,14 +295,14 @@ impl Edge {
             record.copy_from_slice(&id.0[..16]);
             SealedRecord {
                 record: RecordId(record),
-                subject: super::growth::subject_in(self.shard, id.0[0] % 8),
+                subject: subject(id),
                 category: Category::Ip,
                 minute: session.opened_at.minute(),
                 alpha: id,
                 ciphertext: vec![id.0[1]; SealedRecord::ciphertext_length(Category::Ip)],
             }
         };
-        let records: Vec<SealedRecord> = (0..RECORDS).map(record).collect();
+        let records: Vec<SealedRecord> = (0..count).map(record).collect();
         let place = BlockPlace {
             sid: session.sid,
             block: number,

@@ -10,11 +10,11 @@ use std::time::{Duration, Instant};
 
 use bailiwick_transport::{TlsFiles, TlsIdentity};
 
-use super::damage::DAMAGE;
+use super::damage::{ALL_NODES, DAMAGE};
 use super::faults::MOVES;
 use super::growth::GROWTH;
 use super::planted::{Fault, PLANTED};
-use super::{Counts, environment, live};
+use super::{Counts, environment, live, trace};
 use crate::locks::lock;
 
 /// The environment variable with the seed that this process runs.
@@ -102,6 +102,9 @@ fn a_seed_holds() {
     }
     let seed = seed.unwrap_or(0);
     let is_told = std::env::var_os(PRINT_EVENTS_VARIABLE).is_some();
+    if is_told {
+        trace::print_log_messages();
+    }
     let report = simulate(seed, async move || live(seed, is_told).await);
     let Counts {
         acknowledged,
@@ -139,8 +142,8 @@ fn a_seed_holds() {
     );
 }
 
-/// Runs a seed in a process of its own. One seed in five also damages one node's files, and another
-/// adds a partition.
+/// Runs a seed in a process of its own. Of twenty seeds, three also damage one node's files, and three
+/// those of all nodes. Four add a partition, and two of those are among the damaged ones.
 fn run_in_subprocess(seed: u64, fault: Option<Fault>) -> Output {
     let mut command = Command::new(std::env::current_exe().unwrap());
     command
@@ -150,15 +153,22 @@ fn run_in_subprocess(seed: u64, fault: Option<Fault>) -> Output {
             "--nocapture",
             "--test-threads=1",
         ])
-        .env(SEED, seed.to_string());
+        .env(SEED, seed.to_string())
+        .env(PRINT_EVENTS_VARIABLE, "1");
     if let Some(fault) = fault {
         command.env(PLANTED, format!("{fault:?}"));
     }
     if fault == Some(Fault::ReturningMember) {
         command.env(MOVES, "1");
     }
-    if std::env::var_os(DAMAGE).is_none() && fault.map_or(seed % 5 == 4, Fault::needs_damage) {
-        command.env(DAMAGE, "1");
+    let damage = match (fault, seed % 20) {
+        (Some(fault), _) => fault.needs_damage().then_some("1"),
+        (None, 4 | 12 | 14) => Some("1"),
+        (None, 7 | 9 | 19) => Some(ALL_NODES),
+        (None, _) => None,
+    };
+    if let (Some(damage), None) = (damage, std::env::var_os(DAMAGE)) {
+        command.env(DAMAGE, damage);
     }
     if fault.is_none() && seed % 5 == 2 {
         command.env(GROWTH, "1");
@@ -225,7 +235,9 @@ fn all_seeds_hold() {
             *lock(&sums).entry(name).or_insert(0_u64) += value;
         }
         if !output.status.success() {
-            println!("{}", String::from_utf8_lossy(&output.stderr));
+            let [events, errors] = [output.stdout, output.stderr];
+            let text = String::from_utf8_lossy(&[events, errors].concat()).into_owned();
+            println!("==== seed {seed}{text}");
             lock(&failed).push(seed);
         }
         false

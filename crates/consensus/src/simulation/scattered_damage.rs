@@ -10,14 +10,12 @@ use std::sync::Arc;
 use bailiwick_storage::{RecordStore, RecordStoreOptions, Scrub, SimulatedDisk, inspect_entries};
 use bailiwick_types::NodeId;
 use bailiwick_types::store::{ALL_KEYS, ReadStore, Table};
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 use super::damage::{VICTIM, compare_reads, damage_file};
 use super::node::{End, Node};
-use super::{Cluster, Group, REPAIR_POLL_INTERVAL, faults, ms};
-use crate::hosted_group::HostedGroup;
+use super::{Cluster, Group, RECOVERY, faults, ms, trace};
 use crate::locks::lock;
-use crate::storage::group_machine::AppliedState;
 
 /// The store of the only group that has segment files.
 const STORE: &str = "groups/1/records.redb";
@@ -65,7 +63,6 @@ pub(super) async fn damage_all_nodes(cluster: Arc<Cluster>) {
         sleep(cluster.chance.time(&ms(50, 600))).await;
         match cluster.chance.within(0..8) {
             _ if !cluster.is_stormy() => return,
-            _ if cluster.needs_victim() => {}
             0 | 1 => {
                 faults::end(&cluster, &victim, End::Killed);
                 cluster.note(|| format!("the disk of node {VICTIM} goes back in time"));
@@ -202,35 +199,24 @@ fn readable_rows(store: &RecordStore) -> Option<BTreeSet<RowName>> {
     Some(names)
 }
 
-/// Returns whether some row of a group is in fewer than two stores. That is so if a damaged row has no
-/// two other copies, or if fewer than two stores come as far as the furthest one is now.
-async fn has_single_copy(cluster: &Cluster, group: &Group) -> bool {
-    let replicas = || -> Vec<Arc<HostedGroup>> {
-        let hosts = cluster.nodes.values().filter_map(|node| node.host());
-        hosts.filter_map(|host| host.find_group(group.id)).collect()
+/// Returns whether a replica has lost a row that just one store of the group still has.
+fn has_single_copy(cluster: &Cluster, group: &Group) -> bool {
+    let hosts = cluster.nodes.values().filter_map(|node| node.host());
+    let replicas: Vec<_> = hosts.filter_map(|host| host.find_group(group.id)).collect();
+    let stores = || replicas.iter().map(|replica| replica.machine.store());
+    let readable: Vec<BTreeSet<RowName>> = stores().filter_map(readable_rows).collect();
+    let is_single = |row: &RowName| readable.iter().filter(|rows| rows.contains(row)).count() == 1;
+    let is_lost_in = |store: &RecordStore, row: &RowName| {
+        let (table, key) = row;
+        store.read().salvage(*table).is_ok_and(|salvage| {
+            salvage.gaps.iter().any(|gap| gap.contains(key))
+                && salvage.view.get(*table, key).is_ok_and(|row| row.is_none())
+        })
     };
-    let position = |replica: &Arc<HostedGroup>| {
-        let is_lost = replica.machine.store().needs_replacement();
-        let applied = AppliedState::load(&replica.machine.view()).ok();
-        applied
-            .filter(|_| !is_lost)
-            .and_then(|applied| applied.last)
-    };
-    let furthest = replicas().iter().map(position).max().flatten();
-    sleep(REPAIR_POLL_INTERVAL).await;
-    let replicas = replicas();
-    let current = replicas
-        .iter()
-        .filter(|replica| position(replica) >= furthest);
-    if current.count() < 2 {
-        return true;
-    }
-    let stores = replicas.iter().map(|replica| replica.machine.store());
-    let readable: Vec<BTreeSet<RowName>> = stores.filter_map(readable_rows).collect();
-    let copies = |row: &RowName| readable.iter().filter(|rows| rows.contains(row)).count();
     // Other rows may just be on their way to a second store.
     let places = lock(&cluster.damaged_places);
-    places.rows.keys().any(|row| copies(row) == 1)
+    let mut single = places.rows.keys().filter(|row| is_single(row));
+    single.any(|row| stores().any(|store| is_lost_in(store, row)))
 }
 
 /// Has damaged replicas accept a single copy, in those groups that have no second one. Returns whether
@@ -240,12 +226,13 @@ pub(super) async fn call_operator(cluster: &Arc<Cluster>) -> bool {
     for group in &cluster.groups {
         let hosts = cluster.nodes.values().filter_map(|node| node.host());
         let damaged: Vec<_> = hosts.filter(|host| host.is_damaged(group.id)).collect();
-        if damaged.is_empty() || !has_single_copy(cluster, group).await {
+        if damaged.is_empty() || !has_single_copy(cluster, group) {
             continue;
         }
         is_called = true;
+        trace::describe_cluster(cluster);
         for host in damaged {
-            let result = host.rebuild_replica(group.id).await;
+            let result = timeout(RECOVERY, host.rebuild_replica(group.id)).await;
             let node = host.node();
             cluster.note(|| {
                 format!(

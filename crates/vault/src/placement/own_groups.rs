@@ -110,19 +110,20 @@ impl Vault {
     }
 
     async fn start_group(self: &Arc<Self>, group: &GroupEntry) {
-        let spec = GroupSpec {
+        let mut spec = GroupSpec {
             id: group.id,
             kind: GroupKind::Shard(group.shard),
-            // Pass the initial voters only if the group has never started, because a group is
-            // created only once.
-            voters: if group.begun {
-                Vec::new()
-            } else {
-                group.first_voters.clone()
-            },
+            voters: group.first_voters.clone(),
             learners: Vec::new(),
         };
-        match self.host.ensure_group(spec).await {
+        // A group is created only once.
+        let started = if group.begun {
+            spec.voters.retain(|voter| group.members.contains(voter));
+            self.host.join_group(spec)
+        } else {
+            self.host.ensure_group(spec)
+        };
+        match started.await {
             Ok(()) => {
                 let mut groups = BTreeMap::clone(&self.groups.load());
                 groups.insert(group.shard, group.id);
