@@ -1,9 +1,9 @@
 //! Encrypts the files of an answer to the authority's certificate, as CMS messages (RFC 5652).
-//! Clients for encrypted e-mail can open them, and so can `openssl cms -decrypt`.
+//! `openssl cms -decrypt` opens them. GnuPG 2.2 and NSS 3.87 need the older form for RSA.
 //!
 //! ```text
 //! EnvelopedData: the file by AES-256-CBC, under a new key, which only the certificate's private key opens:
-//!     RSA   by RSAES-OAEP with SHA-256 (RFC 4055)
+//!     RSA   by RSAES-OAEP with SHA-256 (RFC 4055), or on request by RSAES-PKCS1-v1_5 (RFC 3370)
 //!     EC    by AES-256 key wrap, under a key of ephemeral ECDH and the X9.63 KDF with SHA-256 (RFC 5753)
 //! ```
 //! This module does not verify who owns the certificate. The person who makes the answer must
@@ -23,7 +23,9 @@ use aws_lc_rs::digest::{SHA256, digest};
 use aws_lc_rs::error::Unspecified;
 use aws_lc_rs::key_wrap::{self, AesKek, KeyWrap};
 use aws_lc_rs::rand::SystemRandom;
-use aws_lc_rs::rsa::{OAEP_SHA256_MGF1SHA256, OaepPublicEncryptingKey, PublicEncryptingKey};
+use aws_lc_rs::rsa::{
+    OAEP_SHA256_MGF1SHA256, OaepPublicEncryptingKey, Pkcs1PublicEncryptingKey, PublicEncryptingKey,
+};
 use bailiwick_envelope::sha256;
 use bailiwick_policy::ErrorCause;
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
@@ -40,6 +42,7 @@ const DATA: &[u64] = &[1, 2, 840, 113_549, 1, 7, 1];
 const ENVELOPED_DATA: &[u64] = &[1, 2, 840, 113_549, 1, 7, 3];
 const AES_256_CBC: &[u64] = &[2, 16, 840, 1, 101, 3, 4, 1, 42];
 const AES_256_WRAP: &[u64] = &[2, 16, 840, 1, 101, 3, 4, 1, 45];
+const RSA_ENCRYPTION: &[u64] = &[1, 2, 840, 113_549, 1, 1, 1];
 const RSAES_OAEP: &[u64] = &[1, 2, 840, 113_549, 1, 1, 7];
 const MGF1: &[u64] = &[1, 2, 840, 113_549, 1, 1, 8];
 const SHA_256: &[u64] = &[2, 16, 840, 1, 101, 3, 4, 2, 1];
@@ -58,10 +61,12 @@ pub struct AuthorityCertificate {
     /// `IssuerAndSerialNumber`, by which the authority's program finds the private key.
     identifier: Vec<u8>,
     key: PublicKey,
+    /// Whether the authority's program needs PKCS #1 v1.5 for an RSA key.
+    needs_pkcs1: bool,
 }
 
 enum PublicKey {
-    Rsa(OaepPublicEncryptingKey),
+    Rsa(PublicEncryptingKey),
     /// An elliptic curve, and the public key as it is encoded in the certificate.
     Ec(&'static agreement::Algorithm, Vec<u8>),
 }
@@ -119,8 +124,22 @@ impl AuthorityCertificate {
     }
 
     /// Reads the content of a PEM or DER file. Returns `None` if it cannot be used for encryption at `now`.
+    ///
+    /// In a PEM file, the line `Encryption: pkcs1` selects the older form for an RSA key.
     pub fn usable(file: &[u8], now: Timestamp) -> Option<Self> {
-        Self::read(file, now).ok()
+        let text = String::from_utf8_lossy(file);
+        let form = text
+            .split_once("Encryption:")
+            .and_then(|(_, rest)| rest.lines().next());
+        let needs_pkcs1 = match form.map(str::trim) {
+            None | Some("oaep") => false,
+            Some("pkcs1") => true,
+            Some(_) => return None,
+        };
+        Some(Self {
+            needs_pkcs1,
+            ..Self::read(file, now).ok()?
+        })
     }
 
     fn read(file: &[u8], now: Timestamp) -> Result<Self, CertificateError> {
@@ -155,6 +174,7 @@ impl AuthorityCertificate {
             der: der.to_vec(),
             identifier,
             key,
+            needs_pkcs1: false,
         })
     }
 
@@ -173,6 +193,9 @@ impl AuthorityCertificate {
         // The version is 0 if every `RecipientInfo` has version 0, and 2 otherwise (RFC 5652,
         // section 6.1).
         let (version, recipient) = match &self.key {
+            PublicKey::Rsa(public) if self.needs_pkcs1 => {
+                (0, self.transport_by_pkcs1(public, key)?)
+            }
             PublicKey::Rsa(public) => (0, self.transport(public, key)?),
             PublicKey::Ec(curve, public) => (2, self.agree(curve, public, key)?),
         };
@@ -201,9 +224,10 @@ impl AuthorityCertificate {
     /// Encodes a `KeyTransRecipientInfo`, which contains the content key encrypted with RSA.
     fn transport(
         &self,
-        public: &OaepPublicEncryptingKey,
+        public: &PublicEncryptingKey,
         key: &[u8; 32],
     ) -> Result<Vec<u8>, Unspecified> {
+        let public = OaepPublicEncryptingKey::new(public.clone())?;
         let mut encrypted = vec![0; public.ciphertext_size()];
         let encrypted = public.encrypt(&OAEP_SHA256_MGF1SHA256, key, &mut encrypted, None)?;
         let hash = sequence(|hash| write_oid(hash.next(), SHA_256));
@@ -223,6 +247,26 @@ impl AuthorityCertificate {
                         });
                     });
                 });
+            });
+            info.next().write_bytes(encrypted);
+        }))
+    }
+
+    /// Works like [`Self::transport`], with the padding of PKCS #1 v1.5.
+    fn transport_by_pkcs1(
+        &self,
+        public: &PublicEncryptingKey,
+        key: &[u8; 32],
+    ) -> Result<Vec<u8>, Unspecified> {
+        let public = Pkcs1PublicEncryptingKey::new(public.clone())?;
+        let mut encrypted = vec![0; public.ciphertext_size()];
+        let encrypted = public.encrypt(key, &mut encrypted)?;
+        Ok(sequence(|info| {
+            info.next().write_u8(0);
+            info.next().write_der(&self.identifier);
+            info.next().write_sequence(|algorithm| {
+                write_oid(algorithm.next(), RSA_ENCRYPTION);
+                algorithm.next().write_null();
             });
             info.next().write_bytes(encrypted);
         }))
@@ -271,7 +315,7 @@ impl PublicKey {
     /// Parses a `SubjectPublicKeyInfo`. Returns `None` for an unsupported type of key.
     fn from_der(info: &[u8]) -> Option<Self> {
         if let Ok(key) = PublicEncryptingKey::from_der(info) {
-            return OaepPublicEncryptingKey::new(key).ok().map(Self::Rsa);
+            return Some(Self::Rsa(key));
         }
         let is_of = |&curve: &&'static agreement::Algorithm| {
             ParsedPublicKey::try_from(UnparsedPublicKey::new(curve, info)).is_ok()
@@ -436,6 +480,40 @@ mod tests {
             let open = "cms -decrypt -binary -inform DER -in sealed -recip certificate -inkey key -out opened";
             openssl(folder, open);
             assert_eq!(std::fs::read(folder.join("opened")).unwrap(), file, "{key}");
+        }
+    }
+
+    #[test]
+    fn gnupg_and_nss_open_the_older_form() {
+        let folder = tempfile::tempdir().unwrap();
+        let folder = folder.path();
+        certificate(folder, "rsa:2048", "keyEncipherment");
+        let pem = std::fs::read_to_string(folder.join("certificate")).unwrap();
+        let read = |form: &str| {
+            let file = format!("Encryption: {form}\r\n{pem}");
+            AuthorityCertificate::usable(file.as_bytes(), bailiwick_client::now())
+        };
+        assert!(read("pkcs").is_none());
+        let sealed = read("pkcs1").unwrap().encrypt(b"an answer").unwrap();
+        std::fs::write(folder.join("sealed"), sealed).unwrap();
+        let script = "trap 'gpgconf --homedir . --kill gpg-agent' EXIT
+            openssl pkcs12 -export -in certificate -inkey key -out pair -passout pass:word \
+                -keypbe PBE-SHA1-3DES -certpbe NONE -macalg sha1
+            certutil -N -d . --empty-password
+            pk12util -d . -i pair -W word
+            cmsutil -D -d . -i sealed -o by-nss
+            echo s2k-count 65536 > gpg-agent.conf
+            gnupg='gpgsm --homedir . --batch --disable-dirmngr --pinentry-mode loopback --passphrase-fd 0'
+            echo word | $gnupg --import pair
+            echo word | $gnupg --output by-gnupg --decrypt sealed";
+        let run = Command::new("sh")
+            .args(["-ec", script])
+            .current_dir(folder)
+            .output()
+            .unwrap();
+        assert!(run.status.success(), "{run:?}");
+        for opened in ["by-nss", "by-gnupg"] {
+            assert_eq!(std::fs::read(folder.join(opened)).unwrap(), b"an answer");
         }
     }
 

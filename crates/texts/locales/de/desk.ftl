@@ -12,7 +12,10 @@ arrival-acknowledgement =
 
 cover-reference = Ihr Zeichen:
 cover-letter = Anbei erhalten Sie unser Schreiben.
-cover-for-certificate = Anbei erhalten Sie unsere Antwort. Sie ist ein ZIP-Archiv, das für Ihr Zertifikat verschlüsselt ist.
+
+cover-for-certificate =
+    Anbei erhalten Sie unsere Antwort. Sie ist ein ZIP-Archiv, das für Ihr Zertifikat verschlüsselt ist.
+    OpenSSL kann es entschlüsseln. Falls Sie Kleopatra verwenden und es damit nicht gelingt, senden wir Ihnen auf Nachricht ein passendes Format.
 
 cover-with-passphrase =
     Anbei erhalten Sie unsere Antwort als verschlüsseltes ZIP-Archiv, das 7-Zip öffnen kann.

@@ -13,7 +13,10 @@ arrival-acknowledgement =
 
 cover-reference = Your reference:
 cover-letter = Please find our letter attached.
-cover-for-certificate = Our answer is attached. It is a ZIP archive that is encrypted to your certificate.
+
+cover-for-certificate =
+    Our answer is attached. It is a ZIP archive that is encrypted to your certificate.
+    OpenSSL can decrypt it. If you use Kleopatra and it cannot, tell us, and we will send a form that it can.
 
 cover-with-passphrase =
     Our answer is attached as an encrypted ZIP archive, which 7-Zip can open.

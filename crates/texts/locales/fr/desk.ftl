@@ -12,7 +12,10 @@ arrival-acknowledgement =
 
 cover-reference = Votre référence :
 cover-letter = Veuillez trouver notre lettre en pièce jointe.
-cover-for-certificate = Notre réponse est jointe. C'est une archive ZIP chiffrée pour votre certificat.
+
+cover-for-certificate =
+    Notre réponse est jointe. C'est une archive ZIP chiffrée pour votre certificat.
+    OpenSSL peut la déchiffrer. Si vous utilisez Kleopatra et qu'il n'y parvient pas, dites-le-nous, et nous enverrons un format adapté.
 
 cover-with-passphrase =
     Notre réponse est jointe dans une archive ZIP chiffrée, que 7-Zip peut ouvrir.
