@@ -190,6 +190,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses calls because its queue is full"
           runbook_url: docs/runbooks.md#alert-BailiwickEdgeOverloaded
+      - alert: BailiwickOutboxDamaged
+        expr: time() - (bailiwick_edge_outbox_damage_timestamp_seconds != 0) < 86400
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} has skipped a damaged entry of its outbox, so a number or an ending may be missing"
+          runbook_url: docs/runbooks.md#alert-BailiwickOutboxDamaged
       - alert: BailiwickUnusualAccountChanges
         expr: sum by (kind) (increase(bailiwick_edge_account_changes_total[1h])) > 200 unless sum by (kind) (increase(bailiwick_edge_account_changes_total[1h])) < 5 * sum by (kind) (increase(bailiwick_edge_account_changes_total[7d] offset 1h)) / 168
         labels: {severity: page}

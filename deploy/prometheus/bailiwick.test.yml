@@ -674,6 +674,33 @@ tests:
       - alertname: BailiwickRecordsGuessed
         eval_time: 10m
         exp_alerts: []
+  - name: OutboxDamaged fires
+    interval: 5m
+    input_series:
+      - series: 'bailiwick_edge_outbox_damage_timestamp_seconds{instance="edge-1:7481",job="bailiwick-edge"}'
+        values: '60x30'
+    alert_rule_test:
+      - alertname: BailiwickOutboxDamaged
+        eval_time: 2h
+        exp_alerts:
+          - exp_labels:
+              instance: 'edge-1:7481'
+              job: 'bailiwick-edge'
+              severity: 'ticket'
+            exp_annotations:
+              summary: 'edge-1:7481 has skipped a damaged entry of its outbox, so a number or an ending may be missing'
+              runbook_url: docs/runbooks.md#alert-BailiwickOutboxDamaged
+  - name: OutboxDamaged is quiet
+    interval: 5m
+    input_series:
+      - series: 'bailiwick_edge_outbox_damage_timestamp_seconds{instance="edge-1:7481",job="bailiwick-edge"}'
+        values: '-86400x30'
+      - series: 'bailiwick_edge_outbox_damage_timestamp_seconds{instance="edge-2:7481",job="bailiwick-edge"}'
+        values: '0x30'
+    alert_rule_test:
+      - alertname: BailiwickOutboxDamaged
+        eval_time: 2h
+        exp_alerts: []
   - name: RecordsContradicted fires
     interval: 1m
     input_series:

@@ -121,6 +121,9 @@ pub(super) async fn run(current: Arc<Current<Edge>>) {
         edge.metrics
             .outbox
             .set(sizes.values().sum::<u64>().try_into().unwrap_or(i64::MAX));
+        edge.metrics
+            .outbox_damage
+            .set(edge.outbox.damaged_at_seconds().cast_signed());
         for name in sizes.into_keys() {
             let delivered = if name.starts_with(NOTICES) {
                 let cursor = numbers.entry(name.clone()).or_insert_with(Cursor::new);

@@ -86,6 +86,8 @@ pub(super) struct EdgeMetrics {
     pub(super) unconfirmed: Family<OfJurisdiction, Gauge>,
     /// The size of the entries that wait in the outbox.
     pub(super) outbox: Gauge,
+    /// The time at which a damaged entry of the outbox was last skipped.
+    pub(super) outbox_damage: Gauge,
     put: Histogram,
     /// Refused records by their reason.
     pub(super) refusals: Refusals,
@@ -146,6 +148,12 @@ impl EdgeMetrics {
                 "outbox",
                 Unit::Bytes,
                 "Endings of phone numbers that wait on the edge's disk",
+            ),
+            outbox_damage: measured(
+                own,
+                "outbox_damage_timestamp",
+                Unit::Seconds,
+                "When the edge last skipped a damaged entry of its outbox, or 0",
             ),
             guesses: registered(
                 own,

@@ -12,10 +12,11 @@ use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufRead, BufReader, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bailiwick_envelope::sha256;
-use bailiwick_service::files;
+use bailiwick_service::{clock, files};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -55,6 +56,7 @@ pub(super) struct Outbox {
     folder: PathBuf,
     /// Keeps a file from being renamed while an entry is appended to it.
     writing: Mutex<()>,
+    damaged_at_seconds: AtomicU64,
 }
 
 impl Outbox {
@@ -64,7 +66,13 @@ impl Outbox {
         Ok(Self {
             folder: folder.to_owned(),
             writing: Mutex::new(()),
+            damaged_at_seconds: AtomicU64::new(0),
         })
+    }
+
+    /// Returns the Unix time at which a damaged entry was last skipped, or 0 if none was.
+    pub(super) fn damaged_at_seconds(&self) -> u64 {
+        self.damaged_at_seconds.load(Ordering::Relaxed)
     }
 
     /// Appends entries durably, unless the queue already has `limit` bytes.
@@ -152,7 +160,9 @@ impl Outbox {
                         Ok(entry) if is_intact => entries.push(entry),
                         Err(_) if line == b"\n" => {}
                         _ => {
-                            tracing::error!(file = %sending.display(), "skipping a damaged entry of the outbox")
+                            tracing::error!(file = %sending.display(), "skipping a damaged entry of the outbox");
+                            self.damaged_at_seconds
+                                .store(clock::now().seconds(), Ordering::Relaxed);
                         }
                     },
                 }
@@ -191,6 +201,7 @@ mod tests {
             .write_all(b"\n[9")?;
         outbox.push("q", &[[3]], 1000)?;
         assert_eq!(outbox.read::<[u8; 1]>("q", 0, 2)?.0, [[1], [2]]);
+        assert_eq!(outbox.damaged_at_seconds(), 0);
         outbox.push("q", &[[4]], 1000)?;
         assert!(outbox.push("q", &[[5]], 10).is_err(), "the queue is full");
 
@@ -223,6 +234,7 @@ mod tests {
 
         let (entries, offset) = outbox.read::<[u8; 1]>("q", 0, 10)?;
         assert_eq!(entries, [[1], [2]]);
+        assert!(outbox.damaged_at_seconds() > 0, "the loss is reported");
         let later = outbox.read::<[u8; 1]>("q", offset, 10);
         assert!(later.is_err_and(|error| error.to_string().contains("format 3")));
         assert!(outbox.sending("q").exists());

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use rustix::fs::OFlags;
 
-pub use super::checksums::{keep_checked, read_checked, replace_checked};
+pub use super::checksums::{keep_checked, read_checked, replace_checked, replace_seeds};
 pub use super::key_files::{
     CardError, KeyFileError, PSEUDONYM_VERSION, PseudonymSecrets, read_pseudonym_key,
     read_pseudonym_secrets, read_recipient, read_secret, read_signing_key, write_secret,

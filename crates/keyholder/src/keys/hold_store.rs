@@ -17,7 +17,7 @@ use bailiwick_envelope::hold::Capsule;
 use bailiwick_threshold::HoldKey;
 use bailiwick_types::{Digest, HoldId, Jurisdiction, KeyId};
 
-use super::keystore::{Keystore, KeystoreError, read_encoded, replace_encoded, replace_file};
+use super::keystore::{Keystore, KeystoreError, read_encoded, replace_encoded, replace_seed_file};
 use crate::wrapping::keys_at_rest::KeyState;
 use crate::wrapping::{KeyFolder, damaged_file_error, io_error_for, read, wipe};
 
@@ -109,7 +109,7 @@ impl Keystore {
             None => {
                 let holds = self.holds_folder(jurisdiction);
                 files::create_private_folder(&holds).map_err(io_error_for(&holds))?;
-                replace_file(&self.hold_key_path(jurisdiction, hold), bytes.as_slice())?;
+                replace_seed_file(&self.hold_key_path(jurisdiction, hold), bytes.as_slice())?;
             }
         }
         Ok(())

@@ -399,7 +399,7 @@ impl Keystore {
                         wipe(&left).map_err(io_error_for(&left))?;
                     }
                 }
-                replace_file(&path, seeds)?;
+                replace_seed_file(&path, seeds)?;
             }
             Some(wrapping) => {
                 let folder = KeyFolder::new(&self.data, jurisdiction);
@@ -822,6 +822,11 @@ pub(crate) fn replace_file(path: &Path, bytes: &[u8]) -> Result<(), KeystoreErro
 /// Replaces a file that is never read after a change in place, and gives it a checksum.
 pub(crate) fn replace_checked_file(path: &Path, bytes: &[u8]) -> Result<(), KeystoreError> {
     files::replace_checked(path, bytes).map_err(io_error_for(path))
+}
+
+/// Replaces a file of plain seeds, and gives each a checksum.
+pub(super) fn replace_seed_file(path: &Path, seeds: &[u8]) -> Result<(), KeystoreError> {
+    files::replace_seeds(path, seeds).map_err(io_error_for(path))
 }
 
 /// Encodes a value, and replaces the file with the result.

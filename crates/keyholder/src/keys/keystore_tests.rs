@@ -178,6 +178,29 @@ fn plain_keys_are_kept_once() {
     assert_eq!(held_periods(&store).expect("loads"), [0, 1]);
 }
 
+/// A changed seed would open nothing, and the approver would not know until an order needed it.
+#[test]
+fn a_changed_plain_seed_is_named_and_can_still_be_destroyed() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let store = Keystore::open(folder.path(), None).expect("opens");
+    let (keys, id) = adopt_draft(&store);
+    let path = folder.path().join(format!("FR/{id}.keys"));
+    let is_named = |seeds: &[u8]| {
+        std::fs::write(&path, seeds).expect("written");
+        matches!(held_periods(&store), Err(KeystoreError::Io { path: named, .. }) if named == path)
+    };
+    assert!(is_named(&keys.to_bytes()[..64]), "the last seed is missing");
+    for offset in [0, 40, 95] {
+        let mut changed = keys.to_bytes();
+        changed[offset] ^= 1;
+        assert!(is_named(&changed), "byte {offset}");
+    }
+    store
+        .destroy_period_key(france(), kid(&id, 1))
+        .expect("destroyed");
+    assert_eq!(held_periods(&store).expect("loads"), [0]);
+}
+
 /// Capsules last as long as their hold. The hold's key is wrapped as soon as a master key is
 /// configured, and is destroyed with the last capsules.
 #[test]

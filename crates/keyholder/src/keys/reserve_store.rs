@@ -19,7 +19,7 @@ use bailiwick_envelope::{Canonical, EncapsulationKey, Encoder, sha256};
 use bailiwick_types::{CertificateId, Jurisdiction, Timestamp};
 use zeroize::Zeroizing;
 
-use super::keystore::{Keystore, KeystoreError, replace_file};
+use super::keystore::{Keystore, KeystoreError, replace_file, replace_seed_file};
 use crate::wrapping::{KeyFolder, SEED, damaged_file_error, io_error_for, key_ids, read, wipe};
 
 const PLAIN: &str = "keys";
@@ -80,7 +80,7 @@ impl Keystore {
         let path = folder.join(stem);
         let seeds = keys.to_bytes();
         match &self.wrapping {
-            None => replace_file(&path.with_extension(PLAIN), &seeds),
+            None => replace_seed_file(&path.with_extension(PLAIN), &seeds),
             Some(wrapping) => {
                 let name = sealing_name(jurisdiction, stem);
                 let sealed = wrapping.seal(&name, &seeds, &mut bailiwick_random::rng());

@@ -6,6 +6,7 @@
 
 use std::path::{Path, PathBuf};
 
+use bailiwick_daemon::files::read_checked;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::certificate::{KeyCertificate, kid};
 use bailiwick_types::{CertificateId, Digest, Jurisdiction, KeyId, Timestamp};
@@ -182,7 +183,7 @@ pub fn wrap(
     rng: &mut impl CryptoRng,
 ) -> Result<usize, KeystoreError> {
     let path = &file.path;
-    let bytes = Zeroizing::new(std::fs::read(path).map_err(io_error_for(path))?);
+    let bytes = Zeroizing::new(read_checked(path).map_err(io_error_for(path))?);
     let (seeds, []) = bytes.as_chunks::<SEED>() else {
         return Err(damaged_file_error(
             path,
@@ -230,7 +231,7 @@ fn list_folder(folder: &Path) -> Result<Vec<PathBuf>, KeystoreError> {
 
 /// Reads a key certificate from its file in an approver's data folder.
 pub(crate) fn read_certificate(path: &Path) -> Result<KeyCertificate, KeystoreError> {
-    let bytes = bailiwick_daemon::files::read_checked(path).map_err(io_error_for(path))?;
+    let bytes = read_checked(path).map_err(io_error_for(path))?;
     KeyCertificate::from_bytes(&bytes).map_err(|_| damaged_file_error(path, "no certificate"))
 }
 
