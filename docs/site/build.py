@@ -110,7 +110,8 @@ def main() -> None:
             stage_page(page, pages, source)
         contents = LINK.sub(lambda link: f"]({os.path.normpath('docs/' + link[1])})", CONTENTS.read_text())
         (source / "SUMMARY.md").write_text(contents)
-        shutil.copy(Path(__file__).with_name("book.toml"), book)
+        for name in ("book.toml", "manual.css"):
+            shutil.copy(Path(__file__).with_name(name), book)
         subprocess.run(["mdbook", "build", book, "--dest-dir", site], check=True)
     if broken := find_broken_links(site):
         sys.exit("\n".join(broken))
