@@ -361,14 +361,14 @@ pub(super) async fn file(desk: Call<Desk>, asked: OfArrivalFile) -> Result<Order
 pub(super) async fn order(desk: Call<Desk>, asked: OfRequest) -> Result<KeptOrder, Problem> {
     desk.check_order_reader(&desk.caller, asked.jurisdiction, asked.request)
         .await?;
-    let (id, arrival, entry) = desk
+    let (id, _, entry) = desk
         .inbox
         .of_request(asked.jurisdiction, asked.request)
         .ok_or_else(no_such_arrival)?;
     let (unread, _) = desk.inbox.measure(|reply| reply.is_unread_reply(id));
     let mut kept = KeptOrder::new(entry.order, id);
     kept.has_unread_mail = Some(unread > 0);
-    kept.restored_from = arrival.restored_from.map(Into::into);
+    kept.restored_from = desk.inbox.unchecked_since(id).map(Into::into);
     Ok(kept)
 }
 

@@ -128,7 +128,7 @@ impl Mailroom {
             return Ok(Err(NotPosted::Repeated));
         }
         let case = self.inbox.get(arrival).ok_or(io::ErrorKind::NotFound)?;
-        if case.restored_from.is_some() && !case.entries.is_empty() {
+        if !case.entries.is_empty() && self.inbox.unchecked_since(arrival).is_some() {
             return Ok(Err(NotPosted::Unchecked));
         }
         if self.is_held_back(arrival, &dispatch) {

@@ -147,10 +147,11 @@ fn a_restored_case_sends_no_answer_until_it_is_checked() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let stores = crate::stores::tests::open(data.path(), 1)?;
     let (case, _) = crate::stores::tests::enter(&stores, 7, false)?;
+    let (second_copy, _) = crate::stores::tests::enter(&stores, 8, false)?;
     let room = Mailroom::new(stores.inbox, stores.letters, stores.sent);
     room.inbox
         .update(case, |case| case.hold_for_check(MONDAY))?;
-    assert!(!post_answer(&room, case, 1)?);
+    assert!(!post_answer(&room, case, 1)? && !post_answer(&room, second_copy, 1)?);
     room.inbox.update(case, |case| case.restored_from = None)?;
     assert!(post_answer(&room, case, 1)?);
     Ok(())

@@ -55,6 +55,11 @@ fn count(number: usize) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }
 
+fn vaults_not_told(reason: &str) -> Problem {
+    let status = StatusCode::SERVICE_UNAVAILABLE;
+    Problem::new(status, "secrecy", "vaults_not_told", reason)
+}
+
 fn has_request(arrival: &Arrival, of: OfRequest) -> bool {
     (arrival.entries.iter())
         .any(|entry| entry.jurisdiction == of.jurisdiction && entry.request == of.request)
@@ -162,10 +167,6 @@ impl Desk {
                 .then_some(id)
         });
         for id in extended {
-            // A restored case may have missed a longer extension, which its own would replace.
-            if self.inbox.is_case_unchecked(id) {
-                continue;
-            }
             if self.send_extension(id).await.is_err() {
                 tracing::warn!("cannot tell the vaults of an extended secrecy");
             }
@@ -177,6 +178,13 @@ impl Desk {
     /// Tells the vaults until when the secrecy of a case's requests is extended. A jurisdiction that
     /// does not answer does not keep the others from being told.
     async fn send_extension(&self, id: Digest) -> Result<(), Problem> {
+        // A restored case may have missed a longer extension, which its own would replace.
+        if self.inbox.unchecked_since(id).is_some() {
+            return Err(vaults_not_told(
+                "the desk has recorded the change, and tells the vaults once a clerk has checked \
+                 the restored case",
+            ));
+        }
         let _sending = self.sending_extension.lock().await;
         let mut is_complete = true;
         let case = self.inbox.whole_case(id);
@@ -196,12 +204,7 @@ impl Desk {
         if !is_complete {
             let reason = "the desk has recorded the change, but could not tell the vaults: it tries \
                           again every hour, or you can repeat the call";
-            return Err(Problem::new(
-                StatusCode::SERVICE_UNAVAILABLE,
-                "secrecy",
-                "vaults_not_told",
-                reason,
-            ));
+            return Err(vaults_not_told(reason));
         }
         // The findings may still have an end of secrecy that the vaults no longer show.
         for id in case {
@@ -326,8 +329,8 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<NoticeCas
     case.due = (arrival.notice_due(desk.config.notice_time(), now)).map(Into::into);
     case.secret_until = arrival.secret_until().map(Into::into);
     case.extensions.clone_from(&record.extensions);
-    case.restored_from = arrival.restored_from.map(Into::into);
-    case.can_confirm = arrival.confirmable(now).is_ok();
+    case.restored_from = desk.inbox.unchecked_since(asked.arrival).map(Into::into);
+    case.can_confirm = arrival.confirmable(now).is_ok() && case.restored_from.is_none();
     case.waiting = count(record.waiting().len());
     case.delivered = count(reported(Some(true)));
     case.undeliverable = count(reported(Some(false)));
@@ -420,6 +423,9 @@ pub(super) async fn confirm(
     }
     // Before this check, the list would reveal the accounts of a case that is still secret.
     desk.own_case(&desk.caller, id)?.confirmable(clock::now())?;
+    if desk.inbox.unchecked_since(id).is_some() {
+        return Err(restored::unchecked());
+    }
     if desk.inbox.has_unread_reply(id) {
         let reason = "an e-mail about this case is unread, and may extend its secrecy";
         return Err(conflict("notice", "unread_reply", reason));

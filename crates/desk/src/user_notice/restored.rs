@@ -47,18 +47,27 @@ impl Arrival {
     }
 }
 
+/// Checks every arrival of the case, because an order can arrive twice.
 pub(crate) async fn check(
     desk: Call<Desk>,
     asked: OfArrival,
     _: Nothing,
 ) -> Result<Nothing, Problem> {
-    desk.own_case(&desk.caller, asked.arrival)?;
-    desk.refresh_notice(asked.arrival).await?;
-    let by = desk.caller.id.clone();
-    desk.try_update(asked.arrival, move |arrival| {
-        arrival.note_check(by, clock::now())
-    })
-    .await?;
+    let mut is_extended = false;
+    for id in desk.inbox.whole_case(asked.arrival) {
+        is_extended |= !desk
+            .own_case(&desk.caller, id)?
+            .notice
+            .extensions
+            .is_empty();
+        desk.refresh_notice(id).await?;
+        let by = desk.caller.id.clone();
+        desk.try_update(id, move |arrival| arrival.note_check(by, clock::now()))
+            .await?;
+    }
+    if is_extended {
+        desk.send_extension(asked.arrival).await?;
+    }
     Ok(Nothing {})
 }
 

@@ -78,12 +78,13 @@ impl Inbox {
         replies > 0
     }
 
-    /// Returns whether any arrival of the case was restored, and has not been checked.
-    pub(super) fn is_case_unchecked(&self, id: Digest) -> bool {
-        self.whole_case(id).into_iter().any(|id| {
-            self.get(id)
-                .is_some_and(|arrival| arrival.restored_from.is_some())
-        })
+    /// Returns the time of the backup if any arrival of the case was restored, and has not been checked.
+    pub(crate) fn unchecked_since(&self, id: Digest) -> Option<Timestamp> {
+        let others = self.of_same_case(id, |other| other.restored_from.is_some());
+        std::iter::once(id)
+            .chain(others.into_iter().map(|(other, _)| other))
+            .filter_map(|id| self.get(id)?.restored_from)
+            .min()
     }
 
     /// Returns the oldest confirmations whose notices the backend may see now.

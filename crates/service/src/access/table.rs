@@ -215,6 +215,7 @@ table! {
     "GET /orders/{order}/notice", Clerk, Jurisdiction;
     "POST /orders/{order}/notice", Clerk, Jurisdiction;
     "POST /orders/{order}/secrecy", Clerk, Jurisdiction;
+    "POST /orders/{order}/checked", Clerk, Jurisdiction;
     "POST /orders/{order}/mail", Clerk, NotStopped;
     "POST /requests/{jurisdiction}/{request}/mail", Clerk, Jurisdiction;
     "GET /orders/{order}/authorities", Clerk, Always;
