@@ -354,7 +354,7 @@ pub async fn loss_field(
     places: Vec<Jurisdiction>,
 ) -> Option<(&'static str, String)> {
     let places = inquiry.doubtful_places(cluster, places).await;
-    let advice = "a restore or a recovery may have lost such records; see `bailiwick status`";
+    let advice = "a system failure may have lost such records; see `bailiwick status`";
     (!places.is_empty()).then(|| ("may be lost in", format!("{}: {advice}", list(&places))))
 }
 

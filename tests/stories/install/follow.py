@@ -398,6 +398,8 @@ def check_lost_record(clerk, subject):
     code, output = clerk.run(order_steps(subject, "2027/5")[0].command)
     print(output, end="")
     require(code == 0 and "no-data" in output and re.search("^may be lost in .*FR", output, re.M), "the clerk is not warned")
+    code, output = clerk.run(f"bailiwick record list --subject {subject[0]} --jurisdiction FR --case routine")
+    require(code == 0 and "FR may have lost records" in " ".join(output.split()), f"the list does not mention the loss: {output}")
     code, output = clerk.run("bailiwick request letter 2027/5 --language en")
     print(output, end="")
     require(code == 0 and "we may have lost data" in " ".join(output.split()), "the letter does not mention the loss")

@@ -157,7 +157,7 @@ impl Answer {
     /// Returns the warnings about records that may have been hidden or lost.
     pub fn warnings(&self) -> impl Iterator<Item = &'static str> {
         let loss = (!self.cover.losses.is_empty()).then_some(
-            "a restore or a recovery may have lost records, so this result may be incomplete, and a \
+            "a system failure may have lost records, so this result may be incomplete, and a \
              phone number may have ended. The answer's package says so",
         );
         self.theft_warning().into_iter().chain(loss)

@@ -118,7 +118,7 @@ fn describe(read: &CheckedOrder) -> String {
     lines.extend(read.accounts.iter().map(|account| line("account", account)));
     lines.extend(read.records.iter().map(records_line));
     if read.may_be_lost {
-        let warning = "a restore or a recovery may have lost records that concern this request";
+        let warning = "a system failure may have lost records that concern this request";
         lines.push(line("records", warning));
     }
     lines.extend(read.searches.iter().map(|search| {

@@ -5,6 +5,7 @@ pub mod import;
 
 use bailiwick_api::edge::{IpInput, PhoneInput, RecordInput, RecordStatus};
 use bailiwick_casework::custody;
+use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::profile::{Profile, pseudonym_key};
 use bailiwick_client::intake::Intake;
 use bailiwick_envelope::letter_case::all_spellings;
@@ -246,7 +247,7 @@ async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Resul
     bailiwick_client::pseudonym_keys::check_current(&cluster, jurisdiction, &key)
         .await
         .or_fail("could not list the records")?;
-    let intake = Intake::new(cluster);
+    let intake = Intake::new(cluster.clone());
     let mut labels = Vec::new();
     let mut more = false;
     let subjects: Vec<_> = (all_spellings(&options.subject).iter())
@@ -295,6 +296,13 @@ async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Resul
             ));
         }
         output::note(&note);
+    }
+    // The list includes phone numbers, which a loss at any time can affect.
+    let inquiry = Inquiry::of_lookup(&[]);
+    if inquiry.is_doubtful(&cluster, jurisdiction).await {
+        output::note(&format!(
+            "the list may be incomplete: {jurisdiction} may have lost records; see `bailiwick status`"
+        ));
     }
     let cuts_start = !from.0.is_multiple_of(DAY_MINUTES);
     let cuts_end = options.to.is_some() && !(to.0 + 1).is_multiple_of(DAY_MINUTES);
