@@ -12,7 +12,7 @@ use std::time::Duration;
 use bailiwick_transport::http::{HttpConnection, read_body};
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use hyper::header::{ACCEPT_ENCODING, CONTENT_ENCODING, HOST};
+use hyper::header::{ACCEPT_ENCODING, CONTENT_ENCODING, CONTENT_LENGTH, HOST};
 use hyper::http::HeaderValue;
 use hyper::{Method, Request};
 use rustls::pki_types::CertificateDer;
@@ -198,9 +198,14 @@ impl Web {
         body: Bytes,
         most: usize,
     ) -> Result<(u16, Bytes), WebError> {
+        let mut builder = Request::builder();
+        // hyper states no length for an empty body, but Amazon S3 and others demand one.
+        if body.is_empty() && *method != Method::GET {
+            builder = builder.header(CONTENT_LENGTH, "0");
+        }
         let request = headers
             .iter()
-            .fold(Request::builder(), |request, (name, value)| {
+            .fold(builder, |request, (name, value)| {
                 request.header(*name, *value)
             })
             .method(method)

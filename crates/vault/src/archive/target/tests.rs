@@ -29,7 +29,7 @@ const UNCONDITIONAL: &str = "unconditional";
 pub(crate) const OPAQUE_ETAGS: &str = "opaque";
 
 /// Answers for the bucket `eu`, with one name on each page of a listing, and an unlisted object
-/// that is too large. It demands checksums, and lists in Google's XML namespace.
+/// that is too large. It demands lengths and checksums, and lists in Google's XML namespace.
 async fn answer(
     State(objects): State<Objects>,
     Query(query): Query<BTreeMap<String, String>>,
@@ -53,6 +53,9 @@ async fn answer(
         return error(StatusCode::SERVICE_UNAVAILABLE, "SlowDown");
     }
     if method == Method::PUT {
+        if !headers.contains_key("content-length") {
+            return error(StatusCode::LENGTH_REQUIRED, "MissingContentLength");
+        }
         let checksum = BASE64_STANDARD.encode(Md5::digest(&body));
         if headers
             .get("content-md5")
