@@ -45,6 +45,7 @@ pub use membership::report::{GroupReport, MemberReport};
 pub use membership::steps::{Judge, Step, Wanted, next_step};
 pub use options::{Clock, Fatal, HostOptions, Incarnations, Placement, RaftTimings, SystemClock};
 pub use raft::command_of_record;
+pub use repair::dropped_entries::DROPPED_NOTE;
 pub use repair::former_store::FORMER_STORE;
 pub use repair::memory::DAMAGE_NOTE;
 pub use space::{SPARE_FILE, Space};

@@ -37,13 +37,13 @@ impl Host {
         };
         let mut calls = Vec::new();
         for voter in spec.voters.iter().filter(|voter| **voter != self.node()) {
-            calls.push(self.ask_has_entries(*voter, target));
+            calls.push(self.ask_entry(*voter, target, 0));
         }
         let answers = join_all(calls).await;
-        if answers.contains(&Some(true)) {
+        if answers.iter().flatten().any(|copy| !copy.is_absent()) {
             return Ok(());
         }
-        if answers.contains(&None) {
+        if answers.iter().any(Option::is_none) {
             return Err(HostError::LacksEntries(spec.id));
         }
         tracing::warn!(group = %spec.kind, "the log has lost the group's creation, and no other voter has it; creating the group again");

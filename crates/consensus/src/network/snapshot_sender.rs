@@ -28,6 +28,7 @@ use crate::network::file_sender::send_files;
 use crate::network::links::LinkError;
 use crate::network::wire::{Addressee, AppendAnswer, SnapshotForm, SnapshotHead, encode_addressed};
 use crate::raft::{LogId, SnapshotMeta, Types, Vote, decode, encode, index_or_zero};
+use crate::repair::reversion::adoptable_vote;
 use crate::storage::group_machine::{AppliedState, GroupMachine, SnapshotData, run_blocking};
 use crate::storage::snapshot_receivers::SnapshotTransfer;
 
@@ -77,7 +78,7 @@ pub(crate) async fn send_snapshot(
     )?;
     tracing::info!(%group, %node, last, "the member has loaded the snapshot");
     transfer.loaded();
-    Ok(response)
+    Ok(SnapshotResponse::new(adoptable_vote(vote, response.vote)))
 }
 
 /// Sends the whole store as one snapshot file.

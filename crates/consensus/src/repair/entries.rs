@@ -5,9 +5,9 @@
 //! other voters, and so does one at a change of term if a truncation may be lost. An entry that the
 //! store already has is purged instead.
 //!
-//! A fetched entry needs two copies, unless every voter has answered and none has applied and purged it.
-//! Its only holder would then have to lead, and could send it anyway. If no copy can be used, the log is
-//! cut off there, and counts as one that has lost its end.
+//! A fetched entry needs two copies, unless every voter has answered and none has a different one. Its only
+//! holder could claim to lead and send it anyway. If no copy can be used, the log is cut off there, and counts
+//! as one that has lost its end. The [entries that it drops](super::dropped_entries) are accounted for.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -27,6 +27,8 @@ use crate::membership::member_id::{self, MemberId};
 use crate::network::wire::Target;
 use crate::options::HostOptions;
 use crate::raft::{LogId, decode, encode, entry};
+use crate::repair::dropped_entries::save_note;
+use crate::repair::store::LogEnds;
 use crate::storage::group_machine::{AppliedState, run_blocking};
 use crate::storage::log_store::write_durably;
 
@@ -42,11 +44,21 @@ pub(crate) struct EntryCopy {
     next: Option<LogId>,
     /// Whether the node has not started the group yet, and so may still close gaps of its own.
     is_starting: bool,
-    /// Whether the node's log begins at or before this index, so that its store hides no other entry.
+    /// Whether the node's log begins at or before this index.
     is_covered: bool,
 }
 
 impl EntryCopy {
+    /// Returns whether the log has never reached this index.
+    pub(crate) fn is_absent(&self) -> bool {
+        self.entry.is_none() && self.is_covered
+    }
+
+    /// Returns whether the log has the entry `id`, or has purged its index.
+    pub(super) fn may_be(&self, id: LogId) -> bool {
+        !self.is_covered || self.entry.as_ref().is_some_and(|(own, _)| *own == id)
+    }
+
     /// Returns whether this is the entry that precedes `later` in every log that has `later`.
     fn precedes(&self, later: LogId) -> bool {
         self.entry.as_ref().is_some_and(|(id, _)| {
@@ -57,7 +69,7 @@ impl EntryCopy {
 }
 
 /// Returns the record before `later`, if another voter has it there, and either a second copy is the same
-/// or none of the `voters` other voters can have a different one.
+/// or all of the `voters` other voters have answered and none has a different one.
 fn agreed_record(
     own: Option<&[u8]>,
     copies: &[EntryCopy],
@@ -65,8 +77,7 @@ fn agreed_record(
     later: LogId,
 ) -> Option<Bytes> {
     let holders = copies.iter().filter(|copy| copy.precedes(later));
-    let is_only_copy =
-        holders.count() == 1 && copies.len() == voters && copies.iter().all(|copy| copy.is_covered);
+    let is_only_copy = holders.count() == 1 && copies.len() == voters;
     let is_confirmed = |record: &[u8]| {
         let others = copies.iter().filter_map(|copy| copy.entry.as_ref());
         others.filter(|(_, other)| other == record).count() + usize::from(own == Some(record)) >= 2
@@ -153,15 +164,22 @@ impl Host {
         })
     }
 
-    /// Returns whether another node's log has or had entries of a group, unless the node is silent or
-    /// still repairs that log. An earlier release, which cannot answer, counts as having some.
-    pub(crate) async fn ask_has_entries(&self, node: NodeId, target: Target) -> Option<bool> {
-        let call = encode(&DigestCall::Entry(target, 0)).ok()?;
-        let Some(reply) = self.ask_for_repair(node, call).await.ok()? else {
-            return Some(true);
+    /// Returns what a node's log has at an index, unless the node is silent or still repairs that log. An
+    /// earlier release, which cannot answer, counts as having purged the entry.
+    pub(crate) async fn ask_entry(
+        &self,
+        node: NodeId,
+        target: Target,
+        index: u64,
+    ) -> Option<EntryCopy> {
+        let reply = if node == self.node() {
+            Some(self.answer_entry(target, index).await.ok()?)
+        } else {
+            let call = encode(&DigestCall::Entry(target, index)).ok()?;
+            self.ask_for_repair(node, call).await.ok()?
         };
-        let copy: EntryCopy = decode(&reply).ok()?;
-        (!copy.is_starting).then_some(copy.entry.is_some() || !copy.is_covered)
+        let copy = reply.map_or(Ok(EntryCopy::default()), |reply| decode(&reply));
+        copy.ok().filter(|copy| !copy.is_starting)
     }
 
     /// Answers [`DigestCall::Entry`] from a member, even if the group has not started here yet.
@@ -231,6 +249,7 @@ impl LogRepair<'_> {
                 tracing::info!(group = %self.target.kind, index, "restored an entry of the damaged log");
                 continue;
             }
+            self.note_dropped_entries().await?;
             self.cut_off_after(own_id.map(|_| index).or(index.checked_sub(1)))
                 .await?;
             later = own_id;
@@ -274,6 +293,16 @@ impl LogRepair<'_> {
         let marker = encode(&upto)?;
         let purged = write_durably(|done| self.log.purge(upto.index, marker, done)).await;
         purged.map_err(io::Error::other)
+    }
+
+    async fn note_dropped_entries(&self) -> io::Result<()> {
+        let (disk, log) = (self.host.options().disk.clone(), self.log.clone());
+        let group = self.target.group;
+        run_blocking(move || match LogEnds::read(&log)?.end() {
+            Some(last) => save_note(&*disk, group, last),
+            None => Ok(()),
+        })
+        .await
     }
 
     async fn cut_off_after(&self, last: Option<u64>) -> io::Result<()> {
@@ -357,12 +386,14 @@ mod tests {
         assert_eq!(term_of(None, &[copy(3, 3)]), None, "one voter's word");
         assert_eq!(term_of(Some(copy(1, 3)), &[copy(2, 3)]), None);
         let has_purged = EntryCopy::default();
-        assert_eq!(term_of(None, &[copy(3, 3), has_purged]), None);
+        assert_eq!(term_of(None, &[copy(3, 3), has_purged]), Some(3));
         assert_eq!(
             term_of(None, &[copy(3, 3), copy(1, 1)]),
             Some(3),
             "the only copy"
         );
+        let rival = [copy(3, 3), copy(2, 3)];
+        assert_eq!(term_of(None, &rival), None, "the voters disagree");
         assert_eq!(term_of(None, &[copy(2, 2), copy(2, 2)]), None, "outdated");
     }
 }

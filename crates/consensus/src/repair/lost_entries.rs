@@ -170,8 +170,7 @@ impl Host {
         let refusal = self.keep_lost_entries(group).await;
         if has_two_leaders {
             // The entries of the two leaders look alike, so the term has to end.
-            let other = MemberId(leader.leader_id.voted_for);
-            group.resign(own, other).await;
+            group.resign(own, MemberId(NO_MEMBER)).await;
         }
         Err(refusal)
     }
@@ -231,7 +230,7 @@ impl Host {
     }
 
     /// Returns whether the leader has recorded the loss.
-    async fn send_claim(&self, group: &HostedGroup, claim: LossClaim) -> bool {
+    pub(super) async fn send_claim(&self, group: &HostedGroup, claim: LossClaim) -> bool {
         match self.acting_leader(group) {
             Some(leader) if leader == self.node() => {
                 self.record_loss(leader, group, claim).await.is_ok()

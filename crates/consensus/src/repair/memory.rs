@@ -92,6 +92,9 @@ pub(crate) async fn report(host: Weak<Host>) {
         let Some(host) = host.upgrade() else { return };
         for group in host.all() {
             Box::pin(host.report_lost_entries(&group)).await;
+            if let Err(error) = Box::pin(host.report_dropped_entries(&group)).await {
+                tracing::debug!(group = %group.kind, %error, "cannot account for dropped entries yet");
+            }
             if let Err(error) = group.remove_former_store().await {
                 tracing::warn!(group = %group.kind, %error, "cannot remove the former store");
             }

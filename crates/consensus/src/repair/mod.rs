@@ -12,6 +12,7 @@
 //! - **A log that has lost its end** still has a valid beginning, and the leader sends the rest
 //!   again. [`inquiry`] keeps its replicas from voting for a shorter log meanwhile.
 
+pub(crate) mod dropped_entries;
 pub(crate) mod entries;
 pub(crate) mod faults;
 pub(crate) mod former_store;

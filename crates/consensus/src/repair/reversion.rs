@@ -20,6 +20,7 @@ use crate::network::client::{APPEND_STALL, Network};
 use crate::network::links::LinkError;
 use crate::network::wire::{AppendAnswer, refusal};
 use crate::raft::{LogId, Raft, Vote};
+use crate::repair::inquiry::NO_MEMBER;
 use crate::repair::member_calls::MemberCall;
 
 /// The last entry that each member has acknowledged to this node. It is noted before openraft sees
@@ -53,6 +54,17 @@ impl Acknowledgements {
     }
 }
 
+/// Returns the vote that the leader with the vote `own` may adopt from a member's answer. A member can have
+/// a later vote for that leader if a disk has gone back in time. openraft would then go on leading its old term.
+pub(crate) fn adoptable_vote(own: Vote, answer: Vote) -> Vote {
+    let (own, later) = (own.leader_id, answer.leader_id);
+    if later.term > own.term && later.voted_for == own.voted_for {
+        Vote::new(later.term, NO_MEMBER)
+    } else {
+        answer
+    }
+}
+
 impl Network {
     /// Checks a member's answer to an append before openraft gets it. Fails if the member lacks an
     /// entry that it has acknowledged, and does not declare that.
@@ -62,6 +74,9 @@ impl Network {
         vote: Vote,
         answer: AppendAnswer,
     ) -> Result<AppendAnswer, LinkError> {
+        if let AppendAnswer::HigherVote(higher) = answer {
+            return Ok(AppendAnswer::HigherVote(adoptable_vote(vote, higher)));
+        }
         planted!(LostLogEnd => return Ok(answer));
         // On simulated disks that keep all synced writes, a log that goes back shows a bug.
         #[cfg(test)]
@@ -135,5 +150,21 @@ impl Host {
             reports.add(from, group.kind, &group.inquiry).await?;
         }
         Ok(is_lost)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_leader_adopts_no_later_vote_for_itself() {
+        let own = Vote::new_committed(3, 1);
+        for later in [Vote::new(4, 1), Vote::new_committed(4, 1)] {
+            assert_eq!(adoptable_vote(own, later), Vote::new(4, NO_MEMBER));
+        }
+        for vote in [own, Vote::new(4, 2)] {
+            assert_eq!(adoptable_vote(own, vote), vote);
+        }
     }
 }

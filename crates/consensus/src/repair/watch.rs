@@ -64,6 +64,8 @@ pub(crate) struct RepairState {
     has_task: AtomicBool,
     /// Lets the replica answer one question about a range at a time, because each can take seconds.
     pub(super) answering: tokio::sync::Mutex<()>,
+    /// Whether the group's folder is known to have no note about dropped entries.
+    pub(super) has_settled_drops: AtomicBool,
     /// Why the latest attempt has not repaired the replica.
     pub(super) obstacle: Mutex<Option<MendError>>,
     /// The index of the last applied entry at the previous check.

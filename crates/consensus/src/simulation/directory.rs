@@ -8,6 +8,7 @@ use std::time::Duration;
 use bailiwick_types::NodeId;
 use tokio::time::{sleep, timeout};
 
+use super::network::ended;
 use super::{Cluster, Group};
 use crate::error::HostError;
 use crate::host::Host;
@@ -114,7 +115,10 @@ pub(super) async fn steer(cluster: Arc<Cluster>, group: Group) {
         }
         let entry = cluster.entry(&group);
         for node in cluster.nodes.values() {
-            let Some(host) = node.host() else { continue };
+            let Some(process) = node.process() else {
+                continue;
+            };
+            let host = &process.host;
             host.set_members(cluster.listed());
             let has_it = host.watch_applied(group.id).is_some();
             // A vault also deletes a replica that has left while it was down, and that it never opens.
@@ -124,8 +128,12 @@ pub(super) async fn steer(cluster: Arc<Cluster>, group: Group) {
             };
             match (entry.belongs_on(node.id), has_it) {
                 (true, false) => {
-                    // This can fail if the node's process is about to end.
-                    let _ = open(&host, &group, &entry).await;
+                    // This fails while the log lacks entries, and is then tried again.
+                    tokio::select! {
+                        biased;
+                        () = ended(process.alive.subscribe()) => {}
+                        _ = open(host, &group, &entry) => {}
+                    }
                 }
                 (false, _) if entry.has_begun && (has_it || cluster.is_over() && is_stored()) => {
                     cluster.note(|| format!("{} leaves node {}", group.shard, node.id));

@@ -37,8 +37,8 @@ pub(super) struct FailedProcess {
     pub(super) alive: watch::Receiver<bool>,
 }
 
-/// Starts a node and its groups. Failing to start is a violation, unless the disk has lost power or
-/// is full.
+/// Starts a node and its groups. Failing to start is a violation, unless the disk has lost power, is
+/// full, or has been damaged since the log was opened.
 pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
     if node.process().is_some() {
         return;
@@ -84,7 +84,12 @@ pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
         }
         // A node that could not open one of its groups is useless, so restart it.
         let has_power = !node.disk.has_no_power();
-        if has_power && !node.is_full() {
+        let is_damaged = |segment| {
+            host.wal()
+                .scrub(segment)
+                .is_err_and(|error| error.is_damage())
+        };
+        if has_power && !node.is_full() && !host.wal().segments().into_iter().any(is_damaged) {
             let text = format!("node {} does not open {}: {error}", node.id, group.shard);
             cluster.history.record_violation(text);
         }

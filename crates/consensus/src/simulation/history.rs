@@ -7,7 +7,7 @@
 //! All other replicas must produce the same link, and so must that replica after a restart.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 
 use bailiwick_envelope::sha256;
 use bailiwick_storage::Layout;
@@ -25,6 +25,8 @@ const CHAIN: Table = Table::new(u16::MAX - 1);
 pub(super) struct History {
     groups: Mutex<BTreeMap<ShardId, GroupHistory>>,
     violations: Mutex<Vec<String>>,
+    /// The group whose loss of committed commands was the first violation.
+    first_loss: OnceLock<ShardId>,
 }
 
 #[derive(Default)]
@@ -72,6 +74,23 @@ impl History {
         lock(&self.violations).push(what);
     }
 
+    fn record_loss(&self, shard: ShardId, what: String) {
+        if lock(&self.violations).is_empty() {
+            self.first_loss.get_or_init(|| shard);
+        }
+        self.record_violation(what);
+    }
+
+    /// Forgets all violations if they began with a loss that `is_declared` for its group, because the
+    /// later ones follow from it. Returns whether it did.
+    pub(super) fn excuse_loss(&self, is_declared: impl FnOnce(ShardId) -> bool) -> bool {
+        let is_excused = self.first_loss.get().copied().is_some_and(is_declared);
+        if is_excused {
+            lock(&self.violations).clear();
+        }
+        is_excused
+    }
+
     /// Returns the violations recorded so far.
     pub(super) fn violations(&self) -> Vec<String> {
         lock(&self.violations).clone()
@@ -93,9 +112,12 @@ impl History {
         });
         if differs {
             let at = place.commands;
-            self.record_violation(format!(
-                "node {node} applied another command {at} of {shard} than was applied before"
-            ));
+            self.record_loss(
+                shard,
+                format!(
+                    "node {node} applied another command {at} of {shard} than was applied before"
+                ),
+            );
         }
     }
 
@@ -125,7 +147,7 @@ impl History {
         self.group(shard, |group| group.known = group.known.max(place.commands));
         if place.commands < known {
             let seen = place.commands;
-            self.record_violation(format!(
+            self.record_loss(shard, format!(
                 "a read of {shard} at node {node} saw {seen} commands, and {known} were known before it"
             ));
         }

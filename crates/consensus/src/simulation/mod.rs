@@ -115,6 +115,8 @@ struct Counts {
     operator_calls: u64,
     /// The groups that have recorded that they may have lost entries.
     declared_losses: u64,
+    /// The groups among those that have really lost committed entries.
+    real_losses: u64,
     /// The records that an added partition has acknowledged.
     added_records: u64,
 }
@@ -525,6 +527,9 @@ async fn live(seed: u64, is_told: bool) -> run::Report {
                 .history
                 .record_violation(format!("a client failed: {error}"));
         }
+    }
+    if damage::hits_all_nodes() {
+        scattered_damage::excuse_declared_loss(&cluster);
     }
     cluster.report()
 }

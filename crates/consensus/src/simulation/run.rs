@@ -120,6 +120,7 @@ fn a_seed_holds() {
         compared_reads,
         operator_calls,
         declared_losses,
+        real_losses,
         added_records,
     } = report.counts;
     println!(
@@ -127,7 +128,7 @@ fn a_seed_holds() {
          power_cuts={power_cuts} damaged_logs={damaged_logs} damaged_tables={damaged_tables} \
          damaged_segments={damaged_segments} damaged_others={damaged_others} reverted_disks={reverted_disks} \
          compared_reads={compared_reads} operator_calls={operator_calls} declared_losses={declared_losses} \
-         added_records={added_records}",
+         real_losses={real_losses} added_records={added_records}",
         report.digest,
         report.lasted.as_secs(),
     );

@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use bailiwick_shard::query;
 use bailiwick_storage::{RecordStore, RecordStoreOptions, Scrub, SimulatedDisk, inspect_entries};
 use bailiwick_types::NodeId;
 use bailiwick_types::store::{ALL_KEYS, ReadStore, Table};
@@ -16,6 +17,7 @@ use super::damage::{VICTIM, compare_reads, damage_file};
 use super::node::{End, Node};
 use super::{Cluster, Group, RECOVERY, faults, ms, trace};
 use crate::locks::lock;
+use crate::storage::group_machine::AppliedState;
 
 /// The store of the only group that has segment files.
 const STORE: &str = "groups/1/records.redb";
@@ -71,16 +73,24 @@ pub(super) async fn damage_all_nodes(cluster: Arc<Cluster>) {
             }
             2 => {
                 if let Some(path) = cluster.chance.pick(&victim.disk.paths()) {
-                    damage_file(
-                        &cluster,
-                        &victim,
-                        path,
-                        &earlier,
-                        cluster.chance.within(0..4),
-                    );
+                    damage_any_file(&cluster, &victim, path, &earlier);
                 }
             }
             _ => {}
+        }
+    }
+}
+
+/// Damages a file whether or not other disks have its content, and notes the rows that this hits.
+fn damage_any_file(cluster: &Cluster, node: &Node, path: &str, earlier: &SimulatedDisk) {
+    let readable = || readable_on(&node.disk.durable_copy());
+    let before = path.ends_with(".rows").then(readable).flatten();
+    damage_file(cluster, node, path, earlier, cluster.chance.within(0..4));
+    if let Some(before) = before {
+        let after = readable().unwrap_or_default();
+        let mut places = lock(&cluster.damaged_places);
+        for row in before.difference(&after) {
+            places.rows.entry(row.clone()).or_insert(node.id);
         }
     }
 }
@@ -206,6 +216,9 @@ fn has_single_copy(cluster: &Cluster, group: &Group) -> bool {
     let stores = || replicas.iter().map(|replica| replica.machine.store());
     let readable: Vec<BTreeSet<RowName>> = stores().filter_map(readable_rows).collect();
     let is_single = |row: &RowName| readable.iter().filter(|rows| rows.contains(row)).count() == 1;
+    for store in stores() {
+        describe_gaps(cluster, store, &readable);
+    }
     let is_lost_in = |store: &RecordStore, row: &RowName| {
         let (table, key) = row;
         store.read().salvage(*table).is_ok_and(|salvage| {
@@ -217,6 +230,37 @@ fn has_single_copy(cluster: &Cluster, group: &Group) -> bool {
     let places = lock(&cluster.damaged_places);
     let mut single = places.rows.keys().filter(|row| is_single(row));
     single.any(|row| stores().any(|store| is_lost_in(store, row)))
+}
+
+/// Adds a store's gaps to the trace, each with the number of rows that the `readable` stores have in it.
+fn describe_gaps(cluster: &Cluster, store: &RecordStore, readable: &[BTreeSet<RowName>]) {
+    let view = store.read();
+    let stored = AppliedState::load(&view).ok().and_then(|state| state.last);
+    let salvages = store.damaged_tables().into_iter();
+    for salvage in salvages.filter_map(|table| view.salvage(table).ok()) {
+        for gap in salvage.gaps {
+            let keys = (salvage.table, gap.start)..(salvage.table, gap.end);
+            let in_gap = |rows: &BTreeSet<RowName>| rows.range(keys.clone()).count();
+            let counts: Vec<usize> = readable.iter().map(in_gap).collect();
+            let table = salvage.table;
+            cluster.note(|| format!("the store at {stored:?} has a gap in {table}: {counts:?}"));
+        }
+    }
+}
+
+/// Accepts a loss of committed entries if a disk has gone back in time and the group has declared the
+/// loss. An entry's other copy is lost too if its log had to be cut off at an earlier gap.
+pub(super) fn excuse_declared_loss(cluster: &Cluster) {
+    let is_declared = |shard| {
+        let group = cluster.groups.iter().find(|group| group.shard == shard);
+        let hosts = cluster.nodes.values().filter_map(|node| node.host());
+        hosts
+            .filter_map(|host| host.read_local(group?.id).ok())
+            .any(|view| query::losses(&view).is_ok_and(|losses| !losses.is_empty()))
+    };
+    if lock(&cluster.counts).reverted_disks > 0 && cluster.history.excuse_loss(is_declared) {
+        cluster.count(|counts| counts.real_losses += 1);
+    }
 }
 
 /// Has damaged replicas accept a single copy, in those groups that have no second one. Returns whether

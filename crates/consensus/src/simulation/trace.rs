@@ -13,6 +13,8 @@ use super::{Cluster, POLL_INTERVAL};
 /// Prints the log messages of all nodes between the run's events. `RUST_LOG` selects others.
 pub(super) fn print_log_messages() {
     let filter = EnvFilter::try_from_default_env().unwrap_or_else(|_| "bailiwick=info".into());
+    // An ended process shuts down without its disk.
+    let filter = filter.add_directive("bailiwick_consensus::host=off".parse().unwrap());
     let format = tracing_subscriber::fmt().with_env_filter(filter);
     format
         .with_ansi(false)

@@ -140,3 +140,44 @@ async fn the_replica_that_kept_lost_entries_has_the_loss_recorded_and_is_not_ove
     wait_for_rows(&cluster, &recorded).await;
     assert_eq!(holder.replica_fault(GROUP), None);
 }
+
+/// The holder's log has a gap that the others have purged, so it drops the only copy of a later command.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_replica_that_drops_the_only_copy_of_an_entry_has_the_loss_recorded() {
+    const SEGMENT: &str = "wal/0000000000000001.wal";
+    const PURGED: &[u8] = b"purged by the others";
+    let timings = RaftTimings {
+        checkpoint_period: Duration::from_secs(3600),
+        ..quick()
+    };
+    let mut cluster = Cluster::new(3, timings, false).await;
+    cluster.machine = Arc::new(Chronicle::default());
+    for node in [HOLDER, FORGETFUL] {
+        cluster.disks.insert(node, SimulatedDisk::new(node));
+    }
+    cluster.start_voters().await;
+    cluster.propose(PURGED).await;
+    wait_for_rows(&cluster, &[PURGED]).await;
+    for node in [FORGETFUL, ABSENT] {
+        let host = cluster.host(node);
+        host.forget_applied(GROUP, u64::MAX).await.unwrap();
+    }
+    let earlier = cluster.disks[&FORGETFUL].durable_copy();
+    cluster.stop(ABSENT).await;
+    cluster.propose(b"on two disks").await;
+    let damaged = cluster.disks[&HOLDER].durable_copy();
+    let bytes = damaged.content(SEGMENT).unwrap();
+    let offset = bytes
+        .windows(PURGED.len())
+        .position(|bytes| bytes == PURGED);
+    damaged.flip_bit(SEGMENT, offset.unwrap() as u64, 0);
+
+    revert(&mut cluster, earlier).await;
+    cluster.disks.insert(HOLDER, damaged);
+    cluster.ensure(FORGETFUL).await;
+    for node in [ABSENT, HOLDER] {
+        cluster.start(node).await;
+        cluster.ensure(node).await;
+    }
+    wait_for_rows(&cluster, &[PURGED, LOSS]).await;
+}

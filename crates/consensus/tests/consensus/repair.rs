@@ -384,6 +384,45 @@ async fn a_node_that_has_lost_the_end_of_its_log_can_begin_a_new_group() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_group_begins_although_its_maker_has_lost_its_log() {
+    let mut cluster = Cluster::new(3, quick(), false).await;
+    let maker = GROUP.maker(&cluster.spec().voters).unwrap().0;
+    cluster.start(maker).await;
+    cluster.ensure(maker).await;
+    cluster.stop(maker).await;
+    let segment = cluster.data(maker).join("wal/0000000000000001.wal");
+    std::fs::write(segment, [1; 4096]).unwrap();
+    for node in [maker % 3 + 1, (maker + 1) % 3 + 1, maker] {
+        cluster.start(node).await;
+        cluster.ensure(node).await;
+    }
+    assert_eq!(cluster.propose(b"first").await, 0);
+}
+
+/// One voter loses its log before another has opened the group.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_first_voter_that_comes_late_makes_a_majority() {
+    let mut cluster = Cluster::new(3, quick(), false).await;
+    let maker = GROUP.maker(&cluster.spec().voters).unwrap().0;
+    let (wiped, late) = (maker % 3 + 1, (maker + 1) % 3 + 1);
+    for node in [wiped, maker] {
+        cluster.start(node).await;
+        cluster.ensure(node).await;
+    }
+    cluster.propose(b"on two disks").await;
+    cluster.host(wiped).remove_group(GROUP).await.unwrap();
+    cluster.start(late).await;
+    for node in [wiped, late] {
+        cluster.host(node).join_group(cluster.spec()).await.unwrap();
+    }
+    until("the late voter to have the command", || {
+        (cluster.local_rows(late).len() == 1).then_some(())
+    })
+    .await;
+    cluster.propose(b"afterwards").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_group_begins_although_the_disk_was_full_at_its_creation() {
     let mut cluster = Cluster::new(1, quick(), false).await;
     let disk = SimulatedDisk::new(1);
