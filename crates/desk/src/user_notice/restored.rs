@@ -27,15 +27,20 @@ impl Arrival {
             .take_if(|confirmed| !confirmed.waiting.is_empty());
     }
 
-    /// Ends the hold. The desk then sends its extensions to the vaults again, so it first adopts a
-    /// longer secrecy that they know.
-    pub(super) fn note_check(&mut self, by: Name, now: Timestamp) -> Result<(), Problem> {
+    /// Ends the hold. If any arrival of the case `is_extended`, the desk then sends that to the vaults
+    /// again, so it first adopts a longer secrecy that they know.
+    pub(super) fn note_check(
+        &mut self,
+        is_extended: bool,
+        by: Name,
+        now: Timestamp,
+    ) -> Result<(), Problem> {
         let longer = self
             .secret_until()
             .filter(|until| now < *until && Some(*until) > self.notice.extended_until());
         if let Some(until) = longer
             && self.restored_from.is_some()
-            && !self.notice.extensions.is_empty()
+            && is_extended
         {
             let order = self.findings().and_then(|found| found.disclosed.as_ref());
             let language = order.map_or(Language::English, |order| Language::of_state(order.forum));
@@ -53,17 +58,22 @@ pub(crate) async fn check(
     asked: OfArrival,
     _: Nothing,
 ) -> Result<Nothing, Problem> {
+    let case = desk.inbox.whole_case(asked.arrival);
     let mut is_extended = false;
-    for id in desk.inbox.whole_case(asked.arrival) {
+    for id in &case {
         is_extended |= !desk
-            .own_case(&desk.caller, id)?
+            .own_case(&desk.caller, *id)?
             .notice
             .extensions
             .is_empty();
+    }
+    for id in case {
         desk.refresh_notice(id).await?;
         let by = desk.caller.id.clone();
-        desk.try_update(id, move |arrival| arrival.note_check(by, clock::now()))
-            .await?;
+        desk.try_update(id, move |arrival| {
+            arrival.note_check(is_extended, by, clock::now())
+        })
+        .await?;
     }
     if is_extended {
         desk.send_extension(asked.arrival).await?;
@@ -116,7 +126,7 @@ mod tests {
         case.hold_for_check(MONDAY);
         assert_eq!(case.notice_stage(MONDAY), NoticeStage::Due);
         assert!(case.offered(MONDAY).is_none() && case.confirmable(MONDAY).is_err());
-        assert!(case.note_check(name("mila"), MONDAY).is_ok());
+        assert!(case.note_check(false, name("mila"), MONDAY).is_ok());
         assert!(case.offered(MONDAY).is_none() && case.confirmable(MONDAY).is_ok());
 
         // The backup has the first extension, and only the vaults have the second.
@@ -126,7 +136,7 @@ mod tests {
         case.hold_for_check(MONDAY);
         findings.secret_until = Some(second);
         case.note_findings(findings, MONDAY);
-        assert!(case.note_check(name("noah"), MONDAY).is_ok());
+        assert!(case.note_check(true, name("noah"), MONDAY).is_ok());
         assert_eq!(case.notice.extended_until(), Some(second));
         Ok(())
     }
