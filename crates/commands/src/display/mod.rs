@@ -44,7 +44,7 @@ pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
         let kinds = kinds.join(" and ");
         let subject = &line.subject.to_string()[..8];
         let asked = if is_search {
-            format!("who used {kinds} {subject}, in records stored")
+            format!("who used {kinds} {subject}, in records dated")
         } else {
             format!("{kinds} of subject {subject},")
         };

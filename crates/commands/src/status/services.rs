@@ -248,9 +248,9 @@ impl Overview {
             }
         };
         if !count.is_enough() {
-            self.problems.push(format!(
-                "{jurisdiction}: the {role} committee has no quorum"
-            ));
+            // `status --check` gives the first problem as its reason, and this one stops all work.
+            let problem = format!("{jurisdiction}: the {role} committee has no quorum");
+            self.problems.insert(0, problem);
         }
         count
     }

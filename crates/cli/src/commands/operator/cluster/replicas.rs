@@ -322,7 +322,8 @@ fn conclude(document: &CheckDocument) -> Result<(), Failure> {
         return Err(Failure::refused(
             "replicas differ",
             differing.join("; "),
-            "see docs/runbooks.md, BailiwickReplicaDiffers, before you change anything",
+            "a replica that `bailiwick status` calls damaged repairs itself. For any other, see \
+             docs/runbooks.md, BailiwickReplicaDiffers, before you change anything",
         ));
     }
     if !unknown.is_empty() {
