@@ -6,7 +6,8 @@
   when: member_role == 'vault'
   delegate_to: "{{ routine }}"
   vars:
-    routine: "{{ groups.routine | first }}"
+    # Counsel has no routine machine, and Ansible needs a name even for a task that it skips.
+    routine: "{{ (groups.routine + [inventory_hostname]) | first }}"
     # In a delegated task, an address that is built from `inventory_hostname` would be the vault's.
     ansible_host: "{{ hostvars[routine].ansible_host | default(routine) }}"
   block:
