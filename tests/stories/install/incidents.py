@@ -105,7 +105,7 @@ def follow_outages(cluster):
     cluster.hosts["legal-3"].stop(APPROVER_UNIT)
     cluster.run("counsel", "bailiwick node init approver spare --dir /run/spare --out /run/spare.card")
     code, output = cluster.hosts["counsel"].run("bailiwick org admit /run/spare.card --replaces legal-4 --yes")
-    require(code != 0 and "is connected to legal-3, so only 2" in output, f"legal-4 may leave while legal-3 is down: {output}")
+    require(code != 0 and "is connected to legal-3, so only 2" in " ".join(output.split()), f"legal-4 may leave while legal-3 is down: {output}")
     cluster.follow("A vault node is down")
     cluster.follow("An approver is down")
     cluster.check_works()

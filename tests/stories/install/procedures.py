@@ -79,13 +79,16 @@ class Procedures(Installation):
         stopped = stop_slot(3)
         for day in range(5, 61, 5):
             self.pass_time(5 * DAY)
+            # A session now waits ten seconds for the absent approvers, and the next jump would end it.
+            wait_for(lambda: self.put(f"day-{day}", "+33199004998"), f"no record can be stored on day {day}")
             if day == 30:
                 # A reviewer's departure takes new keys, also for the phone numbers.
                 self.replace_reviewer("counsel", 1)
             if day == 45:
                 self.store_number()
         absent = [row for row in self.status()[1]["key_reserves"] if not row["is_ready"]]
-        require({row["approver"] for row in absent if 58 <= row["days_left"] < 90} == set(stopped), f"status says {absent}")
+        # A reserve reaches 120 days ahead, and then to the end of a run of 13 weeks.
+        require({row["approver"] for row in absent if 58 <= row["days_left"] <= 60 + 91} == set(stopped), f"status says {absent}")
         start(stopped)
         stopped = stop_slot(0)
         self.disclose()
