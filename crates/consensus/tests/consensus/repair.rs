@@ -419,7 +419,7 @@ async fn a_first_voter_that_comes_late_makes_a_majority() {
         (cluster.local_rows(late).len() == 1).then_some(())
     })
     .await;
-    cluster.propose(b"afterwards").await;
+    cluster.leader_among(&[maker, late]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
