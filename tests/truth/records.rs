@@ -498,7 +498,8 @@ fn ends_so(world: &World, account: &Account, index: usize, stated: StatedEnd) ->
             let new_key = world.during(Stage::History).to;
             minute(ended) == at
                 && (holding.start()..ended).contains(&new_key)
-                && next.is_some_and(|next| next.start() == ended)
+                && (next.is_some_and(|next| next.start() == ended)
+                    || minute(holding.last_confirmation()) == at)
         }
         (End::Between(earliest, latest), StatedEnd::At(at)) => {
             (minute(earliest)..=latest).contains(&at)

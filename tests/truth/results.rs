@@ -83,8 +83,9 @@ impl Results {
                 order.is_refused && !is_early || named.any(is_abroad)
             }
             "Still open" => is_early,
-            // Every record can be searched, and every package is enclosed.
-            "Not searched" | "Answered separately" => false,
+            "Not searched" => order.has_nothing_to_search(world, target),
+            // Every package is enclosed.
+            "Answered separately" => false,
             _ => bail!("the test does not know this result"),
         };
         judge.check_target(is_true, Class::Outcome, target, &text);
@@ -490,6 +491,7 @@ impl<'a, 'b> Row<'a, 'b> {
                 )
             }
             (Claim::DifferentPeople, _) => (!self.truth()?.deletions.is_empty(), Class::User),
+            (Claim::NothingSearched, _) => (label == "Not searched", Class::Outcome),
             (Claim::Failure, _) => (false, Class::Outcome),
             _ => bail!("the test cannot check {claim:?} with {values:?}"),
         })
