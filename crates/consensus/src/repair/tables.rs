@@ -32,6 +32,8 @@ use crate::storage::group_machine::{AppliedState, GroupMachine, run_blocking};
 const ANSWER_DEADLINE: Duration = Duration::from_secs(15);
 /// The most bytes of rows that the repair of one table collects in memory: 64 whole files.
 const MOST_FETCHED_BYTES: usize = 512 << 20;
+/// The free bytes with which a failed commit is worth a restart.
+const COMMIT_BYTES: u64 = 1 << 20;
 
 /// Why a damaged store has not been mended.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -84,6 +86,12 @@ impl Host {
         }
         if group.machine.store().needs_replacement() {
             return Err(MendError::NeedsCopy);
+        }
+        // On a disk that is still full, the next start would fail in the same way.
+        if group.machine.store().has_failed_commit() && self.has_room_for(COMMIT_BYTES) {
+            let text = "a commit to a damaged record store has failed, and only a restart lets its repair go on";
+            (self.options().fatal)(text);
+            return Err(MendError::Failed(text.to_owned()));
         }
         let machine = group.machine.clone();
         let (at, salvages) = run_blocking(move || salvage_tables(&machine)).await?;

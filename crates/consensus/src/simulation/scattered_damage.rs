@@ -209,12 +209,21 @@ fn readable_rows(store: &RecordStore) -> Option<BTreeSet<RowName>> {
     Some(names)
 }
 
-/// Returns whether a replica has lost a row that just one store of the group still has.
+/// Returns whether a replica has lost a row that just one voter still has.
 fn has_single_copy(cluster: &Cluster, group: &Group) -> bool {
     let hosts = cluster.nodes.values().filter_map(|node| node.host());
     let replicas: Vec<_> = hosts.filter_map(|host| host.find_group(group.id)).collect();
     let stores = || replicas.iter().map(|replica| replica.machine.store());
-    let readable: Vec<BTreeSet<RowName>> = stores().filter_map(readable_rows).collect();
+    // A repair asks only voters, so the leftover replica of a former member is no second copy.
+    let furthest = replicas
+        .iter()
+        .max_by_key(|replica| replica.status().last_log);
+    let voters = furthest.map(|replica| replica.voters()).unwrap_or_default();
+    let readable: Vec<BTreeSet<RowName>> = replicas
+        .iter()
+        .filter(|replica| voters.contains(&replica.member.node()))
+        .filter_map(|replica| readable_rows(replica.machine.store()))
+        .collect();
     let is_single = |row: &RowName| readable.iter().filter(|rows| rows.contains(row)).count() == 1;
     for store in stores() {
         describe_gaps(cluster, store, &readable);
