@@ -15,6 +15,10 @@ use bailiwick_types::{Identity, Jurisdiction, Name, NodeId, PeerRole};
 
 /// The configuration of a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(
+    clippy::large_enum_variant,
+    reason = "a command loads only one configuration"
+)]
 pub enum ServiceFile {
     /// A vault node's configuration.
     Vault(VaultConfig),
