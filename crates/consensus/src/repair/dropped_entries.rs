@@ -55,6 +55,10 @@ impl Host {
         if is_settled.load(Ordering::Relaxed) || group.inquiry.has_loss() {
             return Ok(());
         }
+        // The leader takes only a voter's word.
+        if !group.voters().contains(&self.node()) {
+            return Ok(());
+        }
         let (disk, id) = (self.options().disk.clone(), group.id);
         let Some(last) = run_blocking(move || read_note(&*disk, id)).await? else {
             is_settled.store(true, Ordering::Relaxed);
@@ -70,9 +74,7 @@ impl Host {
             term: last.leader_id.term,
             time: self.now().max(group.machine.log_time()),
         };
-        // The leader takes only a voter's word.
-        let is_voter = group.voters().contains(&self.node());
-        if copy.may_be(last) || !is_voter || self.send_claim(group, claim).await {
+        if copy.may_be(last) || self.send_claim(group, claim).await {
             let disk = self.options().disk.clone();
             run_blocking(move || disk.remove(&note_path(id))).await?;
         }

@@ -394,7 +394,13 @@ impl Inquirer {
             };
             self.raft.vote(request).await.map_err(io::Error::other)?;
         }
-        let furthest = answers.values().filter_map(|answer| answer.last).max();
+        // A replica that knows no members cannot lead, so its entries are given up once a loss is noted.
+        let is_loss_noted = self.inquiry.unrecorded_loss().is_some();
+        let furthest = answers
+            .values()
+            .filter(|answer| !(is_loss_noted && answer.voters.is_empty()))
+            .filter_map(|answer| answer.last)
+            .max();
         let note_loss = |last: Option<LogId>| {
             let term = last.map_or(0, |last| last.leader_id.term);
             self.inquiry.state().unrecorded_loss.get_or_insert(term);
@@ -441,7 +447,7 @@ impl Inquirer {
     }
 
     /// Waits until the log reaches `furthest`. Returns `false` if the time is up first, or if the
-    /// inquiry must begin anew because no voter has that entry any more.
+    /// inquiry must begin anew because no voter can send that entry any more.
     async fn catch_up(&self, findings: &Findings, furthest: Option<LogId>) -> io::Result<bool> {
         let begun = Instant::now();
         while self.inquiry.log_end() == findings.end {
@@ -477,13 +483,14 @@ impl Inquirer {
         Ok(false)
     }
 
-    /// Returns whether all nodes whose logs reached `furthest` say that they end before it now.
+    /// Returns whether all nodes whose logs reached `furthest` say that they end before it now, or
+    /// that they cannot pass it on, because they have lost the list of members with their store.
     async fn is_gone(&self, furthest: Option<LogId>, findings: &Findings) -> io::Result<bool> {
         let own = Position::read(&self.raft).await?;
         for (node, earlier) in &findings.answers {
             if earlier.last == furthest {
                 let answer = self.ask(*node, &own).await?;
-                if answer.is_none_or(|(_, now)| now.last >= furthest) {
+                if answer.is_none_or(|(_, now)| now.last >= furthest && !now.voters.is_empty()) {
                     return Ok(false);
                 }
             }
