@@ -358,6 +358,7 @@ impl<'a, 'b> Row<'a, 'b> {
                 });
                 (is_true && at < order.window.from, Class::End)
             }
+            (Claim::NothingSearched, _) => (label == "Not searched", Class::Outcome),
             _ => self.evaluate_reservation(sentence.claim, &values)?,
         })
     }
@@ -491,7 +492,6 @@ impl<'a, 'b> Row<'a, 'b> {
                 )
             }
             (Claim::DifferentPeople, _) => (!self.truth()?.deletions.is_empty(), Class::User),
-            (Claim::NothingSearched, _) => (label == "Not searched", Class::Outcome),
             (Claim::Failure, _) => (false, Class::Outcome),
             _ => bail!("the test cannot check {claim:?} with {values:?}"),
         })
