@@ -1688,7 +1688,7 @@ service_error-unusable-certificate = Le certificat de l'autorité est inutilisab
 
 service_error-code-mailed-before = Ce courriel a déjà été envoyé, et n'a pas été renvoyé. La page du dossier l'indique.
 service_error-code-other-address = L'inscription de l'autorité au registre a changé, et rien n'a été envoyé. Rouvrez le dossier.
-service_error-code-restored = Ce dossier a été restauré à partir d'une sauvegarde, et rien n'a été envoyé. Vérifiez-le d'abord sur la page « Le dossier complet ».
+service_error-code-restored = Ce dossier a été restauré à partir d'une sauvegarde, et rien n'a été envoyé. Vérifiez-le d'abord sur la page « Le dossier complet ».
 service_error-code-secret-notice = L'injonction est encore secrète, et personne ne peut informer l'utilisateur. Rien n'a été modifié.
 service_error-code-not-due-notice = Le dossier a changé, ou son avis a déjà été confirmé. Rouvrez la page.
 service_error-code-vaults-not-told = Le bureau a enregistré la modification du secret, mais n'a pas pu la transmettre aux serveurs. Il réessaie toutes les heures.
