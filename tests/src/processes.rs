@@ -12,7 +12,7 @@ use rustix::process::{Pid, Signal, kill_process, kill_process_group};
 
 /// The seconds after which a process group is terminated. The limit only cleans up after a killed
 /// test, and must be far above the time of a browser test on a slow machine.
-const SECONDS: &str = "1800";
+const SECONDS: &str = "5400";
 /// The timeout for a process to stop after SIGSTOP. A thread may first have to finish a disk sync.
 const STOP_TIMEOUT: Duration = Duration::from_secs(60);
 
