@@ -87,7 +87,7 @@ mod tests {
     #[test]
     fn a_change_needs_a_quorum_of_the_remaining_approvers_to_run() {
         let role = PeerRole::ApproverLegalReview;
-        let name = |number: u8| format!("legal-{number}").parse::<Name>().unwrap();
+        let name = |number: u8| format!("legal-{number}").parse::<Name>().expect("a name");
         let remaining = |count: u8| RemainingApprovers {
             role,
             names: (1..=count).map(name).collect(),
@@ -98,7 +98,7 @@ mod tests {
         assert!(remaining(4).outage(&running([1, 2, 4])).is_none());
 
         // Of four approvers, the fourth leaves. It still runs, but does not count.
-        let (_, sentence) = remaining(3).outage(&running([1, 2, 4])).unwrap();
+        let (_, sentence) = remaining(3).outage(&running([1, 2, 4])).expect("an outage");
         assert!(sentence.contains("to legal-3, so only 2"), "{sentence}");
     }
 }
