@@ -74,7 +74,7 @@ fn fill(store: &RecordStore, count: u64) {
     store.checkpoint().unwrap();
 }
 
-/// Finds a store's damage and mends it. Returns the bytes that it has exchanged with one voter.
+/// Repairs a damaged store, and returns how many bytes the repair exchanged with one voter.
 fn mend(damaged: &RecordStore, sound: &RecordStore) -> usize {
     let mut scrub = Scrub::new(damaged);
     while !matches!(scrub.step(damaged), Ok(None)) {}

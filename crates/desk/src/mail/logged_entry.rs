@@ -14,7 +14,8 @@ use bailiwick_types::Jurisdiction;
 
 use crate::Desk;
 
-/// What the vaults say about an entry. Among several jurisdictions, the last variant prevails.
+/// How the desk's entry for an authority compares with the logged register. If jurisdictions
+/// disagree, the variant that is listed later counts, so one different entry outweighs equal ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum LoggedEntry {
     /// They do not know the authority.
