@@ -2,12 +2,12 @@
 //! rules and dashboard mention only metrics that a real scrape has. `promtool` checks the rules and
 //! runs their own tests.
 
+#[cfg(feature = "tools")]
+mod alert_tests;
 mod running;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-#[cfg(feature = "tools")]
-use std::process::Command;
 
 use anyhow::{Context, ensure};
 use bailiwick_cli::dev::stage::home;
@@ -541,46 +541,6 @@ fn every_alert_has_a_runbook_and_tests() -> anyhow::Result<()> {
         .filter(|name| !alerts.contains(name))
         .collect();
     ensure!(stale.is_empty(), "runbooks of no alert: {stale:?}");
-    Ok(())
-}
-
-/// Finds `promtool`, either on the path or where `.ci/tools` unpacks it.
-#[cfg(feature = "tools")]
-fn promtool() -> anyhow::Result<PathBuf> {
-    let unpacked = project().join("target/tools/prometheus/usr/bin/promtool");
-    for place in [PathBuf::from("promtool"), unpacked] {
-        let tried = Command::new(&place).arg("--version").output();
-        if tried.is_ok_and(|tried| tried.status.success()) {
-            return Ok(place);
-        }
-    }
-    anyhow::bail!(
-        "promtool is missing: `bash .ci/tools` unpacks Debian's package prometheus into target/tools"
-    )
-}
-
-#[cfg(feature = "tools")]
-#[test]
-fn promtool_accepts_the_rules_and_their_tests_pass() -> anyhow::Result<()> {
-    let promtool = promtool()?;
-    let folder = project().join("deploy/prometheus");
-    for arguments in [
-        ["check", "rules", "bailiwick.rules.yml"],
-        ["test", "rules", "bailiwick.test.yml"],
-        ["test", "rules", "leaders.test.yml"],
-        ["check", "config", "prometheus.yml"],
-    ] {
-        let ran = Command::new(&promtool)
-            .args(arguments)
-            .current_dir(&folder)
-            .output()?;
-        let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
-        ensure!(
-            ran.status.success(),
-            "promtool {}: {said}",
-            arguments.join(" ")
-        );
-    }
     Ok(())
 }
 
