@@ -22,7 +22,8 @@ use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::Desk;
-use super::inbox::{Arrival, Inbox};
+use super::case::Case;
+use super::inbox::Inbox;
 
 /// The maximum number of arrivals that may be waiting to be entered.
 const MAX_WAITING_ARRIVALS: usize = 1000;
@@ -130,7 +131,7 @@ impl Desk {
     pub(super) async fn try_update(
         &self,
         id: Digest,
-        change: impl FnOnce(&mut Arrival) -> Result<(), Problem> + Send + 'static,
+        change: impl FnOnce(&mut Case) -> Result<(), Problem> + Send + 'static,
     ) -> Result<(), Problem> {
         self.in_inbox(move |inbox| {
             let mut outcome = Ok(());
@@ -140,7 +141,7 @@ impl Desk {
         .await?
     }
 
-    fn due(&self, arrival: &Arrival) -> Timestamp {
+    fn due(&self, arrival: &Case) -> Timestamp {
         let policies = self.policies.values().map(|file| &file.policy);
         arrival
             .received_at
@@ -179,7 +180,7 @@ impl Desk {
         self.contact(order.forum, &order.validator?.authority)
     }
 
-    pub(super) fn detail(&self, id: Digest, arrival: Arrival) -> ArrivalDetail {
+    pub(super) fn detail(&self, id: Digest, arrival: Case) -> ArrivalDetail {
         let due = self.due(&arrival).into();
         let mut detail = ArrivalDetail::new(
             id,
@@ -249,7 +250,7 @@ pub(super) async fn add(
             "1 to 64 files, with at most 32 MiB in all",
         ));
     }
-    if desk.inbox.select(Arrival::is_waiting).len() >= MAX_WAITING_ARRIVALS {
+    if desk.inbox.select(Case::is_waiting).len() >= MAX_WAITING_ARRIVALS {
         let reason = "1,000 arrivals are waiting: enter or close some of them first";
         return Err(Problem::new(
             StatusCode::CONFLICT,
@@ -273,7 +274,7 @@ pub(super) async fn add(
 
 pub(super) async fn list(desk: Call<Desk>, _: Nothing) -> Result<ArrivalList, Problem> {
     let mut list = ArrivalList::default();
-    for (id, mut arrival) in desk.inbox.select(Arrival::is_waiting) {
+    for (id, mut arrival) in desk.inbox.select(Case::is_waiting) {
         arrival.notes.typed.clear();
         list.arrivals.push(desk.detail(id, arrival));
     }
@@ -341,7 +342,7 @@ pub(super) async fn close(
     _: Nothing,
 ) -> Result<Nothing, Problem> {
     let now = clock::now();
-    let close = move |arrival: &mut Arrival| {
+    let close = move |arrival: &mut Case| {
         // An arrival that has requests is closed automatically when they are finished.
         if arrival.is_waiting() {
             arrival.closed_at = Some(now);

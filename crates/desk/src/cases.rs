@@ -15,7 +15,7 @@ use bailiwick_types::Jurisdiction;
 use futures::future::join_all;
 
 use super::Desk;
-use super::inbox::Arrival;
+use super::case::Case;
 
 /// The maximum number of waiting arrivals, and of closed ones, that a search returns.
 const MAX_ARRIVALS: usize = 50;
@@ -44,7 +44,7 @@ impl Desk {
     /// Returns the newest arrivals without a request whose title or typed reference or authority
     /// matches a search.
     fn arrivals_found(&self, search: &Search, is_waiting: bool) -> Vec<ArrivalDetail> {
-        let is_found = |arrival: &Arrival| {
+        let is_found = |arrival: &Case| {
             let typed = arrival
                 .notes
                 .typed

@@ -19,16 +19,14 @@ use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use bailiwick_api::desk::ArrivalNotes;
-use bailiwick_casework::whole_order::SearchSummary;
 use bailiwick_envelope::sha256;
 use bailiwick_service::files;
 use bailiwick_threshold::{DecapsulationKey, hpke};
 use bailiwick_types::limits::ORDER_BYTES;
-use bailiwick_types::{Digest, Jurisdiction, Name, RequestId, Timestamp};
-use serde::{Deserialize, Serialize};
+use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 
+use super::case::{Case, EnteredOrder};
 use super::mail::MailRecord;
-use super::user_notice::NoticeRecord;
 
 const CASE: &str = "case";
 /// The mark without which the desk never deletes the files of an arrival that lacks its `case`.
@@ -36,94 +34,13 @@ const UNWANTED: &str = "unwanted";
 /// The room that an arrival takes in addition to its files, for the clerk's notes and the orders.
 const CASE_BYTES: u64 = 2 * ORDER_BYTES as u64;
 
-/// The files that an authority has sent, with the clerk's notes and the requests entered from them.
-#[derive(Clone, Serialize, Deserialize)]
-pub(super) struct Arrival {
-    pub(super) title: String,
-    pub(super) received_at: Timestamp,
-    /// SHA-256 of each file.
-    pub(super) files: Vec<Digest>,
-    pub(super) notes: ArrivalNotes,
-    pub(super) entries: Vec<EnteredOrder>,
-    /// The results of the searches among the entries.
-    #[serde(default)]
-    pub(super) searches: Vec<SearchSummary>,
-    /// The clerk who has taken the case.
-    #[serde(default)]
-    pub(super) assignee: Option<Name>,
-    /// The time at which the arrival was closed because no work remained on it.
-    pub(super) closed_at: Option<Timestamp>,
-    #[serde(default)]
-    pub(super) mail: MailRecord,
-    #[serde(default)]
-    pub(super) notice: NoticeRecord,
-    /// The time of the backup from which the arrival was restored, until a clerk has checked its case.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) restored_from: Option<Timestamp>,
-    /// The size of the arrival's files on disk.
-    #[serde(skip)]
-    bytes: u64,
-}
-
-/// An order exactly as it was encrypted to the approvers for one request.
-#[derive(Clone, Serialize, Deserialize)]
-pub(super) struct EnteredOrder {
-    pub(super) jurisdiction: Jurisdiction,
-    pub(super) request: RequestId,
-    /// The order's JSON.
-    pub(super) order: String,
-    /// The subjects as a clerk typed them. They can have ports, which the order's JSON lacks.
-    #[serde(default)]
-    pub(super) typed_subjects: String,
-    /// The JSON of the clerk's findings, or `None` if an earlier release entered the order.
-    #[serde(default)]
-    pub(super) findings: Option<String>,
-    /// SHA-256 of each of the order's files, in the order in which it lists them.
-    pub(super) files: Vec<Digest>,
-}
-
-impl Arrival {
-    /// Records that the arrival's order was entered. `entry` is `None` if the order had already
-    /// been entered in another way, which closes an arrival that has no requests of its own.
-    pub(super) fn note_entry(&mut self, entry: Option<EnteredOrder>, now: Timestamp) {
-        if let Some(entry) = entry
-            && self
-                .entries
-                .iter()
-                .all(|known| known.request != entry.request)
-        {
-            self.entries.push(entry);
-            self.notice.reopen();
-        }
-        self.closed_at = self.entries.is_empty().then_some(now);
-    }
-
-    /// Returns whether a clerk still has to enter the arrival.
-    pub(super) fn is_waiting(&self) -> bool {
-        self.entries.is_empty() && self.closed_at.is_none() && !self.mail.is_aside
-    }
-
-    /// Returns whether the arrival has been closed for the time `kept`. Earlier releases closed a
-    /// case before its notice was settled, so that is checked again.
-    pub(super) fn has_expired(&self, kept: Duration, now: Timestamp) -> bool {
-        self.closed_at.is_some_and(|at| at.plus(kept) <= now)
-            && (self.entries.is_empty() || self.is_notice_over(now))
-    }
-
-    /// Returns whether the arrival has exactly these files, in any order.
-    fn has_files(&self, files: &[Digest]) -> bool {
-        self.files.iter().all(|file| files.contains(file))
-            && files.iter().all(|file| self.files.contains(file))
-    }
-}
-
 /// All of the desk's arrivals. Their files stay on disk, and are read on demand.
 pub(super) struct Inbox {
     folder: PathBuf,
     /// The inbox's keys. The first encrypts new data. The others decrypt data that was written
     /// before the desk's keys changed.
     keys: ArcSwap<Vec<DecapsulationKey>>,
-    arrivals: Mutex<BTreeMap<Digest, Arrival>>,
+    arrivals: Mutex<BTreeMap<Digest, Case>>,
     /// The maximum size of all arrivals, including closed ones that are still kept.
     pub(super) max_bytes: u64,
     /// A mutex that is locked while an arrival is added, so that two arrivals cannot both claim the
@@ -169,7 +86,7 @@ impl Inbox {
             };
             match inbox
                 .read(id, CASE)
-                .and_then(|json| Ok(serde_json::from_slice::<Arrival>(&json)?))
+                .and_then(|json| Ok(serde_json::from_slice::<Case>(&json)?))
             {
                 Ok(mut arrival) => {
                     inbox.remove_file(id, UNWANTED)?;
@@ -201,7 +118,7 @@ impl Inbox {
         self.keys.store(keys.into());
     }
 
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<Digest, Arrival>> {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<Digest, Case>> {
         self.arrivals.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -273,19 +190,14 @@ impl Inbox {
         // An e-mail that calls itself urgent counts as an emergency until a clerk has saved its form.
         let mut notes = ArrivalNotes::default();
         notes.emergency = mail.is_emergency();
-        let arrival = Arrival {
+        let arrival = Case {
             title,
             received_at,
             files: contents.iter().map(|file| sha256(file)).collect(),
             notes,
-            entries: Vec::new(),
-            searches: Vec::new(),
-            assignee: None,
-            closed_at: None,
             mail,
-            notice: NoticeRecord::default(),
-            restored_from: None,
             bytes: needed as u64,
+            ..Case::default()
         };
         self.write(id, CASE, &serde_json::to_vec(&arrival)?)?;
         self.remove_file(id, UNWANTED)?;
@@ -300,7 +212,7 @@ impl Inbox {
     pub(super) fn add_missing(
         &self,
         id: Digest,
-        arrival: &Arrival,
+        arrival: &Case,
         original: impl Fn(&Digest) -> Option<Vec<u8>>,
     ) -> io::Result<bool> {
         files::create_private_folder(&self.folder.join(id.to_string()))?;
@@ -322,7 +234,7 @@ impl Inbox {
     }
 
     /// Returns the number of the arrivals that match a condition, and the room that they take.
-    pub(super) fn measure(&self, is_wanted: impl Fn(&Arrival) -> bool) -> (usize, u64) {
+    pub(super) fn measure(&self, is_wanted: impl Fn(&Case) -> bool) -> (usize, u64) {
         self.lock()
             .values()
             .filter(|arrival| is_wanted(arrival))
@@ -339,11 +251,11 @@ impl Inbox {
             .sum()
     }
 
-    pub(super) fn get(&self, id: Digest) -> Option<Arrival> {
+    pub(super) fn get(&self, id: Digest) -> Option<Case> {
         self.lock().get(&id).cloned()
     }
 
-    pub(super) fn select(&self, is_wanted: impl Fn(&Arrival) -> bool) -> Vec<(Digest, Arrival)> {
+    pub(super) fn select(&self, is_wanted: impl Fn(&Case) -> bool) -> Vec<(Digest, Case)> {
         self.lock()
             .iter()
             .filter(|(_, arrival)| is_wanted(arrival))
@@ -352,7 +264,7 @@ impl Inbox {
     }
 
     /// Collects a value from each arrival that has one, without copying the arrivals.
-    pub(super) fn collect<T>(&self, value: impl Fn(Digest, &Arrival) -> Option<T>) -> Vec<T> {
+    pub(super) fn collect<T>(&self, value: impl Fn(Digest, &Case) -> Option<T>) -> Vec<T> {
         self.lock()
             .iter()
             .filter_map(|(id, arrival)| value(*id, arrival))
@@ -364,7 +276,7 @@ impl Inbox {
         &self,
         jurisdiction: Jurisdiction,
         request: RequestId,
-    ) -> Option<(Digest, Arrival, EnteredOrder)> {
+    ) -> Option<(Digest, Case, EnteredOrder)> {
         let is_it =
             |entry: &&EnteredOrder| entry.jurisdiction == jurisdiction && entry.request == request;
         self.lock().iter().find_map(|(id, arrival)| {
@@ -374,7 +286,7 @@ impl Inbox {
     }
 
     /// Changes an arrival, and writes the change to disk before applying it in memory.
-    pub(super) fn update(&self, id: Digest, change: impl FnOnce(&mut Arrival)) -> io::Result<()> {
+    pub(super) fn update(&self, id: Digest, change: impl FnOnce(&mut Case)) -> io::Result<()> {
         let mut arrivals = self.lock();
         let known = arrivals.get_mut(&id).ok_or(io::ErrorKind::NotFound)?;
         let mut changed = known.clone();

@@ -12,6 +12,7 @@ mod assignments;
 mod authorities;
 mod backup;
 mod call_backs;
+mod case;
 mod cases;
 mod compat;
 pub mod config;

@@ -19,7 +19,8 @@ use bailiwick_report::yearly::RequestFacts;
 use bailiwick_types::{Digest, Quarter, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::inbox::{Arrival, Inbox};
+use super::case::Case;
+use super::inbox::Inbox;
 use super::state_file::StateFile;
 
 /// The number of past years for which the sheet can be built.
@@ -111,7 +112,7 @@ impl OrderBook {
         &self,
         view: &RequestView,
         order: &Order,
-        arrival: Option<(Digest, Arrival)>,
+        arrival: Option<(Digest, Case)>,
         now: Timestamp,
     ) -> io::Result<()> {
         self.change(now, |requests| {
@@ -174,7 +175,7 @@ fn add_order(facts: &mut RequestFacts, order: &Order) {
 
 /// If an order arrived twice, the first arrival counts. Its e-mails are read anew each time, because
 /// one may have bounced.
-fn add_arrival(facts: &mut RequestFacts, id: Digest, arrival: &Arrival) {
+fn add_arrival(facts: &mut RequestFacts, id: Digest, arrival: &Case) {
     facts.order_ids.insert(id);
     if facts
         .arrived_at

@@ -20,7 +20,7 @@ use bailiwick_types::{Digest, RequestId};
 
 use super::Desk;
 use super::access::Reach;
-use super::inbox::Arrival;
+use super::case::Case;
 
 pub(super) fn no_case() -> Problem {
     Problem::missing(
@@ -30,7 +30,7 @@ pub(super) fn no_case() -> Problem {
 }
 
 /// Returns whether a clerk works in every jurisdiction in which an arrival's order was entered.
-pub(super) fn covers(reach: &Reach, arrival: &Arrival) -> bool {
+pub(super) fn covers(reach: &Reach, arrival: &Case) -> bool {
     let mut entries = arrival.entries.iter();
     entries.all(|entry| reach.covers(entry.jurisdiction))
 }

@@ -35,8 +35,8 @@ use serde::Serialize;
 use sha2::Sha256;
 
 use super::access::{PERSON, attributed};
+use super::case::EnteredOrder;
 use super::entry_reply::{EntryReply, WarningLine, submission_problem, warning_lines};
-use super::inbox::EnteredOrder;
 use super::state_file::not_saved;
 use super::{Custody, Desk};
 

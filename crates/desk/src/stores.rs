@@ -70,7 +70,7 @@ pub(super) mod tests {
     use bailiwick_types::{Digest, RequestId};
 
     use super::*;
-    use crate::inbox::EnteredOrder;
+    use crate::case::EnteredOrder;
     use crate::letters_due::RequestKey;
 
     pub(crate) const MONDAY: Timestamp = Timestamp(1_800_000_000_000_000);

@@ -17,7 +17,7 @@ use bailiwick_types::{Digest, Jurisdiction, Quarter, RequestId, Timestamp};
 use futures::future::try_join_all;
 
 use super::Desk;
-use super::inbox::Arrival;
+use super::case::Case;
 use super::order_book::{PAST_YEARS, add_inbox};
 
 /// The number of requests that are listed at a time.
@@ -41,7 +41,7 @@ impl Desk {
         &self,
         view: RequestView,
         order: Order,
-        arrival: Option<(Digest, Arrival)>,
+        arrival: Option<(Digest, Case)>,
     ) -> Result<(), Problem> {
         let book = self.order_book.clone();
         self.in_inbox(move |_| book.note_entry(&view, &order, arrival, clock::now()))

@@ -26,7 +26,7 @@ use bailiwick_service::files;
 use bailiwick_types::{Digest, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::inbox::Arrival;
+use crate::case::Case;
 use crate::letters_due::RequestKey;
 use crate::sent::SentReply;
 
@@ -44,7 +44,7 @@ const OWN_ID: &str = "backup-owner";
 /// Everything that a desk knows, except for the originals.
 #[derive(Serialize, Deserialize)]
 struct State {
-    arrivals: BTreeMap<Digest, Arrival>,
+    arrivals: BTreeMap<Digest, Case>,
     letters: BTreeSet<RequestKey>,
     sent: Vec<SentReply>,
     book_began_at: Timestamp,

@@ -28,7 +28,7 @@ use super::Dispatch;
 use super::logged_entry::{LoggedEntry, not_logged};
 use super::outgoing::subject;
 use crate::Desk;
-use crate::inbox::Arrival;
+use crate::case::Case;
 use crate::office::Completion;
 use crate::order_case::covers;
 use crate::texts::cover as text;
@@ -40,10 +40,7 @@ const MAX_REFERENCE_CHARS: usize = 200;
 
 /// Returns the register's entry for the authority of an arrival's order. There is none if the
 /// authority is not active, or if the arrival's requests name different ones.
-pub(super) fn addressee<'a>(
-    register: &'a Register,
-    arrival: &Arrival,
-) -> Option<&'a AuthorityEntry> {
+pub(super) fn addressee<'a>(register: &'a Register, arrival: &Case) -> Option<&'a AuthorityEntry> {
     let mut named = arrival.entries.iter().map(|entry| {
         let order = Order::parse(&entry.order).ok()?;
         Some((order.forum, order.authority))
@@ -86,11 +83,7 @@ pub(super) fn check_connected(desk: &Desk) -> Result<(), Problem> {
 
 /// Returns whether an authority's entry is in effect in its own state or where its order was
 /// entered, and none of those jurisdictions has another.
-async fn is_logged(
-    desk: &Desk,
-    entry: &AuthorityEntry,
-    arrival: &Arrival,
-) -> Result<bool, Problem> {
+async fn is_logged(desk: &Desk, entry: &AuthorityEntry, arrival: &Case) -> Result<bool, Problem> {
     let places = arrival
         .entries
         .iter()
@@ -101,7 +94,7 @@ async fn is_logged(
 }
 
 /// Returns the arrival of a request, if the caller is a clerk wherever its order was entered.
-fn case_of(desk: &Call<Desk>, of: OfRequest) -> Result<(Digest, Arrival), Problem> {
+fn case_of(desk: &Call<Desk>, of: OfRequest) -> Result<(Digest, Case), Problem> {
     check_connected(desk)?;
     let (id, arrival, _) = (desk.inbox.of_request(of.jurisdiction, of.request))
         .ok_or_else(|| Problem::missing("request", "the desk's inbox does not have its order"))?;

@@ -12,7 +12,7 @@ use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_types::{Digest, Timestamp};
 
 use super::{Dispatch, MailRecord, Mailroom, State, lock};
-use crate::inbox::Arrival;
+use crate::case::Case;
 use crate::texts::arrival as text;
 
 /// The maximum number of open arrivals that anybody could have sent. They can take only half of the
@@ -122,7 +122,7 @@ impl Mailroom {
 
     /// Returns the e-mails that a clerk has yet to sort, and the failures, oldest first.
     pub(super) fn unsorted(&self) -> Vec<MailItem> {
-        let mut items = self.items(Arrival::is_unsorted);
+        let mut items = self.items(Case::is_unsorted);
         for (id, arrival) in self.inbox.select(|it| it.open_failures().next().is_some()) {
             items.extend(arrival.open_failures().map(|failure| MailItem {
                 arrival: id,
@@ -137,9 +137,9 @@ impl Mailroom {
         items
     }
 
-    pub(super) fn items(&self, is_wanted: impl Fn(&Arrival) -> bool) -> Vec<MailItem> {
+    pub(super) fn items(&self, is_wanted: impl Fn(&Case) -> bool) -> Vec<MailItem> {
         let case = |id: Digest| Some((id, !self.inbox.get(id)?.entries.is_empty()));
-        let item = |(id, arrival): (Digest, Arrival)| MailItem {
+        let item = |(id, arrival): (Digest, Case)| MailItem {
             arrival: id,
             kind: match arrival.mail.reply_to {
                 None => ItemKind::Unknown,

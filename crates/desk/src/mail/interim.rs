@@ -25,7 +25,7 @@ use super::logged_entry::{LoggedEntry, not_logged};
 use super::outgoing::subject;
 use crate::Desk;
 use crate::arrivals::no_such_arrival;
-use crate::inbox::Arrival;
+use crate::case::Case;
 
 fn conflict(field: &str, code: &'static str, reason: &str) -> Problem {
     Problem::new(StatusCode::CONFLICT, field, code, reason)
@@ -48,7 +48,7 @@ async fn is_logged(desk: &Desk, entry: &AuthorityEntry) -> Result<bool, Problem>
 }
 
 /// Returns an arrival that has no request. The letters of any other belong to its requests.
-fn unentered(desk: &Desk, id: Digest) -> Result<Arrival, Problem> {
+fn unentered(desk: &Desk, id: Digest) -> Result<Case, Problem> {
     let arrival = desk.inbox.get(id).ok_or_else(no_such_arrival)?;
     if arrival.entries.is_empty() {
         return Ok(arrival);

@@ -30,7 +30,8 @@ use bailiwick_casework::mail::{Delivery, MailKind, SentMail};
 use bailiwick_types::{Digest, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::inbox::{Arrival, Inbox};
+use super::case::Case;
+use super::inbox::Inbox;
 use super::letters_due::{LettersDue, RequestKey};
 use super::sent::SentReplies;
 
@@ -94,7 +95,7 @@ impl MailRecord {
     }
 }
 
-impl Arrival {
+impl Case {
     /// Returns whether the arrival is an e-mail about `case` that may correct or withdraw its order,
     /// and that no clerk has read.
     pub(super) fn is_unread_reply(&self, case: Digest) -> bool {

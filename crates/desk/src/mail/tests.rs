@@ -13,7 +13,7 @@ use tempfile::TempDir;
 use super::incoming::STRANGERS_ACKNOWLEDGEMENTS;
 use super::outgoing::{CLERKS_PATIENCE, RETRY_AFTER};
 use super::*;
-use crate::inbox::EnteredOrder;
+use crate::case::EnteredOrder;
 
 const MONDAY: Timestamp = Timestamp(1_800_000_000_000_000);
 const COURT: &str = "greffe@tribunal.example";
@@ -138,7 +138,7 @@ fn an_order_is_one_arrival_with_one_acknowledgement_across_restarts() -> io::Res
     let room = open(&data);
     deliver(&room, &mail);
     assert!(send_all(&room).is_empty());
-    assert_eq!(room.inbox.measure(Arrival::is_waiting).0, 1);
+    assert_eq!(room.inbox.measure(Case::is_waiting).0, 1);
     Ok(())
 }
 
@@ -192,7 +192,7 @@ fn unknown_senders_are_listed_apart_and_cannot_fill_the_inbox() -> io::Result<()
     };
     assert!(store("junk@example.org", 1) && !store("junk@example.org", 2) && store(COURT, 3));
     assert_eq!(kinds(&room), [ItemKind::Unknown; 2]);
-    assert_eq!(room.inbox.measure(Arrival::is_waiting).0, 1);
+    assert_eq!(room.inbox.measure(Case::is_waiting).0, 1);
 
     room.sort(first_order, true, MONDAY)?;
     room.sort(first_order, false, MONDAY)?;
@@ -246,11 +246,7 @@ fn a_request_is_answered_only_while_its_e_mail_is_delivered() -> io::Result<()> 
         assert!(delivery(&open(&data), 2) == expected && is_answered(&room));
     }
     assert_eq!(kinds(&room), [ItemKind::Reply; 2]);
-    assert_eq!(
-        room.inbox.measure(Arrival::is_waiting).0,
-        1,
-        "only the order"
-    );
+    assert_eq!(room.inbox.measure(Case::is_waiting).0, 1, "only the order");
 
     room.inbox
         .forget_closed(std::time::Duration::ZERO, Timestamp(u64::MAX))?;
@@ -298,11 +294,7 @@ fn no_answer_leaves_while_a_follow_up_is_unread() -> io::Result<()> {
         assert!(!post_answer(&open(&data), arrival, 100)?);
         room.sort(reply, false, MONDAY)?;
     }
-    assert_eq!(
-        room.inbox.measure(Arrival::is_waiting).0,
-        1,
-        "only the order"
-    );
+    assert_eq!(room.inbox.measure(Case::is_waiting).0, 1, "only the order");
     let [to_stranger] = &send_all(&room)[..] else {
         panic!("only the stranger is acknowledged");
     };

@@ -9,7 +9,7 @@ use bailiwick_policy::Order;
 use bailiwick_types::{Digest, Name, Timestamp};
 
 use super::{Dispatch, Mailroom};
-use crate::inbox::Arrival;
+use crate::case::Case;
 
 impl Dispatch {
     fn has_records(&self) -> bool {
@@ -20,7 +20,7 @@ impl Dispatch {
     }
 }
 
-impl Arrival {
+impl Case {
     /// Returns whether this authority has sent the arrival, or has issued its order.
     fn is_from(&self, authority: &Name) -> bool {
         self.mail.sender.as_ref() == Some(authority)

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::findings::CasePart;
 use super::record::{NoticeRecord, conflict, secret};
-use crate::inbox::Arrival;
+use crate::case::Case;
 
 /// A disclosure, as the vaults last showed it.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -89,7 +89,7 @@ impl NoticeRecord {
     }
 }
 
-impl Arrival {
+impl Case {
     /// Records that the users of the lost disclosures have been told, in place of `notice-settled`.
     pub(super) fn settle_lost(&mut self, now: Timestamp) -> Result<(), Problem> {
         let findings = self.findings().filter(|it| !it.lost.is_empty()).cloned();

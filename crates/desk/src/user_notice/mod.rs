@@ -38,7 +38,7 @@ use super::Desk;
 use super::access::Reach;
 use super::accounts::unusable_list;
 use super::arrivals::no_such_arrival;
-use super::inbox::Arrival;
+use super::case::Case;
 use super::office::title;
 use super::order_case::{covers, no_case};
 use findings::{CasePart, Disclosure, Findings, Users};
@@ -60,14 +60,14 @@ fn vaults_not_told(reason: &str) -> Problem {
     Problem::new(status, "secrecy", "vaults_not_told", reason)
 }
 
-fn has_request(arrival: &Arrival, of: OfRequest) -> bool {
+fn has_request(arrival: &Case, of: OfRequest) -> bool {
     (arrival.entries.iter())
         .any(|entry| entry.jurisdiction == of.jurisdiction && entry.request == of.request)
 }
 
 impl Desk {
     /// Returns an arrival with at least one request, if the caller works in all its jurisdictions.
-    fn own_case(&self, caller: &Identity, id: Digest) -> Result<Arrival, Problem> {
+    fn own_case(&self, caller: &Identity, id: Digest) -> Result<Case, Problem> {
         let arrival =
             (self.inbox.get(id).filter(|it| !it.entries.is_empty())).ok_or_else(no_case)?;
         if covers(&self.reach(caller, Post::Clerk)?, &arrival) {
@@ -218,7 +218,7 @@ impl Desk {
         self.refresh_where(|arrival| has_request(arrival, of)).await;
     }
 
-    async fn refresh_where(&self, is_wanted: impl Fn(&Arrival) -> bool + Send) {
+    async fn refresh_where(&self, is_wanted: impl Fn(&Case) -> bool + Send) {
         let ids = (self.inbox).collect(|id, arrival| is_wanted(arrival).then_some(id));
         let mut failures = 0;
         for id in ids {

@@ -3,7 +3,7 @@
 //!
 //! # Security
 //! Telling a user too early breaks a court's order. A notice leaves the desk only through
-//! [`Arrival::offered`], which needs a confirmation and checks the secrecy again. An extension or a
+//! [`Case::offered`], which needs a confirmation and checks the secrecy again. An extension or a
 //! further request voids the confirmation, so a notice never goes out just because time has passed.
 
 use std::collections::BTreeMap;
@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use super::findings::{Disclosure, Findings, Users};
 use super::lost::DisclosureCopy;
 use super::restored::unchecked;
-use crate::inbox::Arrival;
+use crate::case::Case;
 
 /// The maximum number of extensions of one order: one a month for twenty years.
 const MAX_EXTENSIONS: usize = 240;
@@ -86,7 +86,7 @@ impl NoticeRecord {
     }
 }
 
-impl Arrival {
+impl Case {
     pub(super) fn findings(&self) -> Option<&Findings> {
         (self.notice.findings.as_ref()).filter(|it| it.entries == self.entries.len())
     }

@@ -9,7 +9,7 @@ use bailiwick_types::{Name, Timestamp};
 
 use super::record::conflict;
 use crate::Desk;
-use crate::inbox::Arrival;
+use crate::case::Case;
 use crate::texts::restore as text;
 
 /// Returns the refusal to send anything about a case that no clerk has checked.
@@ -18,7 +18,7 @@ pub(crate) fn unchecked() -> Problem {
     conflict("arrival", "restored", reason)
 }
 
-impl Arrival {
+impl Case {
     /// Marks an arrival from the backup of `taken_at`, and stops its undelivered notices.
     pub(crate) fn hold_for_check(&mut self, taken_at: Timestamp) {
         self.restored_from.get_or_insert(taken_at);

@@ -8,7 +8,8 @@ use bailiwick_types::{Digest, Timestamp};
 use serde::Deserialize;
 
 use super::record::Confirmation;
-use crate::inbox::{Arrival, Inbox};
+use crate::case::Case;
+use crate::inbox::Inbox;
 
 /// The maximum number of notices that the backend gets at once.
 pub(super) const NOTICES_AT_ONCE: usize = 100;
@@ -21,7 +22,7 @@ struct CaseName {
     reference: String,
 }
 
-fn case_names(arrival: &Arrival) -> impl Iterator<Item = CaseName> {
+fn case_names(arrival: &Case) -> impl Iterator<Item = CaseName> {
     (arrival.entries.iter()).filter_map(|entry| serde_json::from_str(&entry.order).ok())
 }
 
@@ -31,7 +32,7 @@ impl Inbox {
     fn of_same_case(
         &self,
         id: Digest,
-        is_wanted: impl Fn(&Arrival) -> bool,
+        is_wanted: impl Fn(&Case) -> bool,
     ) -> Vec<(Digest, Option<Timestamp>)> {
         let own: Vec<CaseName> = self.get(id).iter().flat_map(case_names).collect();
         let is_own = |name: CaseName| {

@@ -19,7 +19,8 @@ use serde_json::json;
 
 use super::findings::{CasePart, Findings, Users};
 use super::lost::DisclosureCopy;
-use crate::inbox::{Arrival, EnteredOrder, Inbox};
+use crate::case::{Case, EnteredOrder};
+use crate::inbox::Inbox;
 
 const DAY: Duration = Duration::from_secs(86_400);
 const NOTICE_DAYS: u32 = 3;
@@ -167,14 +168,14 @@ impl Model {
 /// A case at the desk, next to its model.
 struct History {
     model: Model,
-    arrival: Arrival,
+    arrival: Case,
     dice: Dice,
     /// Every notice that the backend has ever fetched.
     fetched: BTreeMap<String, Digest>,
 }
 
 /// Returns an arrival as the previous release stored it.
-fn arrival() -> Arrival {
+fn arrival() -> Case {
     let stored = json!({
         "title": "", "received_at": time(0), "files": [], "entries": [], "closed_at": null,
         "notes": {"typed": [], "emergency": false, "preservation": false},
@@ -182,7 +183,7 @@ fn arrival() -> Arrival {
     serde_json::from_value(stored).expect("an arrival")
 }
 
-fn enter(arrival: &mut Arrival, today: u32) {
+fn enter(arrival: &mut Case, today: u32) {
     let entry = EnteredOrder {
         jurisdiction: "DE".parse().expect("a state"),
         request: RequestId([arrival.entries.len() as u8; 32]),
@@ -523,7 +524,7 @@ fn no_user_gets_the_text_of_another_order() {
 }
 
 /// Takes note of what the vaults have for a case's only entry, and restarts the desk.
-fn refresh(arrival: &mut Arrival, current: CasePart<'_>, today: u32) -> Users {
+fn refresh(arrival: &mut Case, current: CasePart<'_>, today: u32) -> Users {
     let now = time(today);
     let mut parts = arrival.notice.lost_parts(VIEWS["ada"].id, &current, now);
     parts.push(current);

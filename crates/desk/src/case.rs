@@ -1,0 +1,92 @@
+//! A case, which has everything that the desk knows about one order. The module `inbox` stores it.
+
+use std::time::Duration;
+
+use bailiwick_api::desk::ArrivalNotes;
+use bailiwick_casework::whole_order::SearchSummary;
+use bailiwick_types::{Digest, Jurisdiction, Name, RequestId, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use super::mail::MailRecord;
+use super::user_notice::NoticeRecord;
+
+/// Everything that the desk knows about one order. The API calls its id an arrival.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(super) struct Case {
+    pub(super) title: String,
+    pub(super) received_at: Timestamp,
+    /// SHA-256 of each file.
+    pub(super) files: Vec<Digest>,
+    pub(super) notes: ArrivalNotes,
+    pub(super) entries: Vec<EnteredOrder>,
+    /// The results of the searches among the entries.
+    #[serde(default)]
+    pub(super) searches: Vec<SearchSummary>,
+    /// The clerk who has taken the case.
+    #[serde(default)]
+    pub(super) assignee: Option<Name>,
+    /// The time at which the arrival was closed because no work remained on it.
+    pub(super) closed_at: Option<Timestamp>,
+    #[serde(default)]
+    pub(super) mail: MailRecord,
+    #[serde(default)]
+    pub(super) notice: NoticeRecord,
+    /// The time of the backup from which the arrival was restored, until a clerk has checked its case.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) restored_from: Option<Timestamp>,
+    /// The size of the arrival's files on disk.
+    #[serde(skip)]
+    pub(super) bytes: u64,
+}
+
+/// An order exactly as it was encrypted to the approvers for one request.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct EnteredOrder {
+    pub(super) jurisdiction: Jurisdiction,
+    pub(super) request: RequestId,
+    /// The order's JSON.
+    pub(super) order: String,
+    /// The subjects as a clerk typed them. They can have ports, which the order's JSON lacks.
+    #[serde(default)]
+    pub(super) typed_subjects: String,
+    /// The JSON of the clerk's findings, or `None` if an earlier release entered the order.
+    #[serde(default)]
+    pub(super) findings: Option<String>,
+    /// SHA-256 of each of the order's files, in the order in which it lists them.
+    pub(super) files: Vec<Digest>,
+}
+
+impl Case {
+    /// Records that the arrival's order was entered. `entry` is `None` if the order had already
+    /// been entered in another way, which closes an arrival that has no requests of its own.
+    pub(super) fn note_entry(&mut self, entry: Option<EnteredOrder>, now: Timestamp) {
+        if let Some(entry) = entry
+            && self
+                .entries
+                .iter()
+                .all(|known| known.request != entry.request)
+        {
+            self.entries.push(entry);
+            self.notice.reopen();
+        }
+        self.closed_at = self.entries.is_empty().then_some(now);
+    }
+
+    /// Returns whether a clerk still has to enter the arrival.
+    pub(super) fn is_waiting(&self) -> bool {
+        self.entries.is_empty() && self.closed_at.is_none() && !self.mail.is_aside
+    }
+
+    /// Returns whether the arrival has been closed for the time `kept`. Earlier releases closed a
+    /// case before its notice was settled, so that is checked again.
+    pub(super) fn has_expired(&self, kept: Duration, now: Timestamp) -> bool {
+        self.closed_at.is_some_and(|at| at.plus(kept) <= now)
+            && (self.entries.is_empty() || self.is_notice_over(now))
+    }
+
+    /// Returns whether the arrival has exactly these files, in any order.
+    pub(super) fn has_files(&self, files: &[Digest]) -> bool {
+        self.files.iter().all(|file| files.contains(file))
+            && files.iter().all(|file| self.files.contains(file))
+    }
+}
