@@ -13,6 +13,7 @@
 //! lookup          the desk's reply on which accounts have records
 //! letter_case     records under a UUID in another letter case
 //! review          requests under review, as reviewers and clerks see them
+//! tasks           what remains to be done in a case, by whom and by when
 //! holds           preserving records from deletion
 //! erasure         erasing a user's records at their request
 //! register        changing an authority's entry in the register
@@ -67,6 +68,7 @@ pub mod search;
 pub mod submission;
 mod summary;
 pub mod target_line;
+pub mod tasks;
 mod texts;
 pub mod time_zone;
 pub mod whole_order;
