@@ -8,7 +8,7 @@ use crate::backend::Backend;
 use crate::generator::{Event, Route};
 use crate::time::{MINUTE, Time, iso};
 use crate::timeline::Stage;
-use crate::world::{Account, End, Holding, World};
+use crate::world::{Account, End, Holding, KEPT_IN_DE, World};
 
 /// How many numbers end in this way.
 const LATE_ENDS: usize = 4;
@@ -25,7 +25,11 @@ impl Backend<'_> {
         candidates.sort_by_key(|index| world.accounts[*index].current().is_some());
         let mut events = Vec::new();
         for index in candidates.into_iter().take(LATE_ENDS) {
-            let moment = *self.random.pick(&self.story.moments);
+            let mut moment = *self.random.pick(&self.story.moments);
+            // In half of the worlds, the ends are dated further back than the retention if they can be.
+            if self.story.seed % 4 < 2 {
+                moment -= KEPT_IN_DE;
+            }
             let Some(holding) = self.story.world.accounts[index].holdings.last_mut() else {
                 continue;
             };

@@ -523,10 +523,11 @@ impl Court<'_> {
         for account in &self.story.world.accounts {
             let holdings = account.holdings.iter().filter(|holding| {
                 holding.place == "DE"
-                    && !self
-                        .story
-                        .world
-                        .is_past_retention("DE", holding.until(), Stage::Orders)
+                    && !self.story.world.is_past_retention(
+                        "DE",
+                        holding.retention_start(),
+                        Stage::Orders,
+                    )
                     && (matches!(holding.end, End::Moved(_))
                         || holding.forged_end.or(holding.forged_move).is_some()
                         || holding.has_late_end

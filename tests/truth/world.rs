@@ -71,6 +71,15 @@ impl Holding {
         }
     }
 
+    /// Returns the time from which the retention counts. An end that is reported days after the
+    /// number was stored hides nothing for a week, however far back it is dated.
+    pub(crate) fn retention_start(&self) -> Time {
+        if self.has_late_end && self.stored == Stage::History {
+            return Time::MAX;
+        }
+        self.until()
+    }
+
     pub(crate) fn is_open(&self) -> bool {
         self.end == End::Open
     }
@@ -190,7 +199,12 @@ impl World {
 
     pub(crate) fn must_keep_holding(&self, account: &Account, holding: &Holding) -> bool {
         holding.stored != Stage::Theft
-            && self.must_keep(account, holding.place, holding.start(), holding.until())
+            && self.must_keep(
+                account,
+                holding.place,
+                holding.start(),
+                holding.retention_start(),
+            )
     }
 
     pub(crate) fn must_keep_login(&self, account: &Account, login: &Login) -> bool {

@@ -276,6 +276,7 @@ features! {
     /// Approvers keep keys in reserve, with which a quorum makes certificates while they are absent.
     KeyReserves = 18,
     /// A record that may be forged ends no number in a selection, a hold or a search. A request can
-    /// state carry rules, and the home group logs a notice of each declared theft.
+    /// state carry rules, and the home group logs a notice of each declared theft. A number whose
+    /// end was backdated is selected until its deletion is due.
     DoubtfulRecords = 18,
 }

@@ -1,5 +1,5 @@
-//! Delays the deletion of a phone number that a backdated record has replaced, and keeps it out of
-//! requests meanwhile (docs/explanation/cryptography.md section 16).
+//! Delays the deletion of a phone number that a backdated record has replaced, and decides whether
+//! requests find it meanwhile (docs/explanation/cryptography.md section 16).
 //!
 //! A new number ends the previous one at the time that its sender states, and is never refused for
 //! that. Without the delay, one faulty import could delete every number before an operator notices.
@@ -63,9 +63,12 @@ pub(super) fn needs_budget(
     store: &dyn ReadStore,
     phone: &NumberRecord,
 ) -> Result<bool, StoreError> {
-    if !has_feature(store, Feature::FirmBudgets)? {
-        return Ok(false);
-    }
+    Ok(has_feature(store, Feature::FirmBudgets)? && has_separate_end(store, phone)?)
+}
+
+/// Returns whether the end of a number arrived more than a day after its record, and so is not part of
+/// an imported history.
+fn has_separate_end(store: &dyn ReadStore, phone: &NumberRecord) -> Result<bool, StoreError> {
     let arrived = match phone.ended_by {
         Some(EndedBy::Record(replacement)) => arrival_time(store, replacement)?,
         Some(EndedBy::Elsewhere(arrived) | EndedBy::Backend(arrived)) => arrived,
@@ -102,6 +105,10 @@ pub(super) fn trusted_ends(
 
 /// Returns a subject's phone records that must not be disclosed at the log time `stamp`, because
 /// their number ended more than `max_days` ago and no hold or open request keeps them.
+///
+/// # Security
+/// A number whose end arrived separately is found until its deletion is due. A provider that has read
+/// an order could otherwise hide the holder by dating an ending further back than the retention.
 pub(crate) fn withheld_numbers(
     store: &dyn ReadStore,
     subject: &SubjectPseudonym,
@@ -119,8 +126,17 @@ pub(crate) fn withheld_numbers(
     let is_due = |end: Minute| terms.due_at(Category::Phone, end) <= now;
     let mut guard = Guard::new(store, now);
     let history = number_records(store, &number_periods(store)?, subject)?;
-    for (place, end) in trusted_ends(store, &history)? {
-        if is_due(end)
+    let ends = trusted_ends(store, &history)?;
+    let counts_from_arrival = has_feature(store, Feature::DoubtfulRecords)?;
+    for phone in &history {
+        let place = (phone.period, phone.position);
+        let Some(mut start) = ends.get(&place).copied().filter(|end| is_due(*end)) else {
+            continue;
+        };
+        if counts_from_arrival && has_separate_end(store, phone)? {
+            start = retention_start(store, &terms, phone, start)?;
+        }
+        if is_due(start)
             && let Some(record) = record_at(store, place)?
             && !guard.keeps(&record)?
         {

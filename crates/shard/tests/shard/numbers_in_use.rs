@@ -3,6 +3,7 @@
 
 use bailiwick_envelope::approval::Approval;
 use bailiwick_envelope::certificate::{Period, kid};
+use bailiwick_envelope::ending::EndingKind;
 use bailiwick_envelope::hold::HoldAction;
 use bailiwick_envelope::numbers::NumberEnd;
 use bailiwick_envelope::offer::KeyOffer;
@@ -19,6 +20,7 @@ use crate::compat::version_before;
 use crate::erasures::{self, closings, first_period, settle};
 use crate::holds::{agree, order, place};
 use crate::kept::allow;
+use crate::number_order::{report, time};
 use crate::numbers::{ago, confirm, end, erase, hold, selected, spans, window};
 use crate::retention::{kept, sweep};
 use crate::world::*;
@@ -160,6 +162,27 @@ fn a_number_that_awaits_its_deletion_is_selected_only_under_a_hold() {
     hold(&mut world, 250, 240);
     assert_eq!(selected(&world, 250, 240), [300]);
     assert_eq!(left_on(&mut world, 30), 2);
+}
+
+#[test]
+fn an_end_that_is_dated_before_the_retention_hides_no_number_for_a_week() {
+    let before = version_before(Feature::DoubtfulRecords);
+    for (version, found) in [(before, &[][..]), (CommandVersion::NEWEST, &[300])] {
+        let mut ended = at_version(version);
+        lasting(&mut ended);
+        confirm(&mut ended, &[(1, 300)]);
+        assert_eq!(left_on(&mut ended, 20), 1);
+        lasting(&mut ended);
+        let mut replaced = ended.clone();
+        report(&mut ended, EndingKind::AnyNumber, time(200, 0));
+        confirm(&mut replaced, &[(2, 200)]);
+        for mut world in [ended, replaced] {
+            left_on(&mut world, 26);
+            assert_eq!(selected(&world, 250, 240), found, "{version:?}");
+            left_on(&mut world, 28);
+            assert_eq!(selected(&world, 250, 240), [0; 0]);
+        }
+    }
 }
 
 #[test]
