@@ -19,13 +19,16 @@ struct Link {
 
 impl Answer {
     /// Takes the accounts of subjects that have none yet from the opened records. With `key`, an id
-    /// counts only if it has its record's pseudonym. Returns the pseudonymous names of those subjects.
+    /// counts only if it has its record's pseudonym.
+    ///
+    /// Returns the pseudonymous names of those subjects under every pseudonym key. Each of their saved
+    /// records needs its name, because the one with the id may be left out of the file.
     pub fn add_opened_accounts(
         &mut self,
         opened: &OpenedAccounts,
         key: Option<&PseudonymKey>,
     ) -> BTreeSet<String> {
-        opened
+        let accounts = opened
             .iter()
             .filter(|(subject, account)| {
                 key.is_none_or(|key| {
@@ -33,8 +36,24 @@ impl Answer {
                         .any(|own| own == **subject)
                 })
             })
-            .map(|(subject, account)| (unnamed(subject), account))
-            .filter_map(|(name, account)| self.add_account(&name, account).then_some(name))
+            .map(|(subject, account)| (unnamed(subject), account));
+        self.add_accounts(accounts)
+    }
+
+    /// Adds accounts by the names of their subjects, and returns all names of those that had none.
+    pub(super) fn add_accounts<'a>(
+        &mut self,
+        accounts: impl Iterator<Item = (String, &'a str)>,
+    ) -> BTreeSet<String> {
+        let firsts: BTreeSet<String> = accounts
+            .filter_map(|(name, account)| self.add_account(&name, account))
+            .collect();
+        self.aliases
+            .iter()
+            .filter(|(_, first)| firsts.contains(*first))
+            .map(|(alias, _)| alias)
+            .chain(&firsts)
+            .cloned()
             .collect()
     }
 
@@ -80,14 +99,14 @@ impl Answer {
             .any(|person| person.found_by.is_some() && person.account.is_none())
     }
 
-    /// Sets the account of a subject that has none, and returns whether it did.
-    fn add_account(&mut self, name: &str, account: &str) -> bool {
+    /// Sets the account of a subject that has none, and then returns the subject's first name.
+    fn add_account(&mut self, name: &str, account: &str) -> Option<String> {
+        let first = self.aliases.get(name).map_or(name, String::as_str);
         let person = self
             .people
-            .get_mut(self.aliases.get(name).map_or(name, String::as_str))
-            .filter(|person| person.account.is_none());
-        person
-            .map(|person| person.account = Some(account.to_owned()))
-            .is_some()
+            .get_mut(first)
+            .filter(|person| person.account.is_none())?;
+        person.account = Some(account.to_owned());
+        Some(first.to_owned())
     }
 }

@@ -217,6 +217,37 @@ fn a_number_is_never_shown_as_the_account() {
     assert!(table.ends_with(",'+33612345678\n"), "{table}");
 }
 
+/// The only record under one of the account's pseudonyms is a number that was replaced before the
+/// period, so it is not saved.
+#[test]
+fn saved_records_keep_their_link_whichever_pseudonym_had_the_accounts_id() {
+    let folder = tempfile::tempdir().unwrap();
+    let profile = profile(folder.path());
+    let [first, alias] = [1, 2].map(|byte| SubjectPseudonym([byte; 16]));
+    let view = view_about(&[first, alias]);
+    let mut note = CoverNote::default();
+    note.people.entry(first).or_default().found_by = Some(SHARED.to_owned());
+    note.aliases.insert(alias, first);
+    let prepare = || Answer::with_note(&profile, &view, &AnswerOptions::default(), note.clone());
+    for (with_id, saved) in [(first, alias), (alias, first)] {
+        let accounts = [(unnamed(&with_id), "zoe")].into_iter();
+        let names = prepare().unwrap().add_accounts(accounts);
+        let subject = serde_json::json!(names.get(&unnamed(&saved)));
+        let text = format!("{RECORD},\"account\":\"zoe\",\"subject\":{subject}}}\n");
+        let kept = Kept {
+            file: folder.path(),
+            text: &text,
+        };
+        let mut rebuilt = prepare().unwrap();
+        rebuilt.add_kept_accounts(&kept).unwrap();
+        let files = rebuilt.make(&kept).unwrap().files;
+        let json = files.iter().find(|file| file.name == "records.json");
+        let records: Vec<AnswerRecord> = serde_json::from_slice(&json.unwrap().bytes).unwrap();
+        assert_eq!(records[0].account, "zoe");
+        assert_eq!(records[0].found_by.as_deref(), Some(SHARED));
+    }
+}
+
 const SHARED: &str = "192.0.2.7";
 const NUMBER: &str = "+491713920078";
 
