@@ -32,7 +32,7 @@ use bailiwick_policy::{IntakeFindings, Order};
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_threshold::{DecapsulationKey, Identifier, PseudonymKey, hpke, named_pseudonym};
 use bailiwick_types::account::{stored, unmarked};
-use bailiwick_types::{Digest, RejectionCode, RequestId, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Digest, RejectionCode, RequestId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::answer_limits::AnswerLimits;
@@ -56,6 +56,9 @@ const PADDED_BYTES: usize = 4096;
 pub struct CoverNote {
     /// The subjects of the request.
     pub people: People,
+    /// The subjects to whom a phone number led. Only intake needs them, so they are not written.
+    #[serde(skip)]
+    found_by_number: BTreeSet<SubjectPseudonym>,
     /// The subjects' pseudonyms under successors of the pseudonym key, each with its first pseudonym.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub aliases: BTreeMap<SubjectPseudonym, SubjectPseudonym>,
@@ -145,6 +148,11 @@ impl CoverNote {
         note.aliases = key.aliases_in(&entered.request.scope);
         let found = (entered.found.as_ref()).map(|found| key.by_first_pseudonyms(found));
         let proofs = found.iter().flat_map(|found| &found.records);
+        note.found_by_number = proofs
+            .clone()
+            .filter(|(_, record)| record.label.category == Category::Phone)
+            .map(|(_, record)| record.label.subject)
+            .collect();
         let links: BTreeSet<_> = proofs
             .map(|(text, record)| (record.label.subject, text))
             .collect();
@@ -333,15 +341,12 @@ impl CoverNote {
     fn may_open_former_numbers(&self, request: &DisclosureRequest) -> bool {
         request.scope.iter().any(|line| {
             let first = self.aliases.get(&line.subject).unwrap_or(&line.subject);
-            self.people
+            let is_found = self
+                .people
                 .get(first)
-                .and_then(|person| person.found_by.as_deref())
-                .is_some_and(|targets| {
-                    line.asks_for_numbers_of(&line.subject)
-                        || targets
-                            .split(", ")
-                            .any(|target| target.parse::<IpAddr>().is_err())
-                })
+                .is_some_and(|person| person.found_by.is_some());
+            self.found_by_number.contains(first)
+                || (is_found && line.asks_for_numbers_of(&line.subject))
         })
     }
 
@@ -578,20 +583,22 @@ mod tests {
 
     #[test]
     fn a_found_account_that_may_have_moved_is_kept_from_released_recipients() {
-        use bailiwick_types::Category::{Ip, Phone};
+        use Category::{Ip, Phone};
 
         let subject = SubjectPseudonym([1; 16]);
         for (found_by, asked, is_narrowed) in [
             (None, Phone, false),
-            (Some("203.0.113.9"), Ip, false),
-            (Some("203.0.113.9"), Phone, true),
-            (Some("+493023125114"), Ip, true),
-            (Some("203.0.113.9, +493023125114"), Ip, true),
+            (Some(Ip), Ip, false),
+            (Some(Ip), Phone, true),
+            (Some(Phone), Ip, true),
         ] {
             let mut request = view_about(&[subject]).request;
             request.scope[0].categories = vec![asked];
             let mut note = CoverNote::default();
-            note.people.entry(subject).or_default().found_by = found_by.map(str::to_owned);
+            note.people.entry(subject).or_default().found_by =
+                found_by.map(|_| "a target".to_owned());
+            note.found_by_number
+                .extend((found_by == Some(Phone)).then_some(subject));
             note.bind(&mut request).bind_extensions(&mut request);
             assert_eq!(request.has_extensions(), is_narrowed, "{found_by:?}");
         }
@@ -611,7 +618,7 @@ mod tests {
             let mut request = view_about(&[]).request;
             request.scope = vec![bailiwick_envelope::request::ScopeLine {
                 subject,
-                categories: vec![bailiwick_types::Category::Phone],
+                categories: vec![Category::Phone],
                 from: bailiwick_types::Minute(100),
                 to: bailiwick_types::Minute(200),
             }];
