@@ -199,6 +199,12 @@ impl<'b> Reader<'_, 'b> {
                 self.judge
                     .check_target(is_true, Class::Summary, target, line);
             }
+            "Further records, by which our search found an account" => {
+                let logins = self.enclosed.iter().filter(|record| record.fact.is_login());
+                let count = value.trim_end_matches('.').parse();
+                let is_true = !order.asks_for_logins && count == Ok(logins.count());
+                self.judge.check(is_true, Class::Summary, &[], line);
+            }
             "Number of records" => {
                 let is_true = value.parse() == Ok(self.enclosed.len());
                 self.judge.check(is_true, Class::Summary, &[], line);

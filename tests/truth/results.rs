@@ -85,7 +85,7 @@ impl Results {
             "Still open" => is_early,
             "Not searched" => order.has_nothing_to_search(world, target),
             // Every package is enclosed.
-            "Answered separately" => false,
+            "Not enclosed" => false,
             _ => bail!("the test does not know this result"),
         };
         judge.check_target(is_true, Class::Outcome, target, &text);

@@ -44,6 +44,7 @@ impl Annex<'_> {
             let counts = self.count_records();
             self.add_lookups(document, &counts);
             self.explain_empty_lookups(document, &counts);
+            self.count_matched_logins(document);
             for search in &self.cover.addresses {
                 search.add_to(document, self.records, self.language);
             }
@@ -115,6 +116,19 @@ impl Annex<'_> {
         }
     }
 
+    /// Accounts for the logins that the table of lookups lacks, because the order asks only for numbers.
+    fn count_matched_logins(&self, document: &mut Document) {
+        let asked = &self.cover.asked;
+        if asked.is_empty() || asked.iter().any(|lookup| lookup.kind == Category::Ip) {
+            return;
+        }
+        let is_match = |record: &&AnswerRecord| !record.is_phone() && record.found_by.is_some();
+        let count = self.records.iter().filter(is_match).count();
+        if count > 0 {
+            document.paragraph(&text::matched_logins(self.language, count));
+        }
+    }
+
     fn add_record_tables(&self, document: &mut Document) {
         for records in self.records.chunk_by(|a, b| a.account == b.account) {
             let account = format_account(&records[0].account, self.language);
@@ -169,10 +183,14 @@ impl Annex<'_> {
             let last = record
                 .last_record()
                 .map(|last| format!("{label} {}", format_storage(&last, self.language)));
+            let from = record
+                .from
+                .as_deref()
+                .map_or_else(|| format_instant(&record.at), format_briefly);
             let stored = [first].into_iter().chain(last).map(Paragraph::Plain);
             [
                 Cell::from(record.value.clone()),
-                format_instant(record.from.as_ref().unwrap_or(&record.at)).into(),
+                from.into(),
                 format_instant(record.last_confirmed_at()).into(),
                 describe_end(record, self.cover, self.language).into(),
                 Cell(stored.collect()),

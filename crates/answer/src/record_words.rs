@@ -3,7 +3,7 @@
 use crate::cover::Cover;
 use crate::language::Language;
 use crate::package::AnswerRecord;
-use crate::readable::format_instant;
+use crate::readable::{format_briefly, format_instant};
 use crate::texts::order_summary::SEMICOLON;
 use crate::texts::record as text;
 pub(crate) use crate::texts::record::UNKNOWN;
@@ -33,10 +33,10 @@ pub(crate) fn describe_event(record: &AnswerRecord, language: Language) -> &str 
 /// passed to somebody else, so it is never described as being in use.
 pub(crate) fn describe_end(record: &AnswerRecord, cover: &Cover, language: Language) -> String {
     let mut end = match (&record.until, &record.at_least_until, &record.from) {
-        (Some(until), ..) => format_instant(until),
+        (Some(until), ..) => format_briefly(until),
         (None, Some(until), _) => {
             let at_least = language.of(text::AT_LEAST);
-            format!("{at_least} {}", format_instant(until))
+            format!("{at_least} {}", format_briefly(until))
         }
         (None, None, Some(_)) => language.of(text::NO_END_REPORTED_JURISDICTION).to_owned(),
         (None, None, None) => language.of(text::UNKNOWN).to_owned(),

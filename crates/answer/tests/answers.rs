@@ -486,8 +486,8 @@ fn a_number_is_listed_once_with_its_start_and_end() {
     );
     assert!(table.contains(&format!(",{start},{change},\n")), "{table}");
     let text = text_of(&files[2].bytes).unwrap();
-    let rows = "+33199001214 2021-03-01 10:00:00 2026-12-01 08:00:00 2026-05-02 11:30:00 unknown \
-                +33199001215 2026-05-02 11:30:00 2026-12-01 08:00:00 no end was reported";
+    let rows = "+33199001214 2021-03-01 10:00 2026-12-01 08:00:00 2026-05-02 11:30 unknown \
+                +33199001215 2026-05-02 11:30 2026-12-01 08:00:00 no end was reported";
     assert!(text.replace('\n', " ").contains(rows), "{text}");
 }
 

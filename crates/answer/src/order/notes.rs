@@ -160,6 +160,7 @@ impl OrderLetter<'_> {
         let own = match outcome {
             Outcome::Disclosed { part, .. }
             | Outcome::FormerHolder { part, .. }
+            | Outcome::Unassigned { part }
             | Outcome::SearchIncomplete { part } => Some(*part),
             _ => outcome.denial(),
         };

@@ -31,8 +31,13 @@ pub enum Outcome {
         /// Whether the target is an address, and the logins do not match each of the order's ports and times.
         is_doubtful: bool,
     },
-    /// The records were opened, but their package is not at hand or does not show which target they belong to.
-    AnsweredSeparately,
+    /// The request's records were opened, but their package is not at hand. It may never have been sent.
+    NotEnclosed,
+    /// An enclosure has records that it links to no target, and that may be this one's.
+    Unassigned {
+        /// The part.
+        part: usize,
+    },
     /// The part's jurisdiction has no records of the target.
     NotHeld {
         /// The part.
@@ -81,6 +86,11 @@ pub enum Outcome {
 }
 
 impl Outcome {
+    /// The former name of [`Self::NotEnclosed`].
+    #[doc(hidden)]
+    #[allow(non_upper_case_globals, reason = "it stands for a variant")]
+    pub const AnsweredSeparately: Self = Self::NotEnclosed;
+
     /// Returns the part whose jurisdiction has no records, if the statement says that.
     pub(super) fn denial(&self) -> Option<usize> {
         match self {
@@ -89,6 +99,11 @@ impl Outcome {
             | Self::NothingOfAccounts { part, .. } => Some(*part),
             _ => None,
         }
+    }
+
+    /// Returns whether the letter cannot tell what an opened request has found.
+    fn is_unknown(&self) -> bool {
+        matches!(self, Self::NotEnclosed | Self::Unassigned { .. })
     }
 }
 
@@ -151,10 +166,23 @@ impl TargetInOrder<'_> {
             outcomes.insert(if is_early {
                 Outcome::Open
             } else {
-                Outcome::NotSearched
+                self.in_unexplained_part().unwrap_or(Outcome::NotSearched)
             });
         }
         outcomes
+    }
+
+    /// Returns the statement about a number or an address that an opened request may cover. Without the
+    /// result of the search, intake cannot tell which targets led to that request.
+    fn in_unexplained_part(&self) -> Option<Outcome> {
+        self.target.kind?;
+        self.outline
+            .parts
+            .iter()
+            .enumerate()
+            .filter(|(_, part)| part.status == Status::Opened && part.targets.is_empty())
+            .map(|(number, part)| self.in_package(number, part))
+            .find(Outcome::is_unknown)
     }
 
     /// Returns whether a part covers the target. Its package knows that better than intake, which may lack the result of
@@ -361,7 +389,7 @@ impl TargetInOrder<'_> {
             let status = |outcome: &Outcome| outcome.denial().map(|part| &parts[part].status);
             outcomes
                 .dedup_by(|next, first| status(next).is_some() && status(next) == status(first));
-        } else if !outcomes.contains(&Outcome::AnsweredSeparately) && !self.has_withheld_logins() {
+        } else if !outcomes.iter().any(Outcome::is_unknown) && !self.has_withheld_logins() {
             // No committee has released what a request without records says, so the statement must not pass for the annex's.
             let part = self
                 .parts_in(parts[part].jurisdiction)
@@ -406,7 +434,7 @@ impl TargetInOrder<'_> {
 
     fn in_package(&self, number: usize, part: &Part) -> Outcome {
         let Some(enclosure) = self.enclosure(part) else {
-            return Outcome::AnsweredSeparately;
+            return Outcome::NotEnclosed;
         };
         let name = self.target.name.as_str();
         let records = self.records_in(enclosure);
@@ -419,12 +447,6 @@ impl TargetInOrder<'_> {
                     && !is_exact_match(enclosure, name),
             };
         }
-        let cover = &enclosure.cover;
-        let other_ports = cover
-            .addresses
-            .iter()
-            .find(|search| search.address.to_string() == name && search.accounts.is_empty())
-            .map_or(0, |search| search.other_ports);
         // Records that no target accounts for could be this one's.
         let is_named = |record: &AnswerRecord| {
             record.found_by.is_some()
@@ -434,12 +456,22 @@ impl TargetInOrder<'_> {
                     .iter()
                     .any(|target| target.name == record.account)
         };
-        if self.target.kind.is_some() && other_ports > 0 {
-            Outcome::OtherPorts(other_ports)
-        } else if enclosure.records.iter().all(is_named) {
-            self.denial(number)
-        } else {
-            Outcome::AnsweredSeparately
+        if !enclosure.records.iter().all(is_named) {
+            return Outcome::Unassigned { part: number };
+        }
+        let ruled_out = enclosure.cover.addresses.iter().find(|search| {
+            self.target.kind.is_some()
+                && search.address.to_string() == name
+                && search.accounts.is_empty()
+                && search.other_ports > 0
+        });
+        let Some(search) = ruled_out else {
+            return self.denial(number);
+        };
+        match search.accounts_found {
+            // The ports of the remaining accounts have not been compared.
+            Some(found) if found > search.other_ports => Outcome::NoneFits(found),
+            _ => Outcome::OtherPorts(search.other_ports),
         }
     }
 }

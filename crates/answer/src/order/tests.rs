@@ -169,11 +169,51 @@ fn each_target_gets_the_result_of_its_requests() {
         ),
         (
             vec![narrowed, part("FR", &[2], Status::Opened)],
-            "Not held + Not searched, Not searched, Answered separately, Not searched",
+            "Not held + Not searched, Not searched, Not enclosed, Not searched",
         ),
     ] {
         assert_eq!(labels(parts), expected);
     }
+}
+
+#[test]
+fn a_letter_says_only_what_it_knows_about_opened_records() {
+    let mut unlinked = enclosure();
+    unlinked.records[0].found_by = None;
+    let with_users = |enclosure: &Enclosure, accounts_found| {
+        let mut enclosure = enclosure.clone();
+        enclosure.cover.addresses = vec![AddressSearch {
+            address: "192.0.2.7".parse().unwrap(),
+            ordered: Vec::new(),
+            accounts_found: Some(accounts_found),
+            accounts: Vec::new(),
+            other_ports: 1,
+            other_logins: Vec::new(),
+        }];
+        vec![enclosure]
+    };
+    let unassigned = Outcome::Unassigned { part: 0 };
+    for (targets, enclosures, outcome) in [
+        (&[3][..], vec![unlinked.clone()], unassigned.clone()),
+        (&[3], with_users(&unlinked, 2), unassigned.clone()),
+        (&[3], with_users(&enclosure(), 1), Outcome::OtherPorts(1)),
+        (&[3], with_users(&enclosure(), 2), Outcome::NoneFits(2)),
+        (&[3], Vec::new(), Outcome::NotEnclosed),
+        // Intake does not know which targets led to the request.
+        (&[], vec![unlinked.clone()], unassigned),
+        (&[], Vec::new(), Outcome::NotEnclosed),
+    ] {
+        let outline = outline(vec![part("DE", targets, Status::Opened)]);
+        assert_eq!(outcomes(&outline, &enclosures)[3], [outcome].into());
+    }
+    let outline = outline(vec![part("DE", &[3], Status::Opened)]);
+    let letter = text_of(&print(&outline, &[unlinked]).bytes).unwrap();
+    let letter = letter.replace('\n', " ");
+    assert!(
+        letter.contains("Annex 1 has records that we could not link"),
+        "{letter}"
+    );
+    assert!(!letter.contains("separate"), "{letter}");
 }
 
 #[test]
@@ -199,7 +239,7 @@ fn a_target_is_not_denied_what_another_request_discloses() {
         ([empty(phone), repeat(true)], "Disclosed + Not searched"),
         ([empty(phone), repeat(false)], "Disclosed"),
         ([repeat(false), empty(phone)], "Disclosed"),
-        ([empty(phone), not_at_hand], "Answered separately"),
+        ([empty(phone), not_at_hand], "Not enclosed"),
         ([empty(ip), repeat(true)], "Disclosed + No records"),
     ] {
         let all = format!("Not held, Not searched, {expected}, Not searched");

@@ -15,12 +15,13 @@ impl Outcome {
     pub fn label(&self, language: Language) -> &'static str {
         language.of(match self {
             Self::Disclosed { .. } => LABEL_DISCLOSED,
-            Self::AnsweredSeparately => LABEL_ANSWERED_SEPARATELY,
+            Self::NotEnclosed => LABEL_NOT_ENCLOSED,
             Self::Open => LABEL_OPEN,
             Self::Refused => LABEL_REFUSED,
             Self::NotHeld { .. } => LABEL_NOT_HELD,
             Self::NothingOfAccount { .. } | Self::NothingOfAccounts { .. } => LABEL_NO_RECORDS,
             Self::FormerHolder { .. }
+            | Self::Unassigned { .. }
             | Self::OtherPorts(_)
             | Self::Ambiguous(_)
             | Self::NoneFits(_)

@@ -147,7 +147,10 @@ fn person(found: &FoundPerson) -> String {
     let subject = unnamed(&found.subject);
     let first = &found.first;
     let last = &found.last;
-    if first == last {
+    if let Some((at, port)) = found.only_login() {
+        let port = port.map(|port| format!(" with port {port}"));
+        format!("{subject}, at {at}{}", port.unwrap_or_default())
+    } else if first == last {
         format!("{subject}, at {first}")
     } else {
         format!("{subject}, {} times from {first} to {last}", found.records)
@@ -162,16 +165,20 @@ mod tests {
     /// pseudonym, because the user must type them to choose a subject.
     #[test]
     fn ambiguous_result_lists_the_candidates() {
-        let person = |digit: &str, last: &str| {
+        let person = |digit: &str, last: &str, logins: &str| {
             let subject = digit.repeat(32);
             let first = "2026-12-01T08:00:00Z";
             format!(
-                r#"{{"subject": "{subject}", "records": 2, "first": "{first}", "last": "{last}", "proofs": []}}"#
+                r#"{{"subject": "{subject}", "records": 2, "first": "{first}", "last": "{last}", "proofs": [],
+                    "logins": [{logins}]}}"#
             )
         };
+        let login =
+            r#"{"minute": 29935200, "second": 50, "port": 50000, "session": 0, "proof": ""}"#;
         let people = [
-            person("1", "2026-12-01T08:00:00Z"),
-            person("2", "2026-12-01T09:00:00Z"),
+            person("1", "2026-12-01T08:00:00Z", ""),
+            person("2", "2026-12-01T09:00:00Z", ""),
+            person("3", "2026-12-01T08:00:00Z", login),
         ]
         .join(", ");
         let request = "0".repeat(64);
@@ -185,9 +192,10 @@ mod tests {
         let refused = not_entered(Path::new("found.json"), several);
         assert_eq!(
             refused.why,
-            "2 accounts used this address, and only one may be meant: \
+            "3 accounts used this address, and only one may be meant: \
              subject 1111111111111111, at 2026-12-01T08:00:00Z; \
-             subject 2222222222222222, 2 times from 2026-12-01T08:00:00Z to 2026-12-01T09:00:00Z"
+             subject 2222222222222222, 2 times from 2026-12-01T08:00:00Z to 2026-12-01T09:00:00Z; \
+             subject 3333333333333333, at 2026-12-01T08:00:50Z with port 50000"
         );
     }
 }

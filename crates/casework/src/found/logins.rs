@@ -87,6 +87,15 @@ impl Login {
 }
 
 impl FoundPerson {
+    /// Returns the time and the port of the person's login, if there is only one and it shows its second.
+    pub(crate) fn only_login(&self) -> Option<(Timestamp, Option<u16>)> {
+        let [login] = &self.logins[..] else {
+            return None;
+        };
+        let seconds = u64::from(login.minute) * 60 + u64::from(login.second?);
+        Some((Timestamp::from_seconds(seconds), login.port))
+    }
+
     /// Returns the best fit of the person's logins. A file of an earlier release lists no logins.
     fn fit(&self, used: &Connection) -> Fit {
         let fits = self.logins.iter().map(|login| login.fit(used));

@@ -22,12 +22,12 @@ use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::related::was_answered;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::origin::RecordOrigin;
-use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_policy::{Order, Policy};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::account::number_or_address;
-use bailiwick_types::{RequestId, SubjectPseudonym};
+use bailiwick_types::{Category, RequestId, SubjectPseudonym};
 use serde::{Deserialize, Serialize};
 
 use crate::answer_limits::retention_of;
@@ -325,7 +325,10 @@ impl WholeOrder<'_> {
                 if let Some(code) = refusal_by_rule(view) {
                     return Some(self.refusal(view, code));
                 }
-                let line = view.request.scope.first()?;
+                // An order for numbers also has a line for each person's matched logins, which says nothing about the others.
+                let lines = &view.request.scope;
+                let is_for_numbers = |line: &&ScopeLine| line.categories.contains(&Category::Phone);
+                let line = lines.iter().find(is_for_numbers).or(lines.first())?;
                 Status::NoData {
                     kinds: line.categories.clone(),
                     period: Period {

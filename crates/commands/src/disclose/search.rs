@@ -128,6 +128,14 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
     if has_forms {
         output::note("a number that its country has written in two forms has a line for each form");
     }
+    let is_shared =
+        |searched: &Searched| searched.kind == Category::Ip && searched.people.len() > 1;
+    if found.searched.iter().any(is_shared) {
+        output::note(
+            "the search lists every user of an address. `bailiwick order enter` compares their logins with the order's \
+             port and time",
+        );
+    }
     if result.has_more {
         output::note(
             "more people may have used it: there are more records than the vaults show of one address at one time",

@@ -22,6 +22,10 @@ annex-period-searched-utc = Period searched (UTC)
 annex-records = Records
 annex-none = none
 annex-where-table-says-none = Where the table says "none", we found no such records of that account for that period.
+
+# Values: $count (number)
+annex-matched-logins = Further records, by which our search found an account: { $count }.
+
 annex-found-by = Found by:
 annex-service-gave-times-phone = Our service gave the times of a phone number. Its start and end are known only to the minute.
 annex-value-after-possible-error = The value after ± is the possible error of the clock, as our service gave it.
@@ -536,7 +540,11 @@ order-leads-to-account = Our search led to an account, and we looked up the reco
 # Values: $count (number)
 order-leads-to-accounts = Accounts that match: { $count }. We looked up the records of all of them. The following applies to those that we do not name.
 
-order-separately = The records that we have opened for this order are in a separate answer.
+order-not-enclosed = The result of our look-up is not enclosed with this letter. If you have not received it in another answer, please ask us for it.
+
+# Values: $annex (number)
+order-unassigned = Annex { $annex } has records that we could not link to a target of your order. We cannot say whether they concern this one.
+
 order-open = We have not finished our work on this target.
 order-refused = We do not carry out the order for this target. See the reasons below.
 order-rest-refused = Beyond that, we do not carry out the order for this target. See the reasons below.
@@ -554,13 +562,13 @@ order-nobody = The records that we keep in { $place } link no account to it for 
 order-other-ports = Accounts that used this address: { $count }. None of their logins has a port that your order names, so we name nobody.
 
 # Values: $count (number)
-order-ambiguous = Accounts that match: { $count }. Your order does not single one out, so we name nobody. Please give the exact time and, for an address, the source port.
+order-ambiguous = Accounts that match: { $count }. Your order does not single one out, so we name nobody. Please give the time to the second and, for an address, the source port.
 
 # Values: $count (number)
 order-successive-holders = Accounts that match: { $count }. They had this number one after another. Our rules do not let one number stand for so many people, so we name nobody. Please tell us which time your order concerns.
 
 # Values: $count (number)
-order-other-matches = Accounts that match: { $count }. We have not named all of them, and your order may concern another one. If so, please give the exact time and, for an address, the source port.
+order-other-matches = Accounts that match: { $count }. We have not named all of them, and your order may concern another one. If so, please give the time to the second and, for an address, the source port.
 
 # Values: $place
 order-incomplete = We could search only some or none of the records in { $place }, and they lead to nobody. We cannot say that we hold no such data.
@@ -572,7 +580,7 @@ order-stopped-carrying-out-part = We have stopped carrying out part of your orde
 ## order, label: The outcome in a few words.
 
 order-label-disclosed = Disclosed
-order-label-answered-separately = Answered separately
+order-label-not-enclosed = Not enclosed
 order-label-open = Still open
 order-label-refused = Refused
 order-label-not-held = Not held

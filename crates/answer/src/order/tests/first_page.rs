@@ -243,7 +243,7 @@ fn a_reservation_stands_once_and_only_beside_the_results_that_it_affects() {
         &pages.concat(),
         &[
             "A number can pass to another person",
-            "held until 2026-08-01 00:00:00. bob Disclosed",
+            "held until 2026-08-01 00:00. bob Disclosed",
             " Note 1: That no end was reported",
             " Note 1 also applies.",
         ],
