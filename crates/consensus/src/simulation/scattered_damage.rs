@@ -217,6 +217,7 @@ fn has_single_copy(cluster: &Cluster, group: &Group) -> bool {
     // A repair asks only voters, so the leftover replica of a former member is no second copy.
     let furthest = replicas
         .iter()
+        .filter(|replica| !replica.voters().is_empty())
         .max_by_key(|replica| replica.status().last_log);
     let voters = furthest.map(|replica| replica.voters()).unwrap_or_default();
     let readable: Vec<BTreeSet<RowName>> = replicas
