@@ -33,6 +33,7 @@ use crate::repair::former_store::FormerStore;
 use crate::repair::inquiry::{Inquirer, Inquiry, LossReports, Question};
 use crate::repair::lost_entries::LostEntries;
 use crate::repair::memory::DAMAGE_NOTE;
+use crate::repair::refused_leader::Refusals;
 use crate::repair::store::LogEnds;
 use crate::repair::watch::RepairState;
 use crate::space::MemberSpace;
@@ -72,6 +73,7 @@ pub(crate) struct HostedGroup {
     pub(crate) repair: RepairState,
     pub(crate) inquiry: Arc<Inquiry>,
     pub(crate) lost_entries: LostEntries,
+    pub(crate) refusals: Refusals,
     pub(crate) former_store: FormerStore,
     pub(crate) member_space: MemberSpace,
     /// Whether the group's folder has the file [`DAMAGE_NOTE`].
@@ -242,6 +244,7 @@ impl HostedGroup {
             repair: RepairState::default(),
             inquiry,
             lost_entries: LostEntries::default(),
+            refusals: Refusals::default(),
             former_store,
             member_space: MemberSpace::default(),
             has_damage_note: AtomicBool::new(has_damage_note),
@@ -281,12 +284,20 @@ impl HostedGroup {
     /// win. As the leader it serves nothing, but sends its entries and hands over.
     pub(crate) fn update_candidacy(&self) {
         let is_last_resort = self.lacks_leader() && self.machine.checks().agreement().serves();
-        let may_lead = (self.machine.serves() || is_last_resort) && self.inquiry.admits_candidacy();
+        let may_lead = (self.machine.serves() || is_last_resort)
+            && self.inquiry.admits_candidacy()
+            && !self.refusals.abstains();
         let switches = self.raft.runtime_config();
         // Setting the switch wakes the group, even if it is idle.
         if switches.is_elect_enabled() != may_lead {
             switches.elect(may_lead);
         }
+    }
+
+    /// Returns whether the replica cannot pass its entries on as a leader. It is no voter if it has lost
+    /// the list of members with its store, or has had to take a new member id.
+    pub(crate) fn cannot_lead(&self) -> bool {
+        self.refusals.abstains() || !self.raft.voter_ids().any(|voter| voter == self.member.0)
     }
 
     /// Waits until the replica has applied enough of its entries to accept more.

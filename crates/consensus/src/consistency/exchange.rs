@@ -258,6 +258,7 @@ impl Host {
                     tracing::warn!(group = %group.kind, "an operator chose this replica as the correct one")
                 }
                 Agreement::Differs { index } => {
+                    group.claim_differing_entries(self.node());
                     tracing::error!(group = %group.kind, index, "alarm: this replica differs from most others and has stopped serving")
                 }
                 Agreement::Disputed { index } => {

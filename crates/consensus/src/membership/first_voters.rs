@@ -6,7 +6,8 @@
 //! - The maker keeps its number if no other voter has an entry, and creates the group again. Nothing can
 //!   have been committed then, and only the maker can have stood for election.
 //! - A first voter that opens the group late keeps its number too. Its disk may have gone back to a time
-//!   before the group, so it [asks the others](crate::repair::inquiry) as after a power cut.
+//!   before the group, so it [asks the others](crate::repair::inquiry) as after a power cut. If it then
+//!   goes on without a voter that may have the only other copy of an entry, the group records a possible loss.
 
 use std::io;
 

@@ -48,7 +48,7 @@ pub(super) fn save_note(disk: &dyn Disk, group: GroupId, last: LogId) -> io::Res
 }
 
 impl Host {
-    /// Has the leader record a possible loss if it lacks the last entry that this replica has dropped.
+    /// Has the leader record a possible loss unless it shows the last entry that this replica has dropped.
     /// Call it periodically.
     pub(super) async fn report_dropped_entries(&self, group: &HostedGroup) -> io::Result<()> {
         let is_settled = &group.repair.has_settled_drops;
@@ -74,7 +74,7 @@ impl Host {
             term: last.leader_id.term,
             time: self.now().max(group.machine.log_time()),
         };
-        if copy.may_be(last) || self.send_claim(group, claim).await {
+        if copy.shows(last) || self.send_claim(group, claim).await {
             let disk = self.options().disk.clone();
             run_blocking(move || disk.remove(&note_path(id))).await?;
         }

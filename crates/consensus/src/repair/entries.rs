@@ -26,8 +26,9 @@ use crate::host::Host;
 use crate::membership::member_id::{self, MemberId};
 use crate::network::wire::Target;
 use crate::options::HostOptions;
-use crate::raft::{LogId, decode, encode, entry};
+use crate::raft::{LogId, Vote, decode, encode, entry};
 use crate::repair::dropped_entries::save_note;
+use crate::repair::inquiry::NO_MEMBER;
 use crate::repair::store::LogEnds;
 use crate::storage::group_machine::{AppliedState, run_blocking};
 use crate::storage::log_store::write_durably;
@@ -46,6 +47,8 @@ pub(crate) struct EntryCopy {
     is_starting: bool,
     /// Whether the node's log begins at or before this index.
     is_covered: bool,
+    /// The last entry that the log has purged.
+    purged: Option<LogId>,
 }
 
 impl EntryCopy {
@@ -54,9 +57,11 @@ impl EntryCopy {
         self.entry.is_none() && self.is_covered
     }
 
-    /// Returns whether the log has the entry `id`, or has purged its index.
-    pub(super) fn may_be(&self, id: LogId) -> bool {
-        !self.is_covered || self.entry.as_ref().is_some_and(|(own, _)| *own == id)
+    /// Returns whether the log is known to have or to have had the entry `id`. An entry vouches for the
+    /// earlier ones of its term, but a purged log says nothing about earlier terms.
+    pub(super) fn shows(&self, id: LogId) -> bool {
+        let own = self.entry.as_ref().map(|(own, _)| *own).or(self.purged);
+        own.is_some_and(|own| own.leader_id == id.leader_id && own.index >= id.index)
     }
 
     /// Returns whether this is the entry that precedes `later` in every log that has `later`.
@@ -134,13 +139,12 @@ impl Host {
         if !self.has_damaged_log() || log.state() == GroupState::default() {
             return Ok(());
         }
-        if log.state().vote.is_none() {
-            // The member id was stored with the vote.
-            member_id::assign(self.options(), &log, spec, false).await?;
-        }
         let (options, own_spec) = (self.options().clone(), spec.clone());
         let stored = run_blocking(move || Ok(stored_position(&options, &own_spec))).await;
         let stored = stored.map_err(HostError::storage)?.unwrap_or_default();
+        if log.state().vote.is_none() {
+            self.restore_member_id(spec, &log, &stored).await?;
+        }
         let members = stored.membership.membership().voter_ids();
         let mut voters: BTreeSet<NodeId> = members.map(|id| MemberId(id).node()).collect();
         if voters.is_empty() {
@@ -162,6 +166,32 @@ impl Host {
             io::ErrorKind::WouldBlock => HostError::LacksEntries(spec.id),
             _ => HostError::storage(error),
         })
+    }
+
+    /// Replaces the member id that a log has lost with its vote. The replica keeps the id that its store
+    /// names, because only a voter can pass its entries on. The [inquiry](super::inquiry) makes up for the vote.
+    async fn restore_member_id(
+        &self,
+        spec: &GroupSpec,
+        log: &GroupLog,
+        stored: &AppliedState,
+    ) -> Result<(), HostError> {
+        let members = stored.membership.membership().nodes();
+        let own_ids: Vec<MemberId> = members
+            .map(|(id, _)| MemberId(*id))
+            .filter(|member| member.node() == self.node())
+            .collect();
+        let (&[member], LogEnd::Lost) = (own_ids.as_slice(), self.wal().log_end()) else {
+            let assigned = member_id::assign(self.options(), log, spec, false).await;
+            return assigned.map(drop);
+        };
+        let own_log = log.clone();
+        let ends = run_blocking(move || LogEnds::read(&own_log)).await;
+        let last = ends.map_err(HostError::storage)?.end().max(stored.last);
+        let vote = Vote::new(last.map_or(0, |last| last.leader_id.term), NO_MEMBER);
+        let drawn = Some(member).filter(|id| *id != MemberId::original(self.node()));
+        let record = member_id::vote_record(&vote, drawn).map_err(HostError::storage)?;
+        write_durably(|done| log.save_vote(record, done)).await
     }
 
     /// Returns what a node's log has at an index, unless the node is silent or still repairs that log. An
@@ -187,10 +217,12 @@ impl Host {
         let log = self.wal().group(target.group);
         let entry = read_entry(&log, index).await?;
         let next = read_entry(&log, index.saturating_add(1)).await?;
+        let purged = log.state().purged;
         encode(&EntryCopy {
             entry: entry.map(|(id, record)| (id, record.to_vec())),
             next: next.map(|(id, _)| id),
-            is_covered: log.state().purged.is_none_or(|(upto, _)| upto < index),
+            is_covered: purged.as_ref().is_none_or(|(upto, _)| *upto < index),
+            purged: purged.map(|(_, marker)| decode(&marker)).transpose()?,
             is_starting: self.has_damaged_log() && self.find_group(target.group).is_none(),
         })
     }
@@ -373,6 +405,7 @@ mod tests {
                 next: Some(log_id(next_term, 8)),
                 is_starting: false,
                 is_covered: true,
+                purged: None,
             }
         };
         let term_of = |own: Option<EntryCopy>, copies: &[EntryCopy]| {

@@ -74,6 +74,9 @@ struct Position {
     /// Whether its log has lost writes too. The asker learns that from a further call.
     #[serde(skip)]
     has_loss: bool,
+    /// Whether it cannot pass its entries on as a leader. This needs a further call too.
+    #[serde(skip)]
+    cannot_lead: bool,
 }
 
 impl Position {
@@ -325,6 +328,8 @@ struct Findings {
     silent: Vec<NodeId>,
     /// The doubt under which it asked.
     end: LogEnd,
+    /// Whether it may be a first voter whose disk went back to a time before the group.
+    may_have_lost_all: bool,
 }
 
 impl Findings {
@@ -342,7 +347,7 @@ impl Findings {
             .values()
             .chain([&self.own])
             .any(|position| position.last.is_some_and(|last| last.leader_id.term > 0));
-        self.end >= LogEnd::Reported
+        (self.end >= LogEnd::Reported || self.may_have_lost_all)
             && has_history
             && self.is_majority_with(self.silent.len() + forgetful.count())
     }
@@ -380,8 +385,7 @@ impl Inquirer {
 
     /// Runs one inquiry. It ends early if a report has reopened it.
     async fn inquire(&self) -> io::Result<()> {
-        let begun = Instant::now();
-        let findings = self.ask_voters(begun).await?;
+        let findings = self.ask_voters().await?;
         let Findings { own, answers, .. } = &findings;
         let end = findings.end;
         let term = answers.values().map(|answer| answer.term).max();
@@ -394,11 +398,11 @@ impl Inquirer {
             };
             self.raft.vote(request).await.map_err(io::Error::other)?;
         }
-        // A replica that knows no members cannot lead, so its entries are given up once a loss is noted.
+        // The entries of a replica that cannot lead are given up once a loss is noted.
         let is_loss_noted = self.inquiry.unrecorded_loss().is_some();
         let furthest = answers
             .values()
-            .filter(|answer| !(is_loss_noted && answer.voters.is_empty()))
+            .filter(|answer| !(is_loss_noted && answer.cannot_lead))
             .filter_map(|answer| answer.last)
             .max();
         let note_loss = |last: Option<LogId>| {
@@ -412,7 +416,8 @@ impl Inquirer {
             return Ok(());
         }
         let has_caught_up = self.catch_up(&findings, furthest).await?;
-        if !has_caught_up && end >= LogEnd::Reported {
+        let is_abandoned = findings.may_have_lost_all && !self.hears_leader();
+        if !has_caught_up && (end >= LogEnd::Reported || is_abandoned) {
             note_loss(self.stored_end().await?);
         }
         if !self.inquiry.admits_leaders() {
@@ -484,13 +489,13 @@ impl Inquirer {
     }
 
     /// Returns whether all nodes whose logs reached `furthest` say that they end before it now, or
-    /// that they cannot pass it on, because they have lost the list of members with their store.
+    /// that they cannot pass it on.
     async fn is_gone(&self, furthest: Option<LogId>, findings: &Findings) -> io::Result<bool> {
         let own = Position::read(&self.raft).await?;
         for (node, earlier) in &findings.answers {
             if earlier.last == furthest {
                 let answer = self.ask(*node, &own).await?;
-                if answer.is_none_or(|(_, now)| now.last >= furthest && !now.voters.is_empty()) {
+                if answer.is_none_or(|(_, now)| now.last >= furthest && !now.cannot_lead) {
                     return Ok(false);
                 }
             }
@@ -498,9 +503,14 @@ impl Inquirer {
         Ok(true)
     }
 
+    fn hears_leader(&self) -> bool {
+        let since = self.machine.recorders().since_heard();
+        since.is_some_and(|since| since < self.timings.patience())
+    }
+
     /// Returns the last entry that the leader has committed in its own term, if it is still heard.
     fn leader_commit(&self) -> Option<LogId> {
-        if self.machine.recorders().since_heard()? >= self.timings.patience() {
+        if !self.hears_leader() {
             return None;
         }
         let metrics = self.raft.metrics();
@@ -515,7 +525,8 @@ impl Inquirer {
     }
 
     /// Asks until all other voters have answered or the time is up.
-    async fn ask_voters(&self, begun: Instant) -> io::Result<Findings> {
+    async fn ask_voters(&self) -> io::Result<Findings> {
+        let mut begun = Instant::now();
         let mut answers = Answers::new();
         loop {
             // A new group's first voter learns the members only after it has started.
@@ -530,12 +541,21 @@ impl Inquirer {
             let is_complete = silent.is_empty() && !(answers.is_empty() && own.voters.is_empty());
             let is_stranded = self.is_stranded(&latest_voters(&own, &answers));
             let end = self.inquiry.log_end();
+            let node = self.question.asker.node();
+            let may_have_lost_all = end == LogEnd::Uncertain
+                && own.last.is_none()
+                && self.question.asker == MemberId::original(node);
+            if may_have_lost_all && answers.is_empty() {
+                // It does not know yet whom it is waiting for.
+                begun = Instant::now();
+            }
             let findings = Findings {
-                node: self.question.asker.node(),
+                node,
                 own,
                 answers,
                 silent,
                 end,
+                may_have_lost_all,
             };
             // Otherwise every majority has a voter that has answered.
             let is_needed = findings.is_majority_with(findings.silent.len());
@@ -592,6 +612,8 @@ impl Inquirer {
         if self.inquiry.has_loss() {
             let asked = MemberCall::HasLoss.send::<bool>(&self.links, voter, target, patience);
             answer.has_loss = asked.await.unwrap_or(false);
+            let asked = MemberCall::CannotLead.send::<bool>(&self.links, voter, target, patience);
+            answer.cannot_lead = asked.await.unwrap_or(answer.voters.is_empty());
         }
         Ok(Some((voter, answer)))
     }

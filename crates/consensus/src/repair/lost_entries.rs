@@ -2,9 +2,13 @@
 //! that, so that answers say that records may be missing.
 //!
 //! A leader always has all committed entries, unless a voter forgot them and then helped to elect
-//! it. There are two signs of that. A replica that kept the entries finds that the leader's log
-//! contradicts them. It then refuses the leader's entries. If a second voter follows that leader, it
-//! also stops serving, until an operator has saved its records. Or an [inquiry](super::inquiry) ends without having ruled out a loss.
+//! it. There are three signs of that:
+//!
+//! - A replica that kept the entries finds that the leader's log contradicts them, and refuses the leader's
+//!   entries. If a second voter follows that leader, it also stops serving until an operator has saved its records.
+//! - The digests show that a replica has applied other entries than the majority. Their ids are the same if
+//!   the forgetful voter has led one term twice.
+//! - An [inquiry](super::inquiry) ends without having ruled out a loss.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -62,10 +66,11 @@ impl State {
         }
     }
 
-    /// Returns a log time that is not after the first lost entry.
+    /// Returns a log time that is not after the first lost entry. A term that reaches beyond the claim's
+    /// time was begun after the loss, by a voter that had forgotten later ones.
     fn start_of(&self, claim: LossClaim) -> Timestamp {
-        let known = self.times.range(..=claim.term).next_back();
-        known.map_or(Timestamp(0), |(_, time)| claim.time.min(*time))
+        let mut times = self.times.range(..=claim.term).map(|(_, time)| *time);
+        times.rfind(|time| *time <= claim.time).unwrap_or_default()
     }
 }
 
@@ -100,7 +105,7 @@ impl HostedGroup {
     /// Answers [`MemberCall::Follows`].
     pub(super) fn follows(&self, leader: Vote) -> bool {
         let has_claim = lock(&self.lost_entries.0).claim.is_some();
-        !has_claim && self.machine.serves() && self.raft.metrics().borrow_watched().vote == leader
+        !has_claim && self.machine.serves() && self.has_committed_under(leader)
     }
 
     /// Notes that the leader lacks entries of this replica. `term` is that of the [`LossClaim`].
@@ -109,6 +114,16 @@ impl HostedGroup {
         let mut state = lock(&self.lost_entries.0);
         if state.claim.replace(LossClaim { term, time }).is_none() {
             tracing::error!(group = %self.kind, "alarm: the leader lacks committed entries, which this replica still has");
+        }
+    }
+
+    /// Claims a loss if this replica on node `own`, which has been found to differ, has applied other
+    /// entries than another. It does not know in which term they begin.
+    pub(crate) fn claim_differing_entries(&self, own: NodeId) {
+        let has_claim = lock(&self.lost_entries.0).claim.is_some();
+        let mut others = self.replica_comparison(own).others.into_iter();
+        if !has_claim && others.any(|other| other.differs_at.is_some()) {
+            self.claim_loss(0);
         }
     }
 
@@ -163,6 +178,7 @@ impl Host {
             return Ok(());
         }
         group.claim_loss(term);
+        group.refusals.note_refused(leader);
         // A leader that lies must not be able to stop all sound replicas.
         if group.machine.checks().agreement().serves() && !self.is_followed(group, leader).await {
             return Err(contradicted());
@@ -219,6 +235,7 @@ impl Host {
         }
         if let Some(term) = group.inquiry.unrecorded_loss()
             && self.acting_leader(group).is_some()
+            && !group.voters().is_empty()
         {
             let time = self.now().max(time);
             // The leader takes only a voter's word.
@@ -307,6 +324,6 @@ mod tests {
         }
         let time = Timestamp(50);
         let start = |term| state.start_of(LossClaim { term, time }).0;
-        assert_eq!([1, 2, 4, 5].map(start), [0, 20, 20, 50]);
+        assert_eq!([1, 2, 4, 5].map(start), [0, 20, 20, 20]);
     }
 }

@@ -30,8 +30,8 @@ pub(crate) enum MemberCall {
     /// The leader of this term says that the receiver has acknowledged this entry. The answer is a
     /// `bool`: whether the receiver declares that it has lost the entry.
     Acknowledged(u64, LogId),
-    /// Asks whether the receiver serves, and follows the leader with this vote without having found a
-    /// contradiction. The answer is a `bool`.
+    /// Asks whether the receiver serves, and has committed an entry of the leader with this
+    /// vote. The answer is a `bool`.
     Follows(Vote),
     /// Asks the leader to record that the group may have lost committed entries.
     RecordLoss(LossClaim),
@@ -40,6 +40,11 @@ pub(crate) enum MemberCall {
     /// Tells the leader that the caller lacks space. The answer is a `bool`: whether the group
     /// still accepts records.
     LacksSpace(Space),
+    /// Asks whether the receiver cannot become the leader, however long its log is. The answer is a `bool`.
+    CannotLead,
+    /// Asks whether the log of the leader with this vote contradicts the receiver's committed entries. The
+    /// answer is a `bool`.
+    Refuses(Vote),
 }
 
 impl MemberCall {
@@ -77,6 +82,8 @@ impl Host {
                 }
                 MemberCall::CompareHistory(head) => encode(&group.compare_history(head).await?),
                 MemberCall::LacksSpace(space) => encode(&self.note_shortage(from, group, space)),
+                MemberCall::CannotLead => encode(&group.cannot_lead()),
+                MemberCall::Refuses(leader) => encode(&group.refusals.is_refused(leader)),
             }
         };
         let failed = |error: io::Error| refuse(refusal::STOPPED, error.to_string());

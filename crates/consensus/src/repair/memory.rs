@@ -85,12 +85,13 @@ pub(crate) async fn save(host: Weak<Host>) {
     }
 }
 
-/// Reports lost entries and removes former stores periodically, until the host is dropped.
+/// Deals with lost entries and removes former stores periodically, until the host is dropped.
 pub(crate) async fn report(host: Weak<Host>) {
     loop {
         sleep(2 * PERIOD).await;
         let Some(host) = host.upgrade() else { return };
         for group in host.all() {
+            Box::pin(host.give_way_if_refused(&group)).await;
             Box::pin(host.report_lost_entries(&group)).await;
             if let Err(error) = Box::pin(host.report_dropped_entries(&group)).await {
                 tracing::debug!(group = %group.kind, %error, "cannot account for dropped entries yet");

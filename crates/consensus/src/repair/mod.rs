@@ -23,6 +23,7 @@ pub(crate) mod member_calls;
 pub(crate) mod memory;
 pub(crate) mod past_states;
 pub(crate) mod ranges;
+pub(crate) mod refused_leader;
 pub(crate) mod reversion;
 pub(crate) mod scrub;
 pub(crate) mod store;

@@ -18,6 +18,8 @@ const HOLDER: u64 = 1;
 const FORGETFUL: u64 = 2;
 const ABSENT: u64 = 3;
 const LOSS_PATIENCE: Duration = Duration::from_secs(3);
+const SEGMENT: &str = "wal/0000000000000001.wal";
+const PURGED: &[u8] = b"purged by the others";
 
 /// Starts a group in which only the holder and the forgetful node have the last command. Returns it
 /// with the forgetful node's disk from before that command.
@@ -54,6 +56,29 @@ async fn wait_for_rows(cluster: &Cluster, rows: &[&[u8]]) {
             .then_some(())
     })
     .await;
+}
+
+fn offset_of(log: &[u8], command: &[u8]) -> usize {
+    let mut windows = log.windows(command.len());
+    windows.position(|bytes| bytes == command).unwrap()
+}
+
+async fn restart(cluster: &mut Cluster, node: u64) {
+    cluster.start(node).await;
+    cluster.ensure(node).await;
+}
+
+/// Passes the leadership between the running nodes until the term has risen by `count`.
+async fn pass_terms(cluster: &Cluster, count: u64) {
+    let mut leader = cluster.leader().await;
+    let wanted = cluster.status(leader).term + count;
+    while cluster.status(leader).term < wanted {
+        let other = cluster.nodes.keys().find(|node| **node != leader).unwrap();
+        let transfer = cluster.host(leader).transfer_leader(GROUP, NodeId(*other));
+        // A transfer that fails ends the term too.
+        let _ = transfer.await;
+        leader = cluster.leader().await;
+    }
 }
 
 async fn revert(cluster: &mut Cluster, earlier: SimulatedDisk) {
@@ -141,12 +166,132 @@ async fn the_replica_that_kept_lost_entries_has_the_loss_recorded_and_is_not_ove
     assert_eq!(holder.replica_fault(GROUP), None);
 }
 
-/// The holder's log has a gap that the others have purged, so it drops the only copy of a later command.
+/// The forgetful node has forgotten the holder's terms, so the holder's log looks newer than theirs.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leader_that_most_voters_refuse_gives_way() {
+    let (mut cluster, earlier) = cluster_with_two_copies().await;
+    pass_terms(&cluster, 6).await;
+    revert(&mut cluster, earlier).await;
+    cluster.ensure(FORGETFUL).await;
+    restart(&mut cluster, ABSENT).await;
+    let mut rows: Vec<&[u8]> = vec![b"everywhere", b"again"];
+    for _ in 0..3 {
+        cluster.propose(b"instead").await;
+        rows.push(b"instead");
+    }
+    wait_for_rows(&cluster, &rows).await;
+
+    cluster.stop(FORGETFUL).await;
+    restart(&mut cluster, HOLDER).await;
+    let holder = cluster.host(HOLDER).clone();
+    until("the holder to win", || {
+        holder.is_leader(GROUP).then_some(())
+    })
+    .await;
+    restart(&mut cluster, FORGETFUL).await;
+    rows.push(LOSS);
+    until("the others to go on", || {
+        (cluster.local_rows(ABSENT) == rows).then_some(())
+    })
+    .await;
+    until("the holder to stop", || {
+        let fault = holder.replica_fault(GROUP)?;
+        fault
+            .contains("entries that its group has lost")
+            .then_some(())
+    })
+    .await;
+    let kept = crate::support::rows(&holder.inspect(GROUP).unwrap());
+    assert_eq!(kept[2..], [b"on two disks"]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_voter_that_goes_back_to_a_time_before_its_group_has_the_loss_recorded() {
+    let (mut cluster, _) = cluster_with_two_copies().await;
+    revert(&mut cluster, SimulatedDisk::new(2)).await;
+    let joined = cluster.host(FORGETFUL).join_group(cluster.spec());
+    joined.await.unwrap();
+    restart(&mut cluster, ABSENT).await;
+    wait_for_rows(&cluster, &[b"everywhere", b"again", LOSS]).await;
+}
+
+/// Starts all voters after the forgetful node's log has lost its end, and the holder's log has lost
+/// everything before the offset that `damaged` finds in it.
+async fn cluster_with_two_damaged_logs(damaged: fn(&[u8]) -> usize) -> Cluster {
+    let (mut cluster, earlier) = cluster_with_two_copies().await;
+    cluster.propose(b"last").await;
+    wait_for_rows(
+        &cluster,
+        &[b"everywhere", b"again", b"on two disks", b"last"],
+    )
+    .await;
+    let mark = cluster.disks[&FORGETFUL].content("wal.end").unwrap();
+    earlier.overwrite("wal.end", 0, &mark);
+    revert(&mut cluster, earlier).await;
+    let segment = cluster.data(HOLDER).join(SEGMENT);
+    let mut bytes = std::fs::read(&segment).unwrap();
+    let length = damaged(&bytes);
+    bytes[..length].fill(1);
+    std::fs::write(segment, bytes).unwrap();
+    for node in [ABSENT, HOLDER] {
+        restart(&mut cluster, node).await;
+    }
+    cluster.ensure(FORGETFUL).await;
+    cluster
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_longest_log_is_passed_on_although_it_has_lost_its_votes() {
+    let cluster = cluster_with_two_damaged_logs(|log| offset_of(log, b"on two disks")).await;
+    let rows: [&[u8]; 4] = [b"everywhere", b"again", b"on two disks", b"last"];
+    until("the others to get the commands", || {
+        let has_all = |node| cluster.local_rows(node).iter().take(4).eq(rows);
+        (has_all(FORGETFUL) && has_all(ABSENT)).then_some(())
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_group_does_not_wait_for_ever_for_a_replica_that_cannot_lead() {
+    let cluster = cluster_with_two_damaged_logs(<[u8]>::len).await;
+    let recorded: [&[u8]; 3] = [b"everywhere", b"again", LOSS];
+    until("the loss to be recorded", || {
+        (cluster.local_rows(ABSENT) == recorded).then_some(())
+    })
+    .await;
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replica_that_drops_the_only_copy_of_an_entry_has_the_loss_recorded() {
-    const SEGMENT: &str = "wal/0000000000000001.wal";
-    const PURGED: &[u8] = b"purged by the others";
+    let mut cluster = cluster_with_a_gap_in_the_only_copy().await;
+    restart(&mut cluster, HOLDER).await;
+    wait_for_rows(&cluster, &[PURGED, LOSS]).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_dropped_entry_is_accounted_for_although_the_leader_has_purged_its_place() {
+    let mut cluster = cluster_with_a_gap_in_the_only_copy().await;
+    pass_terms(&cluster, 4).await;
+    cluster.propose(b"instead").await;
+    wait_for_rows(&cluster, &[PURGED, b"instead"]).await;
+    purge_logs(&cluster).await;
+    restart(&mut cluster, HOLDER).await;
+    wait_for_rows(&cluster, &[PURGED, b"instead", LOSS]).await;
+}
+
+async fn purge_logs(cluster: &Cluster) {
+    for node in [FORGETFUL, ABSENT] {
+        let host = cluster.host(node);
+        host.forget_applied(GROUP, u64::MAX).await.unwrap();
+    }
+}
+
+/// The stopped holder's log has a gap that the others have purged, so it will drop the only copy of a
+/// later command.
+async fn cluster_with_a_gap_in_the_only_copy() -> Cluster {
     let timings = RaftTimings {
+        inquiry_patience: Duration::from_secs(1),
+        keep_for_absent: Duration::ZERO,
         checkpoint_period: Duration::from_secs(3600),
         ..quick()
     };
@@ -158,26 +303,17 @@ async fn a_replica_that_drops_the_only_copy_of_an_entry_has_the_loss_recorded() 
     cluster.start_voters().await;
     cluster.propose(PURGED).await;
     wait_for_rows(&cluster, &[PURGED]).await;
-    for node in [FORGETFUL, ABSENT] {
-        let host = cluster.host(node);
-        host.forget_applied(GROUP, u64::MAX).await.unwrap();
-    }
+    purge_logs(&cluster).await;
     let earlier = cluster.disks[&FORGETFUL].durable_copy();
     cluster.stop(ABSENT).await;
     cluster.propose(b"on two disks").await;
     let damaged = cluster.disks[&HOLDER].durable_copy();
     let bytes = damaged.content(SEGMENT).unwrap();
-    let offset = bytes
-        .windows(PURGED.len())
-        .position(|bytes| bytes == PURGED);
-    damaged.flip_bit(SEGMENT, offset.unwrap() as u64, 0);
+    damaged.flip_bit(SEGMENT, offset_of(&bytes, PURGED) as u64, 0);
 
     revert(&mut cluster, earlier).await;
     cluster.disks.insert(HOLDER, damaged);
     cluster.ensure(FORGETFUL).await;
-    for node in [ABSENT, HOLDER] {
-        cluster.start(node).await;
-        cluster.ensure(node).await;
-    }
-    wait_for_rows(&cluster, &[PURGED, LOSS]).await;
+    restart(&mut cluster, ABSENT).await;
+    cluster
 }

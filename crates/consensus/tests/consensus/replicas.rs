@@ -137,6 +137,13 @@ async fn a_replica_with_another_entry_serves_no_more_and_does_not_lead() {
     let index = differs(&cluster, odd).await;
     assert!((4..64).contains(&index), "{index}");
     assert_eq!(agreement(&cluster, fine), Agreement::Agrees);
+    until("the replica to claim a loss", || {
+        let fault = cluster.host(odd).replica_fault(GROUP)?;
+        fault
+            .contains("entries that its group has lost")
+            .then_some(())
+    })
+    .await;
     until("the others to name it", || {
         comparison(&cluster, fine)
             .others
