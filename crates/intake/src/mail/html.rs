@@ -14,6 +14,7 @@ const HIDDEN: [&str; 4] = ["script", "style", "template", "title"];
 const MAX_REFERENCE_BYTES: usize = 34;
 
 /// Returns the text of an HTML document. Each row of a table is a line, with `|` between its cells.
+/// A link's address follows its text, which may name another one.
 pub(super) fn to_text(html: &str) -> String {
     let lower = html.to_ascii_lowercase();
     let after = |from: usize, end: &str| lower[from..].find(end).map(|at| from + at + end.len());
@@ -40,6 +41,11 @@ pub(super) fn to_text(html: &str) -> String {
                     .and_then(|end| after(end, ">"))
                     .unwrap_or(html.len())
             } else {
+                if name == "a" {
+                    writer.end_link();
+                    let address = link_address(&html[inside..inside + length]).filter(|_| opens);
+                    writer.link = address.map(|address| (writer.text.len(), address.to_owned()));
+                }
                 writer.tag(name, opens, is_styled_as_box(tag));
                 inside + length + 1
             }
@@ -49,7 +55,35 @@ pub(super) fn to_text(html: &str) -> String {
         };
     }
     writer.write(&html[at..]);
+    writer.end_link();
     writer.text
+}
+
+/// Returns the value of a tag's first `href`, unless it points into the document itself.
+fn link_address(tag: &str) -> Option<&str> {
+    let is_gap = |letter: char| letter.is_ascii_whitespace() || letter == '/';
+    let mut rest = tag;
+    while !rest.is_empty() {
+        let name_end = rest.find(|letter| is_gap(letter) || letter == '=');
+        let (name, after) = rest.split_at(name_end.unwrap_or(rest.len()));
+        rest = after;
+        if let Some(value) = after.trim_ascii_start().strip_prefix('=') {
+            let value = value.trim_ascii_start();
+            let (value, after) = match value.chars().next() {
+                Some(quote @ ('"' | '\'')) => value[1..].split_once(quote)?,
+                _ => value
+                    .split_once(|letter: char| letter.is_ascii_whitespace())
+                    .unwrap_or((value, "")),
+            };
+            if name.eq_ignore_ascii_case("href") {
+                let address = value.trim();
+                return (!address.is_empty() && !address.starts_with('#')).then_some(address);
+            }
+            rest = after;
+        }
+        rest = rest.trim_start_matches(is_gap);
+    }
+    None
 }
 
 /// Returns the position of the `>` that ends a tag. One in a quoted value does not.
@@ -92,9 +126,22 @@ struct Writer {
     is_preformatted: bool,
     /// The open `span` elements, with `true` for each that is styled as a box.
     spans: Vec<bool>,
+    /// The position at which the text of the open link begins, and its address.
+    link: Option<(usize, String)>,
 }
 
 impl Writer {
+    /// Writes the address of the open link, unless that is the link's text.
+    fn end_link(&mut self) {
+        let Some((start, address)) = self.link.take() else {
+            return;
+        };
+        let shown = self.text[start..].trim();
+        if shown != address.strip_prefix("mailto:").unwrap_or(&address) {
+            self.write(&format!(" <{address}>"));
+        }
+    }
+
     fn tag(&mut self, name: &str, opens: bool, mut is_box: bool) {
         match name {
             "pre" => self.is_preformatted = opens,
@@ -193,6 +240,27 @@ mod tests {
             to_text("203.<b>0</b>.<span lang=de>113</span><!-- > -->.6"),
             "203.0.113.6"
         );
+    }
+
+    #[test]
+    fn a_link_shows_where_it_leads() {
+        for (html, expected) in [
+            (
+                "See <A HREF='https://thief.example/A?b&amp;c'>https://court.example</a>.",
+                "See https://court.example <https://thief.example/A?b&c>.",
+            ),
+            (
+                "<a title='href=//court.example' data-href=x href = //thief.example>Order",
+                "Order <//thief.example>",
+            ),
+            ("<a href=1>a <a href=2>b</a>", "a <1> b <2>"),
+            (
+                "<a href=\"mailto:a@b.example\">a@b.example</a> <a href=#top>up</a><a href>!</a>",
+                "a@b.example up!",
+            ),
+        ] {
+            assert_eq!(to_text(html), expected);
+        }
     }
 
     #[test]
