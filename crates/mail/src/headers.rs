@@ -57,6 +57,12 @@ impl<'a> Headers<'a> {
             })
     }
 
+    /// Returns whether `server` could not check DMARC, because a DNS look-up failed.
+    pub(crate) fn has_failed_lookup(&self, server: &str) -> bool {
+        self.dmarc_result(server)
+            .is_some_and(|result| result.split_whitespace().next() == Some("dmarc=temperror"))
+    }
+
     /// Returns the first DMARC result in the headers that `server` has written in a row at the top.
     /// The sender may have written any later one.
     fn dmarc_result(&self, server: &str) -> Option<String> {

@@ -77,8 +77,11 @@ fn parse(file: &[u8], written: Timestamp, server: Option<&str>) -> Option<Incomi
     // copy that arrives first must not stand in for the authenticated one.
     let id = headers.all("message-id").next().unwrap_or_default();
     let subject = &mail.subject;
-    let mut contents = format!("{is_authenticated}\n{address}\n{id}\n{subject}\n").into_bytes();
-    contents.extend(headers.body.iter().filter(|byte| **byte != b'\r'));
+    let fingerprint = |is_authenticated: bool| {
+        let mut contents = format!("{is_authenticated}\n{address}\n{id}\n{subject}\n").into_bytes();
+        contents.extend(headers.body.iter().filter(|byte| **byte != b'\r'));
+        sha256(&contents)
+    };
 
     // The latest e-mail of a conversation comes first. A bounce may name its e-mail only in the body.
     let mut references: Vec<Digest> = headers
@@ -100,7 +103,8 @@ fn parse(file: &[u8], written: Timestamp, server: Option<&str>) -> Option<Incomi
         vec![kept.to_vec()]
     };
     Some(Incoming {
-        fingerprint: sha256(&contents),
+        fingerprint: fingerprint(is_authenticated),
+        other_fingerprint: Some(fingerprint(!is_authenticated)),
         title: title
             .chars()
             .filter(|letter| !letter.is_control())
@@ -108,6 +112,7 @@ fn parse(file: &[u8], written: Timestamp, server: Option<&str>) -> Option<Incomi
             .collect(),
         received_at: Mail::received_at(kept).map_or(written, |at| at.min(written)),
         is_authenticated,
+        has_failed_lookup: server.is_some_and(|server| headers.has_failed_lookup(server)),
         is_automatic,
         is_bounce,
         is_urgent: headers.has_priority()

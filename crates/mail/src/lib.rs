@@ -168,6 +168,10 @@ impl<D: Desk> Bridge<D> {
             let Some(mail) = next.filter(|_| !is_failing) else {
                 break;
             };
+            // An e-mail that the desk has not seen may withdraw the order.
+            if mail.attachment.is_some() && self.has_untried_mail() {
+                break;
+            }
             let (outcome, fault) = outgoing::send(&self.options, &mail);
             if let Some(fault) = &fault {
                 tracing::warn!("{fault}");
@@ -178,7 +182,15 @@ impl<D: Desk> Bridge<D> {
         Ok(())
     }
 
-    fn read(&mut self, now: Instant) -> anyhow::Result<()> {
+    /// Returns whether `new` has an e-mail that the desk was never offered, or cannot be listed.
+    fn has_untried_mail(&self) -> bool {
+        !self
+            .new_mail()
+            .is_ok_and(|names| names.iter().all(|name| self.stuck.contains_key(name)))
+    }
+
+    /// Returns the names of the files in `new`, oldest first.
+    fn new_mail(&self) -> anyhow::Result<Vec<OsString>> {
         let new = self.options.maildir.join("new");
         let mut names: Vec<OsString> = std::fs::read_dir(&new)
             .and_then(|entries| entries.collect::<Result<Vec<DirEntry>, _>>())
@@ -189,6 +201,11 @@ impl<D: Desk> Bridge<D> {
             .collect();
         // A Maildir's names begin with the time of delivery.
         names.sort();
+        Ok(names)
+    }
+
+    fn read(&mut self, now: Instant) -> anyhow::Result<()> {
+        let mut names = self.new_mail()?;
         self.stuck
             .retain(|name, _| names.binary_search(name).is_ok());
         names.retain(|name| self.stuck.get(name).is_none_or(|(next, _)| *next <= now));
@@ -197,6 +214,8 @@ impl<D: Desk> Bridge<D> {
         for name in names.into_iter().take(BATCH) {
             match self.hand_over(&name) {
                 Ok(()) => drop(self.stuck.remove(&name)),
+                // A desk that has stopped has not refused the e-mail, which stays untried.
+                Err(_) if self.desk.exchange(&self.report()).is_err() => break,
                 Err(error) => {
                     let reason = format!("{error:#}");
                     tracing::warn!(file = ?name, "an e-mail stays in the Maildir: {reason}");

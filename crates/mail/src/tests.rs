@@ -203,6 +203,35 @@ fn an_e_mail_stays_in_the_maildir_until_the_desk_has_it() -> anyhow::Result<()> 
 }
 
 #[test]
+fn no_answer_overtakes_an_e_mail_in_the_maildir() -> anyhow::Result<()> {
+    let maildir = tempfile::tempdir()?;
+    let desk = NotingDesk::default();
+    let mut bridge = Bridge::new(options(maildir.path(), &["false"]), &desk);
+    std::fs::write(maildir.path().join("new/1"), ORDER)?;
+    for is_tried in [false, true] {
+        desk.outgoing.borrow_mut().push(letter());
+        bridge.pass(Instant::now());
+        let reports = desk.reports.borrow();
+        assert_eq!(
+            reports.iter().any(|report| report.attempt.is_some()),
+            is_tried
+        );
+        assert_eq!(desk.received.borrow().len(), 1);
+    }
+    Ok(())
+}
+
+#[test]
+fn a_failed_dns_lookup_is_neither_a_pass_nor_a_failure() {
+    let [passed, failed, unchecked] =
+        ["pass", "fail", "temperror"].map(|result| read(PASSED.replace("pass", result) + ORDER));
+    assert!(unchecked.has_failed_lookup && !unchecked.is_authenticated);
+    assert!(!passed.has_failed_lookup && !failed.has_failed_lookup);
+    assert_eq!(passed.other_fingerprint, Some(unchecked.fingerprint));
+    assert_eq!(unchecked.other_fingerprint, Some(passed.fingerprint));
+}
+
+#[test]
 fn the_desk_learns_how_sendmail_ended() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
     let saved = folder.path().join("saved");

@@ -9,6 +9,9 @@ use serde::{Deserialize, Serialize};
 pub struct Incoming {
     /// The digest by which a second delivery of the same e-mail is recognised.
     pub fingerprint: Digest,
+    /// The fingerprint that the e-mail would have if `is_authenticated` were the opposite.
+    #[serde(default)]
+    pub other_fingerprint: Option<Digest>,
     /// The sender's address in lower case, if it is a plain one.
     pub address: Option<String>,
     /// The sender and the subject.
@@ -17,6 +20,9 @@ pub struct Incoming {
     pub received_at: Timestamp,
     /// Whether the provider's own server vouches for the sender's domain.
     pub is_authenticated: bool,
+    /// Whether that server could not check the sender, because a DNS look-up failed.
+    #[serde(default)]
+    pub has_failed_lookup: bool,
     /// Whether a program has sent the e-mail, which must then get no automatic reply.
     pub is_automatic: bool,
     /// Whether the e-mail reports that another one cannot be delivered.
