@@ -11,6 +11,7 @@ use bailiwick_types::account::{AccountError, named};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::mail::note::MailNote;
 use crate::review::doubts::Doubts;
 use crate::review::links::LinkReport;
 
@@ -175,6 +176,9 @@ pub struct CaseReply {
     /// The reported ends of the accounts' phone numbers that the selection ignores.
     #[serde(default, skip_serializing_if = "Doubts::is_empty")]
     pub doubts: Doubts,
+    /// The desk's note about the order's sender and unread messages.
+    #[serde(default, skip_serializing_if = "MailNote::is_empty")]
+    pub mail: MailNote,
 }
 
 impl Described for CaseReply {
@@ -192,6 +196,7 @@ impl Described for CaseReply {
         links["description"] = "The findings about how each person was found.".into();
         schema["properties"]["links"] = links;
         schema["properties"]["doubts"] = schemas.of::<Doubts>();
+        schema["properties"]["mail"] = schemas.of::<MailNote>();
         schema
     }
 }

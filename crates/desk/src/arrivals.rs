@@ -191,6 +191,7 @@ impl Desk {
         );
         detail.notes = arrival.notes;
         detail.assignee = arrival.assignee;
+        detail.sender = arrival.mail.sender;
         // Earlier releases, which kept no findings, built another order from the same typed fields.
         detail.entered_order = arrival
             .entries

@@ -139,6 +139,9 @@ shapes! {
         /// SHA-256 of the order's JSON as it was entered last. Absent until a request is entered.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub entered_order: Option<Digest>,
+        /// The registered authority that has e-mailed the order, if the mail server vouches for that.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub sender: Option<Name>,
     }
 
     /// A correction of the time at which an arrival's files reached the provider.
@@ -296,6 +299,7 @@ impl ArrivalDetail {
             notes: ArrivalNotes::default(),
             assignee: None,
             entered_order: None,
+            sender: None,
         }
     }
 }

@@ -6,6 +6,7 @@ use bailiwick_api::desk::{OfOrderFile, OfRequest, OrderFile};
 use bailiwick_api::order::CaseView;
 use bailiwick_casework::lookup::CaseReply;
 use bailiwick_casework::losses::Inquiry;
+use bailiwick_casework::mail::note::MailNote;
 use bailiwick_casework::review::doubts::Doubts;
 use bailiwick_casework::review::views;
 use bailiwick_client::related::related_requests;
@@ -23,10 +24,11 @@ pub(super) async fn read(console: Call<Console>, params: OfRequest) -> Result<Ca
         .map_or(&[][..], |order| &order.accounts);
     let from = view.request.scope.first().map(|line| line.from.start());
     let inquiry = Inquiry::of_request(&view.request, view.logged_at).with_targets(targets, from);
-    let (related, may_be_lost, doubts) = tokio::join!(
+    let (related, may_be_lost, doubts, mail) = tokio::join!(
         related_requests(&console.cluster, &view),
         inquiry.is_doubtful(&console.cluster, params.jurisdiction),
-        Doubts::read(&console.cluster, &view)
+        Doubts::read(&console.cluster, &view),
+        MailNote::read(&console.cluster, &view)
     );
     let secret_until = view.case.as_ref().and_then(CaseView::secret_until);
     let file = CaseFile {
@@ -53,6 +55,7 @@ pub(super) async fn read(console: Call<Console>, params: OfRequest) -> Result<Ca
         links: facts.links,
         may_be_lost,
         doubts,
+        mail,
     })
 }
 

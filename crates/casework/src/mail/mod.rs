@@ -1,10 +1,14 @@
 //! A case's correspondence by e-mail. This file has the messages between a desk and its console.
 //!
 //! ```text
+//! messages    a case's messages and versions, and what a clerk can do with them
+//! note        what the desk tells reviewers about them
 //! service     the messages between a desk and the mail service
 //! parcel      an answer, encrypted for the journey
 //! ```
 
+pub mod messages;
+pub mod note;
 pub mod parcel;
 pub mod service;
 
@@ -14,6 +18,9 @@ use bailiwick_intake::{Attachment, Mail, ReadError};
 use bailiwick_types::{Digest, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+
+use messages::{Conversation, Filing, FilingResult};
+use note::MailNote;
 
 /// The maximum size of a file that is mailed. It grows by a third in an e-mail, and many mail
 /// servers refuse more than 25 MB.
@@ -180,6 +187,7 @@ macro_rules! described_for_the_console {
     )+};
 }
 described_for_the_console!(CaseMail, Mailbox, Sorting, NewMail, Stationery);
+described_for_the_console!(Conversation, Filing, FilingResult, MailNote);
 
 /// Returns whether a text is a plain e-mail address, which is safe in a header and as an argument.
 pub fn is_address(text: &str) -> bool {

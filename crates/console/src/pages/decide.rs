@@ -29,10 +29,12 @@ pub(crate) async fn review(
     Fields(answers): Fields<Answers>,
 ) -> Result<Response, PageError> {
     visit.session.keep_draft(of.request, answers.text());
-    let CaseReply { file, links, .. } = visit.read(&of).await?;
+    let CaseReply {
+        file, links, mail, ..
+    } = visit.read(&of).await?;
     let (decision, text) = match answers.decided(file.now.panel, questions_asked(&links))? {
         Ok(decided) => decided,
-        Err(open) => return Ok(incomplete(&visit, &of, &file, &links, &open).await),
+        Err(open) => return Ok(incomplete(&visit, &of, &file, &links, mail, &open).await),
     };
     let statement = prepare(&visit, &of, decision, &text).await?;
     let shown = SigningPrompt {

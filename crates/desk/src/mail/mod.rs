@@ -55,7 +55,7 @@ pub(super) struct MailRecord {
     /// The id by which replies to the e-mail are recognised.
     thread_id: Option<Digest>,
     /// The registered authority that has sent the e-mail, if the mail server vouches for that.
-    sender: Option<Name>,
+    pub(super) sender: Option<Name>,
     /// Whether a registered authority calls the e-mail urgent.
     pub(super) is_urgent: bool,
     /// The arrival to whose case the e-mail belongs.

@@ -5,6 +5,7 @@
 //! Each of them reads what a reviewer's pages show, or hands in a reviewer's own signature.
 
 use bailiwick_api::hold::{DecideHoldByPasskey, ReadHolds, WhichHolds};
+use bailiwick_api::order::ReadFilePart;
 use bailiwick_api::request::{Decide, FindRequests, LookAgain};
 use bailiwick_calls::proxy::{self, ProxiedCall, ProxiedReply};
 use bailiwick_transport::Procedure;
@@ -66,6 +67,10 @@ fn is_allowed(call: &ProxiedCall, places: &[Jurisdiction]) -> bool {
         Some(Procedure::FindRequests) if !is_own => {
             codec::decode::<FindRequests>(&call.payload).is_ok_and(|find| find.subjects.is_empty())
         }
+        // No file is long enough to have the last part, in which the desk keeps its note to reviewers.
+        Some(Procedure::ReadFilePart) if is_own => {
+            codec::decode::<ReadFilePart>(&call.payload).is_ok_and(|read| read.part == u8::MAX)
+        }
         Some(procedure) => is_own && IN_OWN_JURISDICTION.contains(&procedure),
         None => false,
     }
@@ -103,7 +108,8 @@ fn access_entry(call: &ProxiedCall) -> Result<Option<(&'static str, String)>, Co
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_types::{Digest, HoldId, ShardId, SubjectPseudonym};
+    use bailiwick_api::order::ReadOrder;
+    use bailiwick_types::{Digest, HoldId, RequestId, ShardId, SubjectPseudonym};
     use serde::Serialize;
 
     use super::*;
@@ -136,6 +142,18 @@ mod tests {
             Procedure::SubmitObjection,
         ] {
             assert!(!passes(call(procedure, french, &french)), "{procedure}");
+        }
+        for (shard, part, is_passed) in [
+            (french, 255, true),
+            (french, 0, false),
+            (german, 255, false),
+        ] {
+            let request = RequestId([1; 32]);
+            let read = ReadFilePart::new(ReadOrder { shard, request }, 0, part);
+            assert_eq!(
+                passes(call(Procedure::ReadFilePart, shard, &read)),
+                is_passed
+            );
         }
         let mut find = FindRequests {
             shard: german,

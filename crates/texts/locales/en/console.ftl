@@ -441,6 +441,15 @@ case_mail-shown-once = The passphrase is stored nowhere, and is not shown again.
 case_mail-item-unknown = Unknown sender
 case_mail-item-reply = Reply
 case_mail-item-bounce = Report of a failed delivery
+case_mail-sender-uploaded = The files were uploaded, so the desk has not checked their sender.
+case_mail-sender-verified = Verified sender: the desk's mail server vouches for the address, and it is in the register.
+case_mail-sender-other-authority = The sender is a registered authority, but not the one that the order names.
+case_mail-sender-unregistered = The desk's mail server vouches for the sender's address, but it was not found in the register when the e-mail arrived.
+case_mail-sender-lookup-failed = The sender is not verified yet, because a DNS look-up failed. That is no sign of a forgery. A new e-mail from the authority is checked again.
+case_mail-sender-unverified = Unverified sender: the desk's mail server does not vouch for the address, so anybody could have sent this e-mail.
+case_mail-reviewer-unread = The desk has an unread message about this order, which may correct or withdraw it. Wait with your decision until a clerk has read it.
+case_mail-reviewer-unknown = Whether the desk has an unread message about this order could not be checked. Load the page again.
+case_mail-reviewer-corrected = This is a corrected order. No decision or call-back for the earlier version counts for it.
 
 # Values: $address
 case_mail-sent-acknowledgement = Acknowledgement to { $address }

@@ -8,6 +8,7 @@ pub(super) mod findings;
 mod form;
 pub(super) mod head;
 pub(super) mod links;
+mod mail_notice;
 pub(super) mod timeline;
 
 use askama::Template;
@@ -17,6 +18,7 @@ use bailiwick_answer::Language;
 use bailiwick_api::console::CaseFile;
 use bailiwick_api::desk::OfRequest;
 use bailiwick_casework::lookup::CaseReply;
+use bailiwick_casework::mail::note::MailNote;
 use bailiwick_casework::review::links::LinkReport;
 
 use super::desk::lookup::{describe_account, describe_loss};
@@ -28,6 +30,7 @@ use crate::words::{self, case, cases, codes};
 use facts::{Bar, Section, Value};
 use findings::{ListedRequest, Policy};
 use head::Head;
+use mail_notice::MailNotice;
 use timeline::{Event, timeline};
 
 pub(super) use form::{Answers, Form, OpenInput, form};
@@ -37,6 +40,7 @@ pub(super) use form::{Answers, Form, OpenInput, form};
 struct CasePage {
     shell: Shell,
     head: Head,
+    mail_notice: MailNotice,
     /// A problem with the order, under its heading.
     warning: Option<(&'static str, Explanation)>,
     sections: Vec<Section>,
@@ -73,9 +77,11 @@ pub(crate) async fn show(visit: Visit, CasePath(of): CasePath) -> Result<Respons
         links,
         may_be_lost,
         doubts,
+        mail,
     } = visit.read(&of).await?;
     let events = timeline(&visit, &of, &file).await;
     let mut shown = case_page(&visit, &of, &file, &links, events, None);
+    shown.mail_notice = MailNotice::new(visit.language, mail);
     if let Some(section) = shown
         .sections
         .iter_mut()
@@ -111,10 +117,14 @@ pub(super) async fn incomplete(
     of: &OfRequest,
     file: &CaseFile,
     links: &[LinkReport],
+    mail: MailNote,
     open: &OpenInput,
 ) -> Response {
     let events = timeline(visit, of, file).await;
-    let shown = page(&case_page(visit, of, file, links, events, Some(open)));
+    let shown = page(&CasePage {
+        mail_notice: MailNotice::new(visit.language, mail),
+        ..case_page(visit, of, file, links, events, Some(open))
+    });
     (StatusCode::UNPROCESSABLE_ENTITY, shown).into_response()
 }
 
@@ -153,6 +163,7 @@ fn case_page(
     CasePage {
         shell: Shell::for_visit(visit, language.of(case::TITLE)),
         head: Head::new(visit, file, None),
+        mail_notice: MailNotice::default(),
         warning: warning(language, file),
         sections,
         days: facts::bars(language, &file.days),

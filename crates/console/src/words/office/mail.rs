@@ -1,6 +1,7 @@
 //! The translated texts for a case's correspondence by e-mail, and for the e-mails to be sorted.
 
 use bailiwick_answer::Language;
+use bailiwick_casework::mail::messages::SenderCheck;
 use bailiwick_casework::mail::{Delivery, ItemKind, MailKind};
 
 pub(crate) use crate::texts::case_mail::*;
@@ -17,6 +18,17 @@ pub(crate) fn item(kind: ItemKind) -> Text {
         ItemKind::Reply => ITEM_REPLY,
         ItemKind::Bounce => ITEM_BOUNCE,
         ItemKind::Failure => delivery(Delivery::Failed),
+    }
+}
+
+pub(crate) fn sender(check: SenderCheck) -> Text {
+    match check {
+        SenderCheck::Uploaded => SENDER_UPLOADED,
+        SenderCheck::Verified => SENDER_VERIFIED,
+        SenderCheck::OtherAuthority => SENDER_OTHER_AUTHORITY,
+        SenderCheck::Unregistered => SENDER_UNREGISTERED,
+        SenderCheck::LookupFailed => SENDER_LOOKUP_FAILED,
+        SenderCheck::Unverified => SENDER_UNVERIFIED,
     }
 }
 

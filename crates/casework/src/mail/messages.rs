@@ -1,0 +1,165 @@
+//! A case's messages and the versions of its order, as a desk describes them to its console. A message
+//! is an e-mail, or files that a clerk has uploaded.
+
+use bailiwick_types::{Digest, Name, RequestId, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use super::SentMail;
+
+/// An arrival with the messages that belong to it.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct Conversation {
+    /// The arrival itself.
+    pub own: Message,
+    /// The later messages about it, oldest first.
+    pub messages: Vec<Message>,
+    /// The e-mails that the desk has sent about it.
+    pub sent: Vec<SentMail>,
+    /// The messages that have replaced the order, oldest first.
+    pub corrections: Vec<OrderChange>,
+    /// The authority's withdrawal of the order.
+    pub withdrawal: Option<OrderChange>,
+    /// The requests for earlier versions of the order.
+    pub replaced: Vec<RequestId>,
+    /// Whether a corrected order has yet to be entered.
+    pub awaits_entry: bool,
+    /// Whether the vaults have yet to confirm that they have stopped a request.
+    pub is_withdrawing: bool,
+    /// Whether any version of the order has a request.
+    pub is_entered: bool,
+}
+
+/// An e-mail or an upload.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct Message {
+    /// The arrival that has its files.
+    pub id: Digest,
+    /// The sender and the subject.
+    pub title: String,
+    /// The time of arrival.
+    pub at: Timestamp,
+    /// Where it has been filed.
+    pub state: MessageState,
+    /// What is known about its sender.
+    pub sender: SenderCheck,
+    /// The sender's address.
+    pub address: Option<String>,
+    /// The registered authority that has verifiably sent it.
+    pub authority: Option<Name>,
+    /// The case that it belongs to or matches.
+    pub case: Option<Digest>,
+    /// Whether that authority calls it urgent.
+    pub is_emergency: bool,
+    /// Whether it reports that one of the desk's e-mails cannot be delivered.
+    pub is_bounce: bool,
+}
+
+/// Where a message has been filed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum MessageState {
+    /// It is an order, and has its own case.
+    #[default]
+    Order,
+    /// It belongs to no case, and is not known to be an order.
+    Unsorted,
+    /// It matches a case, but is not known to come from that case's authority.
+    Suggested,
+    /// It belongs to a case, and no clerk has read it.
+    Unread,
+    /// It belongs to a case, and a clerk has read it.
+    Read,
+    /// A clerk has discarded it, or has closed it without a request.
+    Discarded,
+}
+
+/// What is known about the sender of a message.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum SenderCheck {
+    /// The message did not come through the mail service.
+    #[default]
+    Uploaded,
+    /// The mail server vouches for the address, and the register has it.
+    Verified,
+    /// Like `Verified`, but the order names another authority.
+    OtherAuthority,
+    /// The mail server vouches for the address, but it was not found in the register.
+    Unregistered,
+    /// The mail server could not check the address, because a DNS look-up failed.
+    LookupFailed,
+    /// The mail server does not vouch for the address.
+    Unverified,
+}
+
+/// A correction or a withdrawal that a clerk has recorded.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderChange {
+    /// The message that says so. It is the case's own id if the authority has used another way.
+    pub message: Digest,
+    /// The clerk.
+    pub by: Name,
+    /// The time at which the clerk recorded it.
+    pub at: Timestamp,
+}
+
+/// A clerk's decision about a message.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Filing {
+    /// What to do.
+    pub action: FilingAction,
+    /// The id or the number of a case. The default is the one that the message belongs to.
+    #[serde(default)]
+    pub case: Option<String>,
+}
+
+/// What a clerk can do with a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum FilingAction {
+    /// Keep it in the case, as read. This also accepts a suggested one.
+    Read,
+    /// Take it out of the case.
+    Dismiss,
+    /// Put it into the case, as unread.
+    Move,
+    /// Give it a case of its own.
+    NewOrder,
+    /// Discard an unsorted one.
+    Discard,
+    /// Undo a discard.
+    Restore,
+    /// Make it the case's order.
+    Correct,
+    /// Record that the authority has withdrawn the case's order.
+    Withdraw,
+}
+
+/// The result of a [`Filing`].
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct FilingResult {
+    /// The case that the decision was about, if any.
+    pub case: Option<Digest>,
+}
+
+impl SenderCheck {
+    /// Returns whether a person who relies on the message should be warned.
+    pub fn is_doubtful(self) -> bool {
+        !matches!(self, Self::Uploaded | Self::Verified)
+    }
+}
+
+impl Conversation {
+    /// Returns the message that has the present version of the order.
+    pub fn order(&self) -> &Message {
+        self.corrections
+            .last()
+            .and_then(|last| {
+                self.messages
+                    .iter()
+                    .find(|message| message.id == last.message)
+            })
+            .unwrap_or(&self.own)
+    }
+}

@@ -1,0 +1,86 @@
+//! The desk's note to the reviewers of a request: who sent its order, and whether a message about it is
+//! unread. Reviewers have no connection to the desk, so the vaults keep the note with the order's files.
+//!
+//! # Security
+//! The note has no text, address or name, and is neither encrypted nor signed. It only informs people.
+//! The desk itself holds the records back, and no approver's check depends on the note.
+
+use bailiwick_api::order::{ReadFilePart, ReadOrder, SubmitFilePart};
+use bailiwick_api::request::RequestView;
+use bailiwick_client::{CallFailure, Cluster, SendError, calls};
+use bailiwick_envelope::order::{FilePart, SealedFile};
+use bailiwick_types::{Jurisdiction, RequestId, ShardId};
+use serde::{Deserialize, Serialize};
+
+use super::messages::SenderCheck;
+use crate::losses::READ_TIMEOUT;
+
+/// The note is this part of the order's first file. No file has more than 33 parts, and every release
+/// that stores parts lets intake replace one while the request is open.
+const NOTE_PART: u8 = u8::MAX;
+
+/// What the desk knows about the e-mails of a request's case.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct MailNote {
+    /// The sender of the order.
+    pub sender: SenderCheck,
+    /// Whether the case has a message that no clerk has read.
+    pub has_unread: bool,
+    /// Whether the order is a corrected version.
+    pub is_corrected: bool,
+    /// Whether the reader could not get the note, so that the other fields say nothing.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_unknown: bool,
+}
+
+impl MailNote {
+    /// Stores the note for an open request that this service has entered.
+    ///
+    /// # Errors
+    /// Returns [`CallFailure`] if the vaults refuse the note or do not answer.
+    pub async fn send(
+        self,
+        cluster: &Cluster,
+        jurisdiction: Jurisdiction,
+        request: RequestId,
+    ) -> Result<(), CallFailure> {
+        let json = serde_json::to_vec(&self).expect("a note has only flags and words");
+        let file = SealedFile {
+            number: 0,
+            sealed: json.into(),
+        };
+        let mut part = FilePart::of(&file).next().expect("JSON is never empty");
+        part.part = NOTE_PART;
+        let shard = ShardId::home(jurisdiction);
+        let message = SubmitFilePart::new(shard, request, part);
+        cluster
+            .ask_shard(shard, calls::SUBMIT_FILE_PART, &message)
+            .await
+    }
+
+    /// Reads a request's note as an approver. A request that is no longer open has none, because the
+    /// desk cannot update it.
+    pub async fn read(cluster: &Cluster, view: &RequestView) -> Self {
+        if !view.state.is_open() {
+            return Self::default();
+        }
+        let (shard, request) = (ShardId::home(view.request.jurisdiction), view.id);
+        let message = ReadFilePart::new(ReadOrder { shard, request }, 0, NOTE_PART);
+        let reading = cluster.send(shard, calls::READ_FILE_PART, &message);
+        let note = match tokio::time::timeout(READ_TIMEOUT, reading).await {
+            Ok(Ok(Some(json))) => serde_json::from_slice(&json).ok(),
+            Ok(Ok(None) | Err(SendError::TooOld(_))) => Some(Self::default()),
+            _ => None,
+        };
+        note.unwrap_or(Self {
+            is_unknown: true,
+            ..Self::default()
+        })
+    }
+
+    /// Returns whether there is nothing to tell.
+    pub fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+}
