@@ -21,6 +21,7 @@ use futures::future::LocalBoxFuture;
 use crate::confirmations::ConfirmationLookup;
 use crate::entry::Entered;
 use crate::losses::Inquiry;
+use crate::plan::places_or_home;
 use crate::profile::{Profile, policies, pseudonym_key};
 
 /// The jurisdictions chosen for a request, hold or erasure.
@@ -93,7 +94,7 @@ pub fn custodies<'a>(
             ));
         }
         if codes.is_empty() {
-            codes = default_codes(profile, &holdings)?;
+            codes = places_or_home(&holdings, Some(profile.jurisdiction_or(None)?));
         }
         let holdings = Some(holdings);
         Ok(Custodies { codes, holdings })
@@ -116,21 +117,10 @@ pub fn custodies_of_request<'a>(
         let mut chosen = custodies(profile, cluster, named, asked, as_written).await?;
         if let Some(holdings) = chosen.holdings.as_mut().filter(|_| named.is_empty()) {
             remove_replaced(profile, cluster, asked, holdings).await?;
-            chosen.codes = default_codes(profile, holdings)?;
+            chosen.codes = places_or_home(holdings, profile.jurisdiction);
         }
         Ok(chosen)
     })
-}
-
-/// Returns the jurisdictions that have records. Adds the profile's own if there are none, or if its
-/// lookup failed.
-fn default_codes(profile: &Profile, holdings: &Holdings) -> Result<Vec<Jurisdiction>, Failure> {
-    let home = profile.jurisdiction_or(None)?;
-    let mut codes = holdings.found();
-    if codes.is_empty() || holdings.unknown.contains_key(&home) {
-        codes.push(home);
-    }
-    Ok(codes)
 }
 
 /// Removes an account from each jurisdiction in which its only record is a phone number that was

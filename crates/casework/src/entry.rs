@@ -30,10 +30,11 @@ use bailiwick_types::{Category, Digest, Name, SubjectPseudonym, Timestamp};
 
 use super::answer_limits::AnswerLimits;
 use super::found::{AccountCounts, LateEnd};
+use super::plan::Demand;
 use super::search;
 
 /// The default limit on the number of records that a request may disclose.
-pub(super) const CAP: u32 = 100;
+pub const CAP: u32 = 100;
 /// The number of seconds in a day.
 const DAY: u64 = 86_400;
 
@@ -493,14 +494,21 @@ pub(super) fn accounts(order: &Order, ask: &EnterRequest) -> Result<Vec<String>,
     }
 }
 
-/// Returns the accounts among the subjects that `ask` selects from its order. They need no search.
+/// Returns the part of its order that `ask` selects.
 ///
 /// # Errors
 /// Returns [`OrderRefusal`] if the order is invalid, or does not name a selected subject.
+pub fn demand(ask: &EnterRequest) -> Result<Demand, OrderRefusal> {
+    let order = Order::parse(&ask.package.order)?;
+    Ok(Demand::disclosure(order.forum, &accounts(&order, ask)?))
+}
+
+/// Returns the accounts among the subjects that `ask` selects from its order. They need no search.
+///
+/// # Errors
+/// As [`demand`].
 pub fn accounts_without_search(ask: &EnterRequest) -> Result<Vec<String>, OrderRefusal> {
-    let mut subjects = accounts(&Order::parse(&ask.package.order)?, ask)?;
-    subjects.retain(|subject| account::number_or_address(subject).is_none());
-    Ok(subjects)
+    Ok(demand(ask)?.accounts)
 }
 
 /// Returns the names that a clerk's `subject` stands for. An account that the order marks may be

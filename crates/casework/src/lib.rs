@@ -5,6 +5,7 @@
 //! order_file      reading the file of an order
 //! target_line     an address with its port and time, as courts write it
 //! time_zone       the zones of an order's times
+//! plan            deciding which searches, requests and holds to enter, and where
 //! entry           turning an order into a request
 //! submission      entering that request at the vaults
 //! entered_before  recognising an order that was entered already
@@ -59,6 +60,7 @@ pub mod lookup;
 pub mod losses;
 pub mod mail;
 pub mod order_file;
+pub mod plan;
 pub mod profile;
 pub mod reading;
 pub mod register;

@@ -7,9 +7,10 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use bailiwick_casework::correspondence::found::{load as load_found, not_entered};
-use bailiwick_casework::entry::accounts_without_search;
+use bailiwick_casework::entry::demand;
 use bailiwick_casework::found::{FoundFile, SearchTotals, accounts_of};
 use bailiwick_casework::order_file::{order_failure, read_order};
+use bailiwick_casework::plan::Lookups;
 use bailiwick_casework::profile::{Profile, policies, pseudonym_key};
 use bailiwick_casework::search::needs_search;
 use bailiwick_casework::{connections, custody, files};
@@ -22,7 +23,7 @@ use bailiwick_threshold::Identifier;
 use bailiwick_types::{Jurisdiction, Name};
 
 use super::submission::enter_once;
-use super::{EnterOptions, misspelt, prepare, request_from_options};
+use super::{EnterOptions, plan_with, prepare, print_warnings, request_from_options};
 use crate::caller::Caller;
 use crate::display::show;
 use crate::output::{listed, note};
@@ -193,91 +194,27 @@ pub(super) fn found_accounts(
     ))
 }
 
-/// Where an order's searches and the lookup of its accounts have found something.
-#[derive(Default)]
-struct Places {
-    /// The jurisdictions of the `--found` files.
-    searched: BTreeSet<Jurisdiction>,
-    /// Those in which a search found anybody.
-    with_users: BTreeSet<Jurisdiction>,
-    /// Those in which the order means one of these users.
-    with_people: BTreeSet<Jurisdiction>,
-    /// Where the order's accounts have records, if it names any.
-    holdings: Option<Holdings>,
-}
-
-impl Places {
-    /// Returns the jurisdictions in which to enter the order, those with people first. `named` are the clerk's choice.
-    fn choose(&self, named: &[Jurisdiction]) -> Vec<Jurisdiction> {
-        let is_allowed = |place: &Jurisdiction| named.is_empty() || named.contains(place);
-        let mut places: BTreeSet<Jurisdiction> = self
-            .with_people
-            .iter()
-            .copied()
-            .filter(is_allowed)
-            .collect();
-        match &self.holdings {
-            None => {}
-            Some(_) if !named.is_empty() => places.extend(named),
-            Some(holdings) => {
-                places.extend(holdings.found());
-                places.extend(
-                    (self.searched.iter()).filter(|place| holdings.unknown.contains_key(*place)),
-                );
-                // Accounts without any records need a request too, or the letter could not answer for them.
-                if places.is_empty() {
-                    places.extend(&self.searched);
-                }
-            }
-        }
-        let mut places = Vec::from_iter(places);
-        places.sort_by_key(|place| !self.with_people.contains(place));
-        places
+/// Returns the error for an order that names no account, and means nobody in the `named` jurisdictions.
+fn nobody_found(lookups: &Lookups, named: &[Jurisdiction], order: &Path) -> Failure {
+    let what = "nothing was entered";
+    let searches = &lookups.searches;
+    let is_searched = named.iter().all(|place| searches.contains_key(place));
+    if is_searched && searches.values().all(|found| found.matched.is_empty()) {
+        let order = order.display();
+        let remedy = format!(
+            "tell the authority: bailiwick request letter --order {order} --code data_not_held"
+        );
+        return Failure::refused(what, "the search found nobody", remedy);
     }
-
-    /// Describes what the clerk would miss if the order's `accounts` and people were entered only in `chosen`.
-    fn warnings(&self, accounts: &[String], chosen: &[Jurisdiction]) -> Vec<String> {
-        let mut warnings = Vec::new();
-        let mut left_out = self.with_people.clone();
-        if let Some(holdings) = &self.holdings {
-            warnings = misspelt(accounts, holdings);
-            left_out.extend(holdings.found());
-            for (place, why) in &holdings.unknown {
-                if !chosen.contains(place) {
-                    warnings.push(format!(
-                        "could not look for the order's accounts in {place}: {why}"
-                    ));
-                }
-            }
-        }
-        left_out.retain(|place| !chosen.contains(place));
-        warnings.extend(left_out.iter().map(|place| {
-            format!("the order also concerns records in {place}, which --jurisdiction leaves out")
-        }));
-        warnings
-    }
-
-    /// Returns the error for an order that names no account, and for which the searches found no subject.
-    fn nobody_found(&self, named: &[Jurisdiction], order: &Path) -> Failure {
-        let what = "nothing was entered";
-        let is_searched = named.iter().all(|place| self.searched.contains(place));
-        if is_searched && self.with_people.is_empty() {
-            let order = order.display();
-            let remedy = format!(
-                "tell the authority: bailiwick request letter --order {order} --code data_not_held"
-            );
-            return Failure::refused(what, "the search found nobody", remedy);
-        }
-        Failure::refused(
-            what,
-            format!(
-                "the --found files are for {}, and name no person in {}",
-                listed(self.searched.iter(), "none"),
-                listed(named.iter(), "none")
-            ),
-            "leave out --jurisdiction, or add the result of a search there",
-        )
-    }
+    Failure::refused(
+        what,
+        format!(
+            "the --found files are for {}, and name no person in {}",
+            listed(searches.keys(), "none"),
+            listed(named.iter(), "none")
+        ),
+        "leave out --jurisdiction, or add the result of a search there",
+    )
 }
 
 /// Looks up where an order's accounts have records. `jurisdiction` is any in which the order could be entered.
@@ -308,48 +245,43 @@ async fn look_up(
 pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(), Failure> {
     let (profile, named) = (&caller.profile, &options.jurisdictions);
     let is_allowed = |place: &Jurisdiction| named.is_empty() || named.contains(place);
-    let mut places = Places::default();
+    let (ask, _) = request_from_options(options)?;
+    let demand = demand(&ask).map_err(|error| order_failure(&options.file, &error))?;
+    let mut lookups = Lookups::default();
+    let mut with_users = BTreeSet::new();
     for file in &options.found {
         let found = load_found(file)?;
-        places.searched.insert(found.jurisdiction);
-        places
-            .with_users
-            .extend(found.has_people().then_some(found.jurisdiction));
+        lookups.searches.entry(found.jurisdiction).or_default();
+        with_users.extend(found.has_people().then_some(found.jurisdiction));
     }
-    for place in &places.with_users {
+    for place in &with_users {
         // The clerk need not choose among the people in a jurisdiction that is left out.
-        if !is_allowed(place)
-            || !found_accounts(profile, *place, options)?
-                .0
-                .records
-                .is_empty()
-        {
-            places.with_people.insert(*place);
-        }
+        lookups.searches.entry(*place).or_default().matched = if is_allowed(place) {
+            let (people, ..) = found_accounts(profile, *place, options)?;
+            people.records.into_iter().map(|(name, _)| name).collect()
+        } else {
+            demand.identifiers.clone()
+        };
     }
-    let (ask, _) = request_from_options(options)?;
-    let accounts =
-        accounts_without_search(&ask).map_err(|error| order_failure(&options.file, &error))?;
-    if !accounts.is_empty()
-        && let Some(any) = named.first().or(places.searched.first()).copied()
+    if !demand.accounts.is_empty()
+        && let Some(any) = named.first().or(lookups.searches.keys().next()).copied()
     {
-        places.holdings = Some(look_up(caller, options, &accounts, any).await?);
+        lookups.holdings = Some(look_up(caller, options, &demand.accounts, any).await?);
     }
-    let chosen = places.choose(named);
-    for warning in places.warnings(&accounts, &chosen) {
-        note(&warning);
-    }
-    if chosen.is_empty() {
+    let plan = plan_with(profile, named, &demand, &lookups);
+    print_warnings(&plan);
+    if plan.steps.is_empty() {
         // If the order's port or period rules out the users, preparing its request says so.
-        if let Some(place) = places.with_users.iter().copied().find(is_allowed) {
+        if let Some(place) = with_users.into_iter().find(is_allowed) {
             prepare(profile, place, options)?;
         }
-        return Err(places.nobody_found(named, &options.file));
+        return Err(nobody_found(&lookups, named, &options.file));
     }
     // Prepare all requests first, so that an invalid one is refused before any is entered.
-    let prepared: Vec<_> = chosen
-        .into_iter()
-        .map(|jurisdiction| prepare(profile, jurisdiction, options))
+    let prepared: Vec<_> = plan
+        .steps
+        .iter()
+        .map(|step| prepare(profile, step.jurisdiction, options))
         .collect::<Result<_, _>>()?;
     for entered in prepared {
         let files = &options.attachments;
@@ -370,60 +302,18 @@ mod tests {
     const TRUST: &str = include_str!("../../../../config/trust.toml");
     const SEARCH: &str = "\n[search]\nkinds = [\"phone\"]\nmax_minutes = 10\n";
 
-    fn codes(text: &str) -> Vec<Jurisdiction> {
-        let code = |code: &str| code.parse().expect("a jurisdiction");
-        text.split_whitespace().map(code).collect()
-    }
-
-    /// Returns the result of a search in FR. The first of the order's accounts, if it has any, has records in `records`.
-    fn places(people: &str, records: Option<&str>) -> Places {
-        let holdings = |records: &str| Holdings {
-            looked: (codes("DE FR").into_iter())
-                .map(|place| {
-                    (
-                        place,
-                        BTreeSet::from_iter(codes(records).contains(&place).then_some(0)),
-                    )
-                })
-                .collect(),
-            ..Holdings::default()
-        };
-        Places {
-            searched: codes("FR").into_iter().collect(),
-            with_users: codes(people).into_iter().collect(),
-            with_people: codes(people).into_iter().collect(),
-            holdings: records.map(holdings),
-        }
-    }
-
     #[test]
-    fn an_order_is_entered_for_its_people_and_for_its_accounts() {
-        for (people, records, named, expected) in [
-            ("FR", Some("DE"), "", "FR DE"),
-            ("FR", Some(""), "", "FR"),
-            ("FR", Some(""), "DE FR", "FR DE"),
-            ("FR", Some("DE"), "DE", "DE"),
-            ("", Some("DE"), "", "DE"),
-            ("", Some(""), "", "FR"),
-            ("FR", None, "DE FR", "FR"),
-            ("FR", None, "DE", ""),
-            ("", None, "", ""),
+    fn only_a_complete_search_without_people_has_found_nobody() {
+        let [de, fr]: [Jurisdiction; 2] = ["DE", "FR"].map(|code| code.parse().expect("a state"));
+        for (has_people, named, is_nobody) in [
+            (false, &[][..], true),
+            (false, &[de], false),
+            (true, &[de], false),
         ] {
-            let chosen = places(people, records).choose(&codes(named));
-            assert_eq!(chosen, codes(expected), "{people}, {records:?}, {named}");
-        }
-    }
-
-    #[test]
-    fn the_clerk_hears_of_misspelt_accounts_and_of_places_left_out() {
-        let accounts = ["ada", "bbo"].map(str::to_owned);
-        let warnings = places("FR", Some("DE")).warnings(&accounts, &codes("FR"));
-        let [spelling, place] = &warnings[..] else {
-            panic!("{warnings:?}");
-        };
-        assert!(spelling.contains("account bbo") && place.contains("records in DE"));
-        for (people, named, is_nobody) in [("", "", true), ("", "DE", false), ("FR", "DE", false)] {
-            let failure = places(people, None).nobody_found(&codes(named), Path::new("order.json"));
+            let mut lookups = Lookups::default();
+            let matched = &mut lookups.searches.entry(fr).or_default().matched;
+            matched.extend(has_people.then(|| "+33612345678".to_owned()));
+            let failure = nobody_found(&lookups, named, Path::new("order.json"));
             assert_eq!(failure.why == "the search found nobody", is_nobody);
         }
     }

@@ -25,10 +25,11 @@ use bailiwick_casework::found::check_somebody_is_meant;
 use bailiwick_casework::keys::{RecipientCard, draw};
 use bailiwick_casework::order_file::{attachment, read_text};
 use bailiwick_casework::order_summary;
-use bailiwick_casework::profile::{Profile, pseudonym_key};
+use bailiwick_casework::plan::{Demand, Lookups, Options, Plan, Warning, plan};
+use bailiwick_casework::profile::{Profile, policies, pseudonym_key};
 use bailiwick_casework::search::needs_search;
 use bailiwick_casework::submission::Duplicates;
-use bailiwick_client::holdings::{AskedAccounts, Holdings};
+use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::named::RequestName;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::request::Recipient;
@@ -294,35 +295,21 @@ pub fn enter<'a>(
             case: &first.request.reference,
         };
         let as_written = options.accounts_as_written;
-        let mut custodies =
+        let custodies =
             custodies_of_request(&caller.profile, &caller.cluster, named, asked, as_written)
                 .await?;
-        // An order without any records is not sent to a jurisdiction that would refuse it for its origin alone.
-        let forum = first.request.forum;
-        let is_empty = |holdings: &Holdings| {
-            holdings.found().is_empty()
-                && [home, forum]
-                    .iter()
-                    .all(|it| holdings.looked.contains_key(it))
+        let demand = Demand::disclosure(first.request.forum, asked.accounts);
+        let lookups = Lookups {
+            holdings: custodies.holdings.clone(),
+            ..Lookups::default()
         };
-        if named.is_empty()
-            && custodies.holdings.as_ref().is_some_and(is_empty)
-            && (caller.profile.policy(home, None))
-                .is_ok_and(|policy| !policy.reach().forums.contains(&forum))
-        {
-            custodies.codes = vec![forum];
-        }
-        if let Some(holdings) = custodies
-            .holdings
-            .as_ref()
-            .filter(|holdings| !holdings.found().is_empty())
-        {
-            for warning in misspelt(asked.accounts, holdings) {
-                output::note(&warning);
-            }
-        }
-        for custody in &custodies.codes {
-            let entered = prepare(&caller.profile, *custody, options)?;
+        let mut plan = plan_with(&caller.profile, named, &demand, &lookups);
+        // The output has a field for each failed lookup.
+        plan.warnings
+            .retain(|warning| !matches!(warning, Warning::Unchecked(..)));
+        print_warnings(&plan);
+        for step in &plan.steps {
+            let entered = prepare(&caller.profile, step.jurisdiction, options)?;
             let files = &options.attachments;
             let view = enter_once(caller, entered, files, options.again).await?;
             show_entered(caller, &custodies, asked, &view).await;
@@ -331,14 +318,39 @@ pub fn enter<'a>(
     })
 }
 
-/// Returns a warning for each account that has no records in any jurisdiction that answered.
-fn misspelt(accounts: &[String], holdings: &Holdings) -> Vec<String> {
-    (accounts.iter().enumerate())
-        .filter(|(index, _)| !holdings.looked.is_empty() && !holdings.has_records(*index))
-        .map(|(_, account)| {
-            format!("no such records were found for the account {account}: compare its spelling with the original")
-        })
-        .collect()
+/// Plans an order with the profile's policies and jurisdiction. `chosen` is from `--jurisdiction`.
+pub(super) fn plan_with(
+    profile: &Profile,
+    chosen: &[Jurisdiction],
+    demand: &Demand,
+    lookups: &Lookups,
+) -> Plan {
+    let home = profile.jurisdiction;
+    plan(
+        demand,
+        &policies(profile),
+        lookups,
+        Options { chosen, home },
+    )
+}
+
+fn print_warnings(plan: &Plan) {
+    for warning in &plan.warnings {
+        output::note(&match warning {
+            Warning::NoRecords(account) => format!(
+                "no such records were found for the account {account}: compare its spelling with the original"
+            ),
+            Warning::Unchecked(place, why) => {
+                format!("could not look for the order's accounts in {place}: {why}")
+            }
+            Warning::LeftOut(place) => {
+                format!(
+                    "the order also concerns records in {place}, which --jurisdiction leaves out"
+                )
+            }
+            _ => continue,
+        });
+    }
 }
 
 /// Builds the request for an order from the command line options, without sending anything. If the `--found` files

@@ -1,7 +1,6 @@
 //! `bailiwick request search`: enters a search request, on which both committees decide whether the
 //! recipient may find out who used an order's phone numbers and IP addresses.
 
-use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -9,10 +8,10 @@ use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::custody::list;
 use bailiwick_casework::entry::Entered;
 use bailiwick_casework::order_file::read_order;
+use bailiwick_casework::plan::{Action, Demand, Lookups};
 use bailiwick_casework::profile::{Profile, policies};
 use bailiwick_casework::search::{DAYS, search_places};
 use bailiwick_service::failure::{Failure, OrFail};
-use bailiwick_threshold::Identifier;
 use bailiwick_types::Jurisdiction;
 use clap::Args;
 
@@ -20,7 +19,7 @@ use crate::caller::Caller;
 use crate::display::details;
 use crate::order::found::repeat_options;
 use crate::order::submission::enter_once;
-use crate::order::{EnterOptions, prepare_search};
+use crate::order::{EnterOptions, plan_with, prepare_search};
 use crate::output;
 
 /// `bailiwick request search`.
@@ -86,16 +85,16 @@ impl SearchOptions {
 /// Enters the search, and says what happens next.
 pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), Failure> {
     let order = read_order(&options.order)?;
-    let mut subjects = order.scope.subjects.iter();
-    if !subjects.any(|subject| Identifier::parse(subject).is_some()) {
+    let demand = Demand::disclosure(order.forum, &order.scope.subjects);
+    if demand.identifiers.is_empty() {
         return Err(Failure::usage(
             "there is nobody to search for",
             "the order names accounts only, no phone number or IP address",
             "enter it with `bailiwick order enter`",
         ));
     }
-    let mut codes: BTreeSet<Jurisdiction> = options.jurisdictions.iter().copied().collect();
-    if codes.is_empty() {
+    let mut lookups = Lookups::default();
+    if options.jurisdictions.is_empty() {
         let what = "could not list the cluster's jurisdictions";
         let served = caller
             .cluster
@@ -103,16 +102,14 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
             .await
             .or_fail(what)?
             .jurisdictions();
-        codes = search_places(&order, &policies(&caller.profile))
-            .into_iter()
-            .filter(|jurisdiction| served.contains(jurisdiction))
-            .collect();
+        lookups.searchable = search_places(&order, &policies(&caller.profile));
+        lookups.searchable.retain(|place| served.contains(place));
+        if lookups.searchable.is_empty() {
+            caller.profile.jurisdiction_or(None)?;
+        }
     }
-    // No jurisdiction allows the search. Try the profile's jurisdiction, so that its policy
-    // supplies the reason for the refusal.
-    if codes.is_empty() {
-        codes.insert(caller.profile.jurisdiction_or(None)?);
-    }
+    let codes = plan_with(&caller.profile, &options.jurisdictions, &demand, &lookups)
+        .places(Action::Search);
     // Prepare all requests first, so that an invalid one is refused before any is entered.
     let prepared: Vec<_> = codes
         .iter()
@@ -138,7 +135,6 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
         caller.output.fields(&shown);
     }
     if options.jurisdictions.is_empty() {
-        let codes: Vec<Jurisdiction> = codes.into_iter().collect();
         output::note(&format!(
             "the search was entered in every jurisdiction that allows it for the order's state: {}",
             list(&codes)

@@ -110,6 +110,7 @@ arrival-time-outside-period = Die Zeit in { $typed } liegt außerhalb des Zeitra
 arrival-search-to-preserve = Die Daten zu einer Nummer oder Adresse lassen sich erst nach einer Suche sichern. Füllen Sie die übrigen Felder des Formulars aus, tragen Sie die Suche ein, und sichern Sie danach erneut.
 arrival-not-searched-here = Nach den Nummern und Adressen wurde hier noch nicht gesucht. Führen Sie diese Suche aus, und sichern Sie danach erneut. Wird sie abgelehnt oder gibt es nichts zu durchsuchen, teilen Sie das der Behörde mit.
 arrival-cannot-be-preserved = Datensätze zu { $account } in { $jurisdiction } können nicht gesichert werden, weil die dortigen Regeln keine Sicherung erlauben. Teilen Sie das der Behörde mit.
+arrival-allows-no-holds = In { $jurisdiction } werden keine Datensätze gesichert, weil die dortigen Regeln keine Sicherung erlauben.
 arrival-compare = Die Kennungen mit dem Original vergleichen
 arrival-compare-hint = Es wurden keine Datensätze gefunden. Bevor ein Schreiben das mitteilt, vergleicht eine zweite Person jedes Konto, jede Nummer, jede Adresse und den Zeitraum mit dem Original. Weicht etwas ab, tragen Sie die Anordnung neu ein.
 arrival-subjects-with-records = Davon mit Datensätzen hier (eine UUID zählt je Schreibweise einmal)
@@ -1021,6 +1022,7 @@ forms-no-passkey = Sie haben keinen Passkey zum Unterschreiben. Bitten Sie Ihren
 
 found-other-users = Gezählt sind nur die besten Treffer für Port und Zeit. Konten, die die Adresse benutzt haben: { $all }. Davon mit anderen Ports: { $other }.
 found-choose = Es wurde nichts eingetragen. Das Ergebnis lautet „Nicht zugeordnet“, und die Antwort steht auf der Seite des Vorgangs. Um dennoch die Daten eines Kontos anzufordern, gehen Sie zurück zur Anordnung und wählen Sie es aus.
+found-nobody-selected = Hier wurde nichts erfasst. Sie haben kein Konto ausgewählt und keine Nummer oder Adresse, zu der hier jemand gefunden wurde.
 found-not-attributed = { $subject } ist nicht zugeordnet: Wenn Sie kein Konto wählen, werden dazu keine Daten geöffnet.
 found-left-out = Das Ersuchen lässt { $subject } aus, weil Sie kein Konto gewählt haben. Das Ergebnis lautet „Nicht zugeordnet“.
 found-rivals = Diese Konten passen zu { $subject } nur durch Datensätze, die nach der Anordnung gespeichert wurden oder gefälscht sein können. Sie bleiben außen vor, wenn Sie sie nicht wählen.

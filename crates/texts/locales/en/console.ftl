@@ -152,6 +152,9 @@ arrival-not-searched-here = The numbers and addresses have not been searched for
 # Values: $account, $jurisdiction
 arrival-cannot-be-preserved = Records of { $account } in { $jurisdiction } cannot be preserved, because its policy allows no holds. Tell the authority.
 
+# Values: $jurisdiction
+arrival-allows-no-holds = No records are preserved in { $jurisdiction }, because its policy allows no holds.
+
 arrival-compare = Compare the targets with the original
 arrival-compare-hint = No records were found. Before a letter says so, a colleague of the clerk who entered the order compares each account, number and address, and the period, with the original. If something differs, enter the order again.
 arrival-subjects-with-records = Of these, with records here (a UUID counts once for each letter case)
@@ -1268,6 +1271,7 @@ found-other-users = This counts only the best matches for the port and the time.
 
 # Says what to do if no number or address is attributed and the clerk has chosen nobody.
 found-choose = Nothing was entered. The result is “Not attributed”, and the answer is on the order's case page. To ask for an account's data all the same, go back to the order and choose it.
+found-nobody-selected = Nothing was entered here. You selected no account, and no number or address for which somebody was found here.
 
 # Says what follows if the clerk chooses nobody.
 # Values: $subject

@@ -110,6 +110,7 @@ arrival-time-outside-period = L'heure de { $typed } est hors de la période de l
 arrival-search-to-preserve = Les données liées à un numéro ou à une adresse ne peuvent être conservées qu'après une recherche. Remplissez les autres champs du formulaire, saisissez la recherche, puis conservez à nouveau une fois celle-ci effectuée.
 arrival-not-searched-here = Les numéros et adresses n'ont pas été recherchés ici. Effectuez cette recherche, puis conservez à nouveau. Si elle est refusée ou n'a aucune donnée à examiner, informez-en l'autorité.
 arrival-cannot-be-preserved = Les données de { $account } dans la juridiction { $jurisdiction } ne peuvent pas être conservées, car ses règles ne le permettent pas. Informez-en l'autorité.
+arrival-allows-no-holds = Aucune donnée n'est conservée dans la juridiction { $jurisdiction }, car ses règles ne le permettent pas.
 arrival-compare = Comparer les cibles à l'original
 arrival-compare-hint = Aucune donnée n'a été trouvée. Avant qu'une lettre le dise, un collègue de la personne qui a saisi l'injonction compare à l'original chaque compte, numéro et adresse, ainsi que la période. En cas d'écart, saisissez à nouveau l'injonction.
 arrival-subjects-with-records = Dont avec des données ici (un UUID compte une fois par casse)
@@ -1017,6 +1018,7 @@ forms-no-passkey = Vous n'avez pas de clé d'accès pour signer. Demandez une in
 
 found-other-users = Seules les meilleures correspondances avec le port et l'heure sont comptées. Comptes ayant utilisé l'adresse : { $all }. Dont avec d'autres ports : { $other }.
 found-choose = Rien n'a été saisi. Le résultat est « Non attribué », et la réponse se trouve sur la page du dossier. Pour demander tout de même les données d'un compte, revenez à l'injonction et choisissez-le.
+found-nobody-selected = Rien n'a été saisi ici. Vous n'avez sélectionné aucun compte, ni aucun numéro ou adresse pour lequel quelqu'un a été trouvé ici.
 found-not-attributed = { $subject } n'est pas attribué : si vous ne choisissez aucun compte, aucune donnée n'est ouverte à ce titre.
 found-left-out = La demande omet { $subject }, car vous n'avez choisi aucun compte. Son résultat est « Non attribué ».
 found-rivals = Ces comptes ne correspondent à { $subject } que par des données stockées après l'injonction, ou peut-être falsifiées. Ils sont omis si vous ne les choisissez pas.

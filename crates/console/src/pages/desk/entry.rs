@@ -4,10 +4,10 @@
 use askama::Template;
 use axum::response::Response;
 use bailiwick_answer::Language;
-use bailiwick_api::desk::{
-    EnterFound, EnterRequest, OfficeDetail, OrderPackage, RecordPlaces, RequestDetail,
-};
+use bailiwick_api::desk::{EnterFound, EnterRequest, OfficeDetail, OrderPackage, RequestDetail};
 use bailiwick_api::moment::Moment;
+use bailiwick_casework::entry::CAP;
+use bailiwick_casework::plan::{Action, Demand, Lookups, Options, Plan, Warning, plan};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::Order;
 use bailiwick_policy::vocabulary::{Conflict, ProtectedSubject};
@@ -24,6 +24,7 @@ use super::lookup::place_lines;
 use super::office::holds::link_entered;
 use super::order::reject_outdated;
 use super::over_cap::{self, CAP_FIELD, RaiseForm, cap_field};
+use super::plan::search_findings;
 use super::until;
 use crate::page_error::PageError;
 use crate::pages::case::facts::describe_selection;
@@ -34,9 +35,6 @@ use crate::words::desk::tables;
 use crate::words::errors::Explanation;
 use crate::words::{self, Text, case, desk, page_errors};
 
-/// The default limit on the number of records that a request may disclose. It matches the intake
-/// desk's default.
-const CAP: u32 = 100;
 /// The form value with which a clerk states that they checked, and that the order concerns no
 /// specially protected person, such as a journalist.
 const NO_PROTECTED_PERSON: &str = "none";
@@ -44,16 +42,6 @@ const NO_PROTECTED_PERSON: &str = "none";
 /// found (`FOUND`).
 const SEARCH: &str = "search";
 const FOUND: &str = "found";
-
-/// The kind of request to enter for an order, and the jurisdictions that are candidates for it.
-pub(super) enum EntryKind<'a> {
-    /// A request about the order's accounts, with the jurisdictions in which they have records.
-    Accounts(&'a RecordPlaces),
-    /// A search for the users of the order's phone numbers and IP addresses.
-    Search(&'a [Jurisdiction]),
-    /// A request about the subjects that a search has found, and about the order's accounts.
-    Found(&'a [SearchResults], &'a RecordPlaces),
-}
 
 /// The display data of the form that enters an order or a search.
 pub(super) struct EntryForm {
@@ -66,65 +54,46 @@ pub(super) struct EntryForm {
     pub(super) less: Vec<Field>,
 }
 
-/// Builds the entry form for an order that is ready to be entered.
+/// Builds the form that carries out the searches of `plan`, or else its requests. `people` are the
+/// results of the searches that the requests follow.
 pub(super) fn entry_form(
     language: Language,
     draft: &OrderDraft,
     order: &Order,
     office: &OfficeDetail,
-    entering: &EntryKind<'_>,
+    plan: &Plan,
+    people: &[SearchResults],
 ) -> EntryForm {
-    let mut fields = Vec::new();
+    let mut fields = choices(language, people);
     let mut less = less(language, order);
     if order.scope.is_current {
         less.retain(|field| !["from", "to"].contains(&field.name.as_str()));
     }
-    let (kind, title, likely) = match entering {
-        EntryKind::Accounts(places) => {
-            for field in less.iter_mut().filter(|field| field.name == "account") {
-                let accounts = accounts_of(&order.scope.subjects);
-                field.options = accounts
-                    .iter()
-                    .map(|it| Choice::new(it, it, true))
-                    .collect();
-            }
-            (None, language.of(desk::ENTER), places.found.clone())
-        }
-        EntryKind::Search(jurisdictions) => {
-            // A search covers all kinds of identifier in the order and opens no records, so it
-            // needs no kinds and no record limit.
-            less.retain(|field| !["kind", CAP_FIELD].contains(&field.name.as_str()));
-            (
-                Some(SEARCH),
-                language.of(desk::SEARCH),
-                jurisdictions.to_vec(),
-            )
-        }
-        EntryKind::Found(people, places) => {
-            fields.extend(choices(language, people));
-            let mut likely = places_of(people);
-            likely.extend(&places.found);
-            likely.sort();
-            likely.dedup();
-            (Some(FOUND), language.of(desk::ENTER), likely)
-        }
+    let searches = plan.places(Action::Search);
+    let is_search = !searches.is_empty();
+    let (kind, title, likely) = if is_search {
+        // A search covers all kinds of identifier in the order and opens no records, so it
+        // needs no kinds and no record limit.
+        less.retain(|field| !["kind", CAP_FIELD].contains(&field.name.as_str()));
+        (Some(SEARCH), desk::SEARCH, searches)
+    } else {
+        let kind = (!people.is_empty()).then_some(FOUND);
+        (kind, desk::ENTER, plan.places(Action::Request))
     };
-    // Preselect the likely jurisdictions, or else the authority's own state, or else the first one
-    // that the desk serves.
-    let likely = match (likely.is_empty(), &office.jurisdictions[..]) {
-        (false, _) => likely,
-        (true, served) if served.contains(&order.forum) => vec![order.forum],
-        (true, served) => served.first().copied().into_iter().collect(),
-    };
+    let title = language.of(title);
+    let mut places = &likely;
+    if kind.is_none() {
+        places = &office.jurisdictions;
+        for field in less.iter_mut().filter(|field| field.name == "account") {
+            field.options = accounts_of(&order.scope.subjects)
+                .iter()
+                .map(|account| Choice::new(account, account, true))
+                .collect();
+        }
+    }
     // A request that replaces an earlier one stays in that request's jurisdiction, so the form
     // offers no choice of jurisdiction.
     if draft.replaces.is_none() {
-        let places = match entering {
-            // Offer only the jurisdictions with a subject that a search found or with records of an
-            // account, or those in which a search is allowed.
-            EntryKind::Found(..) | EntryKind::Search(_) => &likely,
-            EntryKind::Accounts(_) => &office.jurisdictions,
-        };
         let place = |jurisdiction: &Jurisdiction| {
             Choice::new(jurisdiction, jurisdiction, likely.contains(jurisdiction))
         };
@@ -132,16 +101,12 @@ pub(super) fn entry_form(
         let options = places.iter().map(place);
         fields.push(Field::chosen("place", label, hint, options, true));
     }
-    let (label, hint) = match entering {
-        EntryKind::Search(_) => (
-            language.of(desk::SEARCHER),
-            language.of(desk::SEARCHER_HINT),
-        ),
-        EntryKind::Accounts(_) | EntryKind::Found(..) => (
-            language.of(desk::RECIPIENT),
-            language.of(desk::RECIPIENT_HINT),
-        ),
-    };
+    let [label, hint] = if is_search {
+        [desk::SEARCHER, desk::SEARCHER_HINT]
+    } else {
+        [desk::RECIPIENT, desk::RECIPIENT_HINT]
+    }
+    .map(|text| language.of(text));
     let recipient = |(at, name): (usize, _)| Choice::new(name, name, at == 0);
     let recipients = office.recipients.iter().enumerate().map(recipient);
     fields.push(Field::chosen("recipient", label, hint, recipients, false));
@@ -156,17 +121,7 @@ pub(super) fn entry_form(
 
 /// Returns the subjects that are accounts, and need no search.
 pub(super) fn accounts_of(subjects: &[String]) -> Vec<String> {
-    let is_account = |subject: &&String| number_or_address(subject).is_none();
-    subjects.iter().filter(is_account).cloned().collect()
-}
-
-/// Returns the jurisdictions in which a search found at least one subject.
-fn places_of(people: &[SearchResults]) -> Vec<Jurisdiction> {
-    people
-        .iter()
-        .filter(|place| place.has_people())
-        .map(|place| place.jurisdiction)
-        .collect()
+    Demand::preservation(subjects).accounts
 }
 
 /// Builds the fields for the clerk's findings about an order. [`EntryFields::findings`] reads them back.
@@ -370,6 +325,21 @@ pub(super) struct EntryResult {
     pub(super) is_new: bool,
 }
 
+impl EntryResult {
+    /// Builds the result of a jurisdiction in which nothing was entered.
+    pub(super) fn problem(jurisdiction: Jurisdiction, lines: Vec<String>) -> Self {
+        Self {
+            jurisdiction: jurisdiction.to_string(),
+            colour: "problem",
+            lines,
+            reason: None,
+            link: None,
+            link_text: "",
+            is_new: false,
+        }
+    }
+}
+
 /// Renders the page that shows the result of entering an order in each jurisdiction.
 pub(super) fn entered_page(
     visit: &Visit,
@@ -412,63 +382,40 @@ pub(crate) async fn enter(
     if places.is_empty() {
         return Err(PageError::Malformed);
     }
-    let is_found = given.first_value(FOUND).is_some();
-    // Where no search found anybody, the request names all accounts, with or without records there.
+    let people = match given.first_value(FOUND) {
+        Some(_) => found::people(&visit, &draft).await?,
+        None => Vec::new(),
+    };
     let subjects = ask.subjects.as_ref().unwrap_or(&order.scope.subjects);
-    let accounts = accounts_of(subjects);
-    let people = if is_found {
-        found::people(&visit, &draft).await?
-    } else {
-        Vec::new()
+    let demand = Demand::disclosure(order.forum, subjects);
+    let lookups = Lookups {
+        searches: search_findings(&people, |place| place.open_choices(&given.0)),
+        ..Lookups::default()
     };
-    // A number or an address that singles nobody out is left out, unless the clerk has chosen.
-    let left_out = |jurisdiction: Jurisdiction| -> Vec<&str> {
-        people
-            .iter()
-            .filter(|place| place.jurisdiction == jurisdiction)
-            .flat_map(|place| place.open_choices(subjects, &given.0))
-            .collect()
+    let options = Options {
+        chosen: &places,
+        home: None,
     };
-    let remaining = |jurisdiction| {
-        let left_out = left_out(jurisdiction);
-        let mut remaining = subjects.clone();
-        remaining.retain(|subject| !left_out.contains(&subject.as_str()));
-        remaining
-    };
-    let has_people = |jurisdiction: Jurisdiction| {
-        people.iter().any(|place| {
-            place.jurisdiction == jurisdiction && place.has_people_for(&remaining(jurisdiction))
-        })
-    };
-    let (unattributed, places): (Vec<Jurisdiction>, Vec<Jurisdiction>) =
-        places.into_iter().partition(|place| {
-            accounts.is_empty() && !left_out(*place).is_empty() && !has_people(*place)
-        });
-    let has_accounts = !accounts.is_empty();
-    let for_accounts = EnterRequest {
-        subjects: Some(accounts),
-        ..ask.clone()
-    };
-    let entries = places.iter().copied().map(|jurisdiction| {
-        if is_found && has_accounts && !has_people(jurisdiction) {
-            return enter_in(&visit, jurisdiction, id, &draft, &for_accounts, None);
+    let plan = plan(&demand, draft.lists.policy.as_slice(), &lookups, options);
+    let mut entries = Vec::new();
+    for step in &plan.steps {
+        let mut ask = ask.clone();
+        if step.action == Action::Request && step.subjects.len() < subjects.len() {
+            ask.subjects = Some(step.subjects.clone());
         }
-        let mut found = is_found.then(|| about_found(&draft, jurisdiction, &ask, &given.0));
-        if let Some(found) = found
-            .as_mut()
-            .filter(|_| !left_out(jurisdiction).is_empty())
-        {
-            found.enter.subjects = Some(remaining(jurisdiction));
-        }
-        enter_in(&visit, jurisdiction, id, &draft, &ask, found)
-    });
+        let found = step
+            .uses_search
+            .then(|| about_found(&draft, step.jurisdiction, &ask, &given.0));
+        entries.push(enter_in(&visit, step.jurisdiction, id, &draft, ask, found));
+    }
     let outcomes = join_all(entries).await;
     let is_entered = outcomes.iter().any(Result::is_ok);
     let policy = draft.lists.policy.as_ref();
     let allowed = policy.map_or(u32::MAX, |policy| policy.limits().max_records);
     let mut requests = Vec::new();
     let mut raisable = Vec::new();
-    for (jurisdiction, outcome) in places.iter().copied().zip(outcomes) {
+    for (step, outcome) in plan.steps.iter().zip(outcomes) {
+        let jurisdiction = step.jurisdiction;
         // The limit of a search counts sessions, and is always the highest possible.
         let error = outcome.as_ref().err().filter(|_| ask.search.is_none());
         let matched = error.and_then(over_cap::matched_records);
@@ -481,21 +428,10 @@ pub(crate) async fn enter(
                 raisable.push((jurisdiction, matched));
             }
         }
-        if result.is_new {
-            let subjects = left_out(jurisdiction).into_iter();
-            result
-                .lines
-                .extend(subjects.map(|subject| found::left_out(visit.language, subject)));
-        }
         requests.push(result);
     }
-    for place in unattributed {
-        requests.push(choice_needed(
-            &visit,
-            id,
-            place,
-            &left_out(place).join(", "),
-        ));
+    for warning in &plan.warnings {
+        add_warning(&visit, id, warning, &mut requests);
     }
     let (entered, again) = match ask.search {
         Some(true) => (
@@ -538,7 +474,7 @@ async fn enter_in(
     jurisdiction: Jurisdiction,
     arrival: Digest,
     draft: &OrderDraft,
-    ask: &EnterRequest,
+    ask: EnterRequest,
     found: Option<EnterFound>,
 ) -> Result<EntryResult, PageError> {
     let entered: Result<EntryReply, PageError> = match found {
@@ -546,7 +482,7 @@ async fn enter_in(
             visit
                 .post(
                     &format!("/v1/requests/{jurisdiction}?arrival={arrival}"),
-                    ask,
+                    &ask,
                 )
                 .await
         }
@@ -628,25 +564,33 @@ fn success_result(visit: &Visit, detail: &RequestDetail, is_dropped: bool) -> En
     }
 }
 
-/// Explains that nothing was entered, because the clerk has not said who is meant by `subject`.
-fn choice_needed(
-    visit: &Visit,
-    order: Digest,
-    jurisdiction: Jurisdiction,
-    subject: &str,
-) -> EntryResult {
-    EntryResult {
-        jurisdiction: jurisdiction.to_string(),
-        colour: "problem",
-        lines: vec![
-            desk::meant_hint(visit.language, subject),
+/// Adds a warning of the plan to the result of its jurisdiction, or explains why that has no request.
+fn add_warning(visit: &Visit, order: Digest, warning: &Warning, results: &mut Vec<EntryResult>) {
+    let (jurisdiction, subjects) = match warning {
+        Warning::Undecided(jurisdiction, subjects) => (*jurisdiction, &subjects[..]),
+        Warning::Nobody(jurisdiction) => (*jurisdiction, &[][..]),
+        _ => return,
+    };
+    let is_there = |result: &&mut EntryResult| result.jurisdiction == jurisdiction.as_str();
+    if let Some(result) = results.iter_mut().find(is_there) {
+        if result.is_new {
+            let left_out = |subject: &String| found::left_out(visit.language, subject);
+            result.lines.extend(subjects.iter().map(left_out));
+        }
+        return;
+    }
+    let lines = match subjects {
+        [] => vec![visit.say(found::NOBODY_SELECTED).to_owned()],
+        _ => vec![
+            desk::meant_hint(visit.language, &subjects.join(", ")),
             visit.say(found::CHOOSE).to_owned(),
         ],
-        reason: None,
+    };
+    results.push(EntryResult {
         link: Some(visit.console.address(&format!("/orders/{order}/case"))),
         link_text: visit.say(words::office::order_case::TITLE),
-        is_new: false,
-    }
+        ..EntryResult::problem(jurisdiction, lines)
+    });
 }
 
 pub(super) fn not_done(
@@ -660,13 +604,8 @@ pub(super) fn not_done(
         &visit.console.config.origin,
     );
     EntryResult {
-        jurisdiction: jurisdiction.to_string(),
-        colour: "problem",
-        lines: vec![visit.say(desk::NOT_ENTERED).to_owned()],
         reason: Some(why),
-        link: None,
-        link_text: "",
-        is_new: false,
+        ..EntryResult::problem(jurisdiction, vec![visit.say(desk::NOT_ENTERED).to_owned()])
     }
 }
 

@@ -36,8 +36,8 @@ impl SearchResults {
         self.searched.iter().any(|search| !search.people.is_empty())
     }
 
-    /// Returns those of `subjects` that single nobody out, and for which `form` chooses nobody.
-    pub(super) fn open_choices(&self, subjects: &[String], form: &[(String, String)]) -> Vec<&str> {
+    /// Returns the subjects that single nobody out, and for which `form` chooses nobody.
+    pub(super) fn open_choices(&self, form: &[(String, String)]) -> Vec<String> {
         let has_choice = |search: &MatchedBy| {
             offered(search).any(|found| {
                 let value = self.value_of(search, found);
@@ -47,9 +47,8 @@ impl SearchResults {
         };
         self.searched
             .iter()
-            .filter(|search| needs_choice(search) && subjects.contains(&search.subject))
-            .filter(|search| !has_choice(search))
-            .map(|search| search.subject.as_str())
+            .filter(|search| needs_choice(search) && !has_choice(search))
+            .map(|search| search.subject.clone())
             .collect()
     }
 
@@ -70,11 +69,13 @@ impl SearchResults {
         }
     }
 
-    /// Returns whether the search found somebody for one of `subjects`.
-    pub(super) fn has_people_for(&self, subjects: &[String]) -> bool {
+    /// Returns the subjects for which the search found somebody.
+    pub(super) fn matched(&self) -> Vec<String> {
         self.searched
             .iter()
-            .any(|search| !search.people.is_empty() && subjects.contains(&search.subject))
+            .filter(|search| !search.people.is_empty())
+            .map(|search| search.subject.clone())
+            .collect()
     }
 }
 

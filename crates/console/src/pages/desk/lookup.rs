@@ -3,6 +3,7 @@
 use bailiwick_answer::Language;
 use bailiwick_api::desk::{AskedHoldings, OfficeDetail, RecordPlaces};
 use bailiwick_casework::lookup::{AccountRecords, LookupReply};
+use bailiwick_casework::plan::Holdings;
 use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Digest, Jurisdiction};
 use futures::future::join_all;
@@ -110,22 +111,23 @@ impl Lookup {
         lines
     }
 
-    /// Names each of `accounts` that has records, or may have some, in a jurisdiction that allows no holds.
-    pub(super) fn unprotected(
-        &self,
-        language: Language,
-        accounts: &[String],
-        jurisdiction: Jurisdiction,
-    ) -> Vec<String> {
-        let is_unchecked = self.places().unknown.contains(&jurisdiction);
-        accounts
-            .iter()
-            .filter(|account| is_account(account))
-            .filter(|account| {
-                is_unchecked || self.places_with_records(account).contains(&jurisdiction)
-            })
-            .map(|account| arrival::cannot_be_preserved(language, account, jurisdiction.as_str()))
-            .collect()
+    /// Returns the result for each of `accounts`, as the plan takes it.
+    pub(super) fn holdings(&self, accounts: &[String]) -> Holdings {
+        let mut holdings = Holdings::default();
+        for (place, reply) in &self.replies {
+            if !reply.places.unknown.is_empty() {
+                holdings.unknown.insert(*place, String::new());
+                continue;
+            }
+            // An earlier release of the desk says only whether any of the accounts has records.
+            let has_records = |index: &usize| match &reply.with_records {
+                Some(names) => names.contains(&accounts[*index]),
+                None => !reply.places.found.is_empty(),
+            };
+            let found = (0..accounts.len()).filter(has_records).collect();
+            holdings.looked.insert(*place, found);
+        }
+        holdings
     }
 
     fn account_line(&self, language: Language, account: &str) -> String {
@@ -231,23 +233,16 @@ mod tests {
     }
 
     #[test]
-    fn a_preservation_names_the_accounts_that_it_cannot_protect() {
-        let france: Jurisdiction = "FR".parse().expect("a state");
-        let found = r#"{"found": ["FR"], "empty": [], "unknown": [], "with_records": ["ada"]}"#;
-        let accounts = ["ada".to_owned(), "bob".to_owned()];
-        for (reply, count) in [
-            (serde_json::from_str(found).expect("a reply"), 1),
-            (LookupReply::unknown(france), 2),
-        ] {
-            let lookup = Lookup {
-                replies: vec![(france, reply)],
-            };
-            let lines = lookup.unprotected(Language::English, &accounts, france);
-            assert!(
-                lines.len() == count && lines[0].contains("ada in FR"),
-                "{lines:?}"
-            );
-        }
+    fn the_plan_learns_which_accounts_have_records_and_which_lookups_failed() {
+        let [de, fr]: [Jurisdiction; 2] = ["DE", "FR"].map(|code| code.parse().expect("a state"));
+        let found = r#"{"found": ["FR"], "empty": [], "unknown": [], "with_records": ["bob"]}"#;
+        let found = serde_json::from_str(found).expect("a reply");
+        let lookup = Lookup {
+            replies: vec![(de, LookupReply::unknown(de)), (fr, found)],
+        };
+        let holdings = lookup.holdings(&["ada".to_owned(), "bob".to_owned()]);
+        assert_eq!(holdings.looked, [(fr, [1].into())].into());
+        assert!(holdings.unknown.contains_key(&de));
     }
 
     #[test]

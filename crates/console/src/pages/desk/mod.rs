@@ -32,6 +32,7 @@ mod order;
 mod over_cap;
 mod packages;
 mod panel;
+mod plan;
 mod preservation;
 mod request;
 mod rules;

@@ -10,7 +10,7 @@ use axum::extract::RawQuery;
 use axum::http::StatusCode;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse, Redirect, Response};
-use bailiwick_api::desk::{AskedHoldings, OfficeDetail, OrderSummary};
+use bailiwick_api::desk::OrderSummary;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::sha256;
 use bailiwick_intake::input;
@@ -24,13 +24,12 @@ use super::arrival;
 use super::assignment::{self, AssignmentForm};
 use super::authority_search::is_search;
 use super::draft::{AIM, DraftStatus, OrderDraft, ReplacedRequest, ZONE};
-use super::entry::{EntryForm, EntryKind, accounts_of, entry_form};
+use super::entry::{EntryForm, accounts_of};
 use super::fields::{Field, OrderForm, local};
 use super::found::{self, SearchResults};
-use super::lookup::Lookup;
 use super::merge::{self, Merged};
 use super::office::waiting::Wait;
-use super::preservation;
+use super::plan;
 use super::rules::{self, RuleTrial};
 use super::said;
 use crate::moments;
@@ -250,54 +249,18 @@ async fn order_page(
     };
     // What prevents a search does not prevent preserving the accounts.
     let can_preserve = draft.is_preservation() && (problems.is_empty() || stand.order.is_some());
-    let (places, entry) = match order {
+    let preview = match order {
         _ if can_preserve => {
-            let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
-            let ask = preservation::lookup_for(&stand.filled)?;
-            let targets = ask.accounts.clone();
-            let lookup = Lookup::for_order(&visit, &office, id, &draft, ask).await;
-            let mut lines = lookup.lines(visit.language, &targets, !people.is_empty());
-            let warnings = preservation::unprotected(&visit, &office, &lookup, &targets).await?;
-            lines.extend(warnings.into_iter().flat_map(|warning| warning.lines));
-            lines.extend(found::lines(visit.language, &people, true));
-            let pending = preservation::unsearched(&search, &people);
-            if (people.is_empty() || !pending.is_empty())
-                && preservation::needs_search(&stand.filled)
-            {
-                lines.push(visit.say(words::arrival::SEARCH_TO_PRESERVE).to_owned());
-            }
-            let entry = order.filter(|_| !pending.is_empty()).map(|order| {
-                entry_form(
-                    visit.language,
-                    &draft,
-                    order,
-                    &office,
-                    &EntryKind::Search(&pending),
-                )
-            });
-            (lines, entry)
+            plan::preservation(&visit, (id, &draft), (&stand, order), &search, &people).await?
         }
         Some(order) => {
-            let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
-            let lookup = Lookup::for_order(&visit, &office, id, &draft, lookup_for(order))
-                .await
-                .without_replaced();
-            let places = lookup.places();
-            let entering = if search.is_empty() {
-                EntryKind::Accounts(&places)
-            } else if people.is_empty() {
-                EntryKind::Search(&search)
-            } else {
-                EntryKind::Found(&people, &places)
-            };
-            let entry = entry_form(visit.language, &draft, order, &office, &entering);
-            let mut lines = lookup.lines(visit.language, &order.scope.subjects, !people.is_empty());
-            lines.extend(found::lines(visit.language, &people, false));
-            problems.extend(obstacle(&places.found));
-            (lines, problems.is_empty().then_some(entry))
+            let preview = plan::disclosure(&visit, (id, &draft), order, &search, &people).await?;
+            problems.extend(obstacle(&preview.with_records));
+            preview
         }
-        None => (Vec::new(), None),
+        None => plan::Preview::default(),
     };
+    let (places, entry) = (preview.lines, preview.entry.filter(|_| problems.is_empty()));
     let facts = said::facts(&visit, &draft, &stand);
     let would_fail = rules
         .iter()
@@ -422,8 +385,8 @@ async fn people(
         }
         people => people?,
     };
-    let goes_on =
-        draft.is_preservation() && !preservation::unsearched(searchable, &people).is_empty();
+    let has_result = |place: &Jurisdiction| people.iter().any(|found| found.jurisdiction == *place);
+    let goes_on = draft.is_preservation() && !searchable.iter().all(has_result);
     if !people.is_empty() && !goes_on && !people.iter().any(SearchResults::has_people) {
         problems.extend(found::letter_commands(draft).map(|command| Problem {
             command: Some(command),
@@ -544,19 +507,6 @@ fn headline(visit: &Visit, draft: &OrderDraft, stand: &DraftStatus) -> String {
         _ if !known.is_empty() => known.join(", "),
         Some(arrival) if !arrival.title.is_empty() => arrival.title.clone(),
         _ => visit.say(desk::AN_ORDER).to_owned(),
-    }
-}
-
-/// Builds the lookup of an order's targets.
-fn lookup_for(order: &Order) -> AskedHoldings {
-    let scope = &order.scope;
-    let (from, to) = scope.window_at(clock::now());
-    AskedHoldings {
-        accounts: scope.subjects.clone(),
-        kinds: scope.kinds.iter().copied().collect(),
-        from: from.into(),
-        to: to.into(),
-        reference: order.reference.clone(),
     }
 }
 

@@ -5,23 +5,27 @@ use std::collections::BTreeMap;
 
 use axum::http::StatusCode;
 use axum::response::Response;
+use bailiwick_answer::Language;
 use bailiwick_api::desk::{
     AskedFound, AskedHoldings, HoldDetail, OfficeDetail, OrderSummary, PlaceHold,
 };
 use bailiwick_api::edge::FieldError;
 use bailiwick_casework::holds::found::HoldFound;
+use bailiwick_casework::plan::{Action, Demand, Lookups, Options, Plan, Warning, plan};
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_envelope::{Canonical, sha256};
 use bailiwick_intake::Draft;
 use bailiwick_service::clock;
 use bailiwick_types::account::{has_mark, number_or_address, plain, unmarked};
-use bailiwick_types::{Digest, Jurisdiction, RejectionCode, Timestamp};
+use bailiwick_types::{Category, Digest, Jurisdiction, RejectionCode, Timestamp};
 
-use super::entry::{EntryResult, entered_page, not_done};
+use super::draft::{DraftStatus, OrderDraft};
+use super::entry::{EntryResult, accounts_of, entered_page, not_done};
 use super::found::SearchResults;
 use super::lookup::Lookup;
 use super::office::holds;
 use super::order::reject_outdated;
+use super::plan::search_findings;
 use super::{arrival, found, lists};
 use crate::page_error::PageError;
 use crate::visit::{Fields, PathParameters, Visit, parse_field};
@@ -54,53 +58,79 @@ pub(super) fn needs_search(order: &Draft) -> bool {
         .any(|subject| number_or_address(subject).is_some())
 }
 
-/// Returns the jurisdictions among `searchable` for which the clerk has no result of a search.
-pub(super) fn unsearched(
-    searchable: &[Jurisdiction],
-    results: &[SearchResults],
-) -> Vec<Jurisdiction> {
-    let lacks_result =
-        |place: &Jurisdiction| results.iter().all(|result| result.jurisdiction != *place);
-    searchable.iter().copied().filter(lacks_result).collect()
+/// The plan for an order to preserve records, and the lookups from which it was made.
+pub(super) struct Preservation {
+    pub(super) office: OfficeDetail,
+    pub(super) lookup: Lookup,
+    pub(super) plan: Plan,
 }
 
-/// Builds the lookup of the records that a preservation order would protect.
-pub(super) fn lookup_for(order: &Draft) -> Result<AskedHoldings, PageError> {
-    let kinds = order
-        .texts("scope.kinds")
-        .iter()
-        .map(|kind| parse_field(kind));
-    Ok(AskedHoldings {
-        accounts: order.texts("scope.subjects").to_vec(),
-        kinds: kinds.collect::<Result<_, _>>()?,
-        from: Timestamp(0).into(),
-        to: clock::now().into(),
-        reference: order.value("reference").unwrap_or_default().to_owned(),
+impl Preservation {
+    pub(super) async fn new(
+        visit: &Visit,
+        (id, draft): (Digest, &OrderDraft),
+        stand: &DraftStatus,
+        searchable: &[Jurisdiction],
+        people: &[SearchResults],
+    ) -> Result<Self, PageError> {
+        let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
+        let order = &stand.filled;
+        let demand = Demand::preservation(order.texts("scope.subjects"));
+        let ask = AskedHoldings {
+            accounts: demand.accounts.clone(),
+            kinds: kinds(order)?,
+            from: Timestamp(0).into(),
+            to: clock::now().into(),
+            reference: order.value("reference").unwrap_or_default().to_owned(),
+        };
+        let lookup = Lookup::for_order(visit, &office, id, draft, ask).await;
+        let lookups = Lookups {
+            holdings: Some(lookup.holdings(&demand.accounts)),
+            searchable: searchable.to_vec(),
+            searches: search_findings(people, |_| Vec::new()),
+        };
+        let plan = plan_holds(visit, &office, &demand, &lookups).await?;
+        Ok(Self {
+            office,
+            lookup,
+            plan,
+        })
+    }
+}
+
+/// Plans the holds in all jurisdictions of the clerk.
+async fn plan_holds(
+    visit: &Visit,
+    office: &OfficeDetail,
+    demand: &Demand,
+    lookups: &Lookups,
+) -> Result<Plan, PageError> {
+    let mut policies = Vec::new();
+    for jurisdiction in &office.jurisdictions {
+        policies.extend(lists::policy(visit, *jurisdiction).await?);
+    }
+    let options = Options {
+        chosen: &office.jurisdictions,
+        home: None,
+    };
+    Ok(plan(demand, &policies, lookups, options))
+}
+
+/// Says what a plan leaves unprotected.
+pub(super) fn describe(language: Language, warning: &Warning) -> Option<String> {
+    Some(match warning {
+        Warning::Unprotected(place, subject) => {
+            words::arrival::cannot_be_preserved(language, subject, place.as_str())
+        }
+        Warning::NoHolds(place) => words::arrival::allows_no_holds(language, place.as_str()),
+        Warning::Unsearched => language.of(words::arrival::SEARCH_TO_PRESERVE).to_owned(),
+        _ => return None,
     })
 }
 
-/// Returns a warning for each jurisdiction that has records of `accounts`, but allows no holds.
-pub(super) async fn unprotected(
-    visit: &Visit,
-    office: &OfficeDetail,
-    lookup: &Lookup,
-    accounts: &[String],
-) -> Result<Vec<EntryResult>, PageError> {
-    let mut warnings = Vec::new();
-    for jurisdiction in &office.jurisdictions {
-        let lines = lookup.unprotected(visit.language, accounts, *jurisdiction);
-        if !lines.is_empty()
-            && lists::policy(visit, *jurisdiction)
-                .await?
-                .is_none_or(|policy| policy.law().is_none())
-        {
-            warnings.push(EntryResult {
-                lines,
-                ..unsearched_result(visit, *jurisdiction)
-            });
-        }
-    }
-    Ok(warnings)
+pub(super) fn kinds(order: &Draft) -> Result<Vec<Category>, PageError> {
+    let kinds = order.texts("scope.kinds").iter();
+    kinds.map(|kind| parse_field(kind)).collect()
 }
 
 /// Returns an account's id without the mark with which an order says that it is one.
@@ -126,10 +156,6 @@ fn hold(order: &Draft, stated: Option<&Draft>, arrival: Digest) -> Result<PlaceH
         priority: TicketPriority::Routine,
         signature: None,
     };
-    let kinds = order
-        .texts("scope.kinds")
-        .iter()
-        .map(|kind| parse_field(kind));
     // A hold takes ids without an order's mark. If the clerk has marked every subject, the desk need
     // not check that they are accounts. Any other subject could be a phone number, even one that the
     // authority states as a user id.
@@ -138,7 +164,7 @@ fn hold(order: &Draft, stated: Option<&Draft>, arrival: Digest) -> Result<PlaceH
         stated("scope.subjects").is_none() && names.iter().all(|name| has_mark(name));
     Ok(PlaceHold {
         subjects: names.iter().map(|name| account_id(name)).collect(),
-        kinds: Some(kinds.collect::<Result<_, _>>()?),
+        kinds: Some(kinds(order)?),
         basis: format!("{} ({})", value("legal_basis")?, value("reference")?),
         days: 0,
         ticket: Some(hex::encode(ticket.to_bytes())),
@@ -159,114 +185,110 @@ pub(crate) async fn enter(
         return Ok(outdated);
     }
     let stand = draft.stand();
-    let mut ask = hold(&stand.filled, stand.stated.as_ref(), id)?;
+    let ask = hold(&stand.filled, stand.stated.as_ref(), id)?;
     let people = found::people(&visit, &draft).await?;
+    let mut searchable = Vec::new();
     let mut searches = BTreeMap::new();
-    for place in people.iter().filter(|place| place.has_people()) {
-        let package = draft.package().ok_or(PageError::Malformed)?;
-        let found = draft.found_in(place.jurisdiction);
-        searches.insert(place.jurisdiction, AskedFound { package, found });
-    }
-    // The accounts are preserved at once, without waiting for a search. With nothing else to preserve, the desk
-    // checks whether the numbers are account ids.
-    let names = stand.filled.texts("scope.subjects");
-    let accounts: Vec<String> = names
-        .iter()
-        .zip(&ask.subjects)
-        .filter(|(name, _)| number_or_address(name).is_none())
-        .map(|(_, account)| account.clone())
-        .collect();
-    let awaits_search = people.is_empty() && (1..names.len()).contains(&accounts.len());
-    if awaits_search || !people.is_empty() {
-        ask.subjects = accounts;
-    }
-    let (mut results, is_taken) = place_with_searches(&visit, ask, &searches).await?;
-    if awaits_search {
-        for result in &mut results {
-            result
-                .lines
-                .push(visit.say(words::arrival::SEARCH_TO_PRESERVE).to_owned());
-        }
-    }
-    let mut pending = Vec::new();
     if let Some(package) = draft.package().filter(|_| !people.is_empty()) {
         let summary: OrderSummary = visit.post("/v1/orders/check", &package).await?;
-        pending = unsearched(&summary.search, &people);
+        searchable = summary.search;
+        for place in people.iter().map(|results| results.jurisdiction) {
+            let (package, found) = (package.clone(), draft.found_in(place));
+            searches.insert(place, AskedFound { package, found });
+        }
     }
-    results.extend(
-        pending
-            .iter()
-            .map(|place| unsearched_result(&visit, *place)),
-    );
-    let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
-    let lookup = Lookup::for_order(&visit, &office, id, &draft, lookup_for(&stand.filled)?).await;
-    results.extend(unprotected(&visit, &office, &lookup, names).await?);
-    if !is_taken || awaits_search || !pending.is_empty() {
-        return Ok(entered_page(
-            &visit,
-            visit.say(words::arrival::NOT_PRESERVED),
-            results,
-        ));
+    let Preservation { mut plan, .. } =
+        Preservation::new(&visit, (id, &draft), &stand, &searchable, &people).await?;
+    // The desk accepts a hold on numbers alone only if they are account ids, which need no search.
+    let names = stand.filled.texts("scope.subjects");
+    if people.is_empty() && accounts_of(names).is_empty() {
+        plan.warnings
+            .retain(|warning| *warning != Warning::Unsearched);
     }
-    arrival::settle(&visit, id).await?;
-    Ok(entered_page(
-        &visit,
-        visit.say(words::arrival::PRESERVED),
-        results,
-    ))
+    for subject in plan.steps.iter_mut().flat_map(|step| &mut step.subjects) {
+        *subject = account_id(subject);
+    }
+    let (results, is_taken) = carry_out(&visit, &plan, ask, &searches).await;
+    let title = if is_taken && !plan.warnings.contains(&Warning::Unsearched) {
+        arrival::settle(&visit, id).await?;
+        words::arrival::PRESERVED
+    } else {
+        words::arrival::NOT_PRESERVED
+    };
+    Ok(entered_page(&visit, visit.say(title), results))
 }
 
-/// Enters a hold in each jurisdiction whose policy allows holds, for as many days as that policy
-/// grants at first. Also returns whether all of them, and at least one, accepted it.
+/// Enters a hold on the provider's own initiative. Also returns whether all jurisdictions that allow
+/// holds, and at least one, accepted it.
 pub(super) async fn place_everywhere(
     visit: &Visit,
     ask: PlaceHold,
 ) -> Result<(Vec<EntryResult>, bool), PageError> {
-    place_with_searches(visit, ask, &BTreeMap::new()).await
+    let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
+    let demand = Demand {
+        accounts: ask.subjects.clone(),
+        is_preservation: true,
+        ..Demand::default()
+    };
+    let plan = plan_holds(visit, &office, &demand, &Lookups::default()).await?;
+    Ok(carry_out(visit, &plan, ask, &BTreeMap::new()).await)
 }
 
-/// Works like [`place_everywhere`], and also covers the people whom `searches` found in each jurisdiction.
-async fn place_with_searches(
+/// Places the holds of a plan on the terms of `ask`, and describes what stays unprotected. Also
+/// returns whether there is a hold, and all were accepted.
+async fn carry_out(
     visit: &Visit,
+    plan: &Plan,
     mut ask: PlaceHold,
     searches: &BTreeMap<Jurisdiction, AskedFound>,
-) -> Result<(Vec<EntryResult>, bool), PageError> {
-    let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
+) -> (Vec<EntryResult>, bool) {
     let mut results = Vec::new();
-    let mut is_taken = true;
-    for jurisdiction in office.jurisdictions {
-        let policy = lists::policy(visit, jurisdiction).await?;
-        let Some(law) = policy.as_ref().and_then(|policy| policy.law()) else {
+    let mut is_taken = !plan.steps.is_empty();
+    for step in &plan.steps {
+        let jurisdiction = step.jurisdiction;
+        let Action::Hold { days } = step.action else {
+            is_taken = false;
+            let line = visit.say(words::arrival::NOT_SEARCHED_HERE).to_owned();
+            results.push(EntryResult::problem(jurisdiction, vec![line]));
             continue;
         };
-        let searches = searches.get(&jurisdiction);
-        if ask.subjects.is_empty() && searches.is_none() {
-            continue;
+        ask.days = days;
+        ask.subjects.clone_from(&step.subjects);
+        let searches = searches.get(&jurisdiction).filter(|_| step.uses_search);
+        let mut result = match place(visit, jurisdiction, ask.clone(), searches).await {
+            Ok(hold) => {
+                // The desk has checked the subjects in all jurisdictions, and need not do so again.
+                ask.accounts_as_written = Some(true);
+                placed_result(visit, jurisdiction, &hold)
+            }
+            // An earlier attempt placed the hold in this jurisdiction, and failed in another.
+            Err(PageError::Refused { error, .. })
+                if error.basic.code == RejectionCode::HoldReplayed.as_str()
+                    && !is_outdated(&error.basic) =>
+            {
+                placed_earlier_result(visit, jurisdiction)
+            }
+            Err(page_error) => {
+                is_taken = false;
+                not_done(visit, jurisdiction, page_error)
+            }
+        };
+        if searches.is_none() && plan.warnings.contains(&Warning::Unsearched) {
+            let line = describe(visit.language, &Warning::Unsearched);
+            result.lines.extend(line);
         }
-        ask.days = law.preservation.initial_days;
-        results.push(
-            match place(visit, jurisdiction, ask.clone(), searches).await {
-                Ok(hold) => {
-                    // The desk has checked the subjects in all jurisdictions, and need not do so again.
-                    ask.accounts_as_written = Some(true);
-                    placed_result(visit, jurisdiction, &hold)
-                }
-                // An earlier attempt placed the hold in this jurisdiction, and failed in another.
-                Err(PageError::Refused { error, .. })
-                    if error.basic.code == RejectionCode::HoldReplayed.as_str()
-                        && !is_outdated(&error.basic) =>
-                {
-                    placed_earlier_result(visit, jurisdiction)
-                }
-                Err(page_error) => {
-                    is_taken = false;
-                    not_done(visit, jurisdiction, page_error)
-                }
-            },
-        );
+        results.push(result);
     }
-    let is_taken = is_taken && !results.is_empty();
-    Ok((results, is_taken))
+    for warning in &plan.warnings {
+        if let Warning::Unprotected(place, _) | Warning::NoHolds(place) = warning {
+            let lines = Vec::from_iter(describe(visit.language, warning));
+            match results.last_mut() {
+                Some(last) if last.jurisdiction == place.as_str() => last.lines.extend(lines),
+                _ => results.push(EntryResult::problem(*place, lines)),
+            }
+        }
+    }
+    (results, is_taken)
 }
 
 /// Places a hold in one jurisdiction. The vaults accept an order's digest only once, so the
@@ -353,18 +375,6 @@ fn placed_result(visit: &Visit, jurisdiction: Jurisdiction, hold: &HoldDetail) -
     }
 }
 
-fn unsearched_result(visit: &Visit, jurisdiction: Jurisdiction) -> EntryResult {
-    EntryResult {
-        jurisdiction: jurisdiction.to_string(),
-        colour: "problem",
-        lines: vec![visit.say(words::arrival::NOT_SEARCHED_HERE).to_owned()],
-        reason: None,
-        link: None,
-        link_text: "",
-        is_new: false,
-    }
-}
-
 fn placed_earlier_result(visit: &Visit, jurisdiction: Jurisdiction) -> EntryResult {
     EntryResult {
         jurisdiction: jurisdiction.to_string(),
@@ -400,18 +410,6 @@ mod tests {
 
     fn hold_for(order: &Draft, stated: Option<&Draft>) -> PlaceHold {
         hold(order, stated, Digest([1; 32])).expect("a complete order")
-    }
-
-    #[test]
-    fn a_search_in_one_jurisdiction_leaves_the_others_to_do() {
-        let places = ["DE", "FR"].map(|code| code.parse::<Jurisdiction>().expect("a state"));
-        let results = places.map(|jurisdiction| SearchResults {
-            jurisdiction,
-            searched: Vec::new(),
-        });
-        for done in 0..=2 {
-            assert_eq!(unsearched(&places, &results[..done]), &places[done..]);
-        }
     }
 
     #[test]

@@ -1,0 +1,407 @@
+//! Decides which searches, requests and holds to enter for an order, and in which jurisdictions.
+//!
+//! [`plan`] is pure. The console and the commands make the lookups, show the [`Plan`] and carry it
+//! out. They differ only in their [`Options`].
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use bailiwick_policy::Policy;
+use bailiwick_types::Jurisdiction;
+use bailiwick_types::account::number_or_address;
+
+pub use bailiwick_client::holdings::Holdings;
+
+/// The part of an order that is to be entered. It has no `Debug`, because it names people.
+#[derive(Clone, Default)]
+pub struct Demand {
+    /// The state that issued the order. The provider's own hold has none.
+    pub forum: Option<Jurisdiction>,
+    /// The accounts, as the order names them.
+    pub accounts: Vec<String>,
+    /// The phone numbers and IP addresses, whose users only a search can find.
+    pub identifiers: Vec<String>,
+    /// Whether the records are to be preserved rather than disclosed.
+    pub is_preservation: bool,
+}
+
+impl Demand {
+    /// Describes an order to disclose the records of `subjects`.
+    pub fn disclosure(forum: Jurisdiction, subjects: &[String]) -> Self {
+        Self {
+            forum: Some(forum),
+            is_preservation: false,
+            ..Self::preservation(subjects)
+        }
+    }
+
+    /// Describes an order to preserve the records of `subjects`.
+    pub fn preservation(subjects: &[String]) -> Self {
+        let (accounts, identifiers) = subjects
+            .iter()
+            .cloned()
+            .partition(|subject| number_or_address(subject).is_none());
+        Self {
+            forum: None,
+            accounts,
+            identifiers,
+            is_preservation: true,
+        }
+    }
+}
+
+/// What is known about the places of an order's records.
+#[derive(Clone, Default)]
+pub struct Lookups {
+    /// Where each of [`Demand::accounts`] has records, if they were looked up.
+    pub holdings: Option<Holdings>,
+    /// The jurisdictions of [`crate::search::search_places`] that the cluster serves.
+    pub searchable: Vec<Jurisdiction>,
+    /// The results of the searches that have run.
+    pub searches: BTreeMap<Jurisdiction, SearchFinding>,
+}
+
+/// The result of the searches in one jurisdiction.
+#[derive(Clone, Default)]
+pub struct SearchFinding {
+    /// The numbers and addresses for which somebody was found.
+    pub matched: Vec<String>,
+    /// Those that single nobody out, and for which the clerk has chosen nobody. The console lists
+    /// them, so that the rest of the order is entered. The commands refuse such an order instead.
+    pub undecided: Vec<String>,
+}
+
+/// The caller's choices.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Options<'a> {
+    /// The jurisdictions that the clerk has chosen. If there are none, the lookups decide. A
+    /// preservation is placed only in these.
+    pub chosen: &'a [Jurisdiction],
+    /// The jurisdiction that answers an order without records. For the commands, it is the
+    /// profile's. For the console, it is the authority's own state if the desk serves that.
+    pub home: Option<Jurisdiction>,
+}
+
+/// What to enter for an order.
+#[derive(Clone, Default)]
+pub struct Plan {
+    /// The steps, in the sequence in which they are carried out.
+    pub steps: Vec<Step>,
+    /// What the clerk should know, because the steps leave it out.
+    pub warnings: Vec<Warning>,
+}
+
+/// One search, request or hold.
+#[derive(Clone, PartialEq, Eq)]
+#[cfg_attr(test, derive(Debug))]
+pub struct Step {
+    /// Where to enter it.
+    pub jurisdiction: Jurisdiction,
+    /// What to enter.
+    pub action: Action,
+    /// The subjects that it names.
+    pub subjects: Vec<String>,
+    /// Whether it also covers the people whom the search in this jurisdiction has found.
+    pub uses_search: bool,
+}
+
+/// The kind of a [`Step`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// A search for the users of numbers and addresses.
+    Search,
+    /// A request for disclosure.
+    Request,
+    /// A hold.
+    Hold {
+        /// The number of days that the policy grants at first.
+        days: u32,
+    },
+}
+
+/// Something that a [`Plan`] does not cover.
+#[derive(Clone, PartialEq, Eq)]
+#[cfg_attr(test, derive(Debug))]
+pub enum Warning {
+    /// This account has no records anywhere, so it may be misspelt.
+    NoRecords(String),
+    /// The lookup failed in this jurisdiction for the given reason, and nothing is entered there.
+    Unchecked(Jurisdiction, String),
+    /// This jurisdiction has records or people of the order, but the clerk has not chosen it.
+    LeftOut(Jurisdiction),
+    /// The clerk has chosen this jurisdiction, but the order means nobody there.
+    Nobody(Jurisdiction),
+    /// These numbers or addresses are left out in this jurisdiction, because nobody was chosen.
+    Undecided(Jurisdiction, Vec<String>),
+    /// The records behind the numbers and addresses cannot all be preserved before a search.
+    Unsearched,
+    /// This subject has or may have records in this jurisdiction, whose policy allows no holds.
+    Unprotected(Jurisdiction, String),
+    /// This jurisdiction allows no holds, and the accounts were not looked up.
+    NoHolds(Jurisdiction),
+}
+
+impl Plan {
+    /// Returns the jurisdictions of the steps whose action is `action`.
+    pub fn places(&self, action: Action) -> Vec<Jurisdiction> {
+        let steps = self.steps.iter().filter(|step| step.action == action);
+        steps.map(|step| step.jurisdiction).collect()
+    }
+}
+
+/// Plans an order. `policies` are those that the caller has, in any sequence.
+pub fn plan(demand: &Demand, policies: &[Policy], lookups: &Lookups, options: Options<'_>) -> Plan {
+    let planner = Planner {
+        demand,
+        policies,
+        lookups,
+        options,
+    };
+    if demand.is_preservation {
+        planner.holds()
+    } else if !demand.identifiers.is_empty() && lookups.searches.is_empty() {
+        planner.searches()
+    } else {
+        planner.requests()
+    }
+}
+
+/// Returns the jurisdictions that have records. Adds `home` if there are none, or if its lookup failed.
+pub(crate) fn places_or_home(holdings: &Holdings, home: Option<Jurisdiction>) -> Vec<Jurisdiction> {
+    let mut places = holdings.found();
+    places.extend(home.filter(|home| places.is_empty() || holdings.unknown.contains_key(home)));
+    places
+}
+
+struct Planner<'a> {
+    demand: &'a Demand,
+    policies: &'a [Policy],
+    lookups: &'a Lookups,
+    options: Options<'a>,
+}
+
+impl Planner<'_> {
+    fn policy(&self, place: Jurisdiction) -> Option<&Policy> {
+        self.policies
+            .iter()
+            .find(|policy| policy.jurisdiction() == place)
+    }
+
+    fn chosen(&self) -> BTreeSet<Jurisdiction> {
+        self.options.chosen.iter().copied().collect()
+    }
+
+    fn search(&self, jurisdiction: Jurisdiction) -> Step {
+        Step {
+            jurisdiction,
+            action: Action::Search,
+            subjects: self.demand.identifiers.clone(),
+            uses_search: false,
+        }
+    }
+
+    /// Returns the demand's numbers and addresses that the search in `place` lists under `list`.
+    fn listed(&self, place: Jurisdiction, list: fn(&SearchFinding) -> &Vec<String>) -> Vec<String> {
+        let listed = self.lookups.searches.get(&place).map(list);
+        // A search names a number in its canonical form, however the authority wrote it.
+        let listed: Vec<_> = listed
+            .into_iter()
+            .flatten()
+            .map(|name| number_or_address(name))
+            .collect();
+        let mut identifiers = self.demand.identifiers.clone();
+        identifiers.retain(|subject| listed.contains(&number_or_address(subject)));
+        identifiers
+    }
+
+    /// Returns whether the order means one of the people whom the search in `place` has found.
+    fn has_people(&self, place: Jurisdiction) -> bool {
+        let undecided = self.listed(place, |finding| &finding.undecided);
+        let matched = self.listed(place, |finding| &finding.matched);
+        matched.iter().any(|subject| !undecided.contains(subject))
+    }
+
+    fn searches(&self) -> Plan {
+        let mut places = self.chosen();
+        if places.is_empty() {
+            places.extend(&self.lookups.searchable);
+        }
+        // If no jurisdiction allows the search, the policy of the home supplies the refusal.
+        if places.is_empty() {
+            places.extend(self.options.home);
+        }
+        Plan {
+            steps: places.into_iter().map(|place| self.search(place)).collect(),
+            warnings: Vec::new(),
+        }
+    }
+
+    fn requests(&self) -> Plan {
+        let Demand {
+            accounts,
+            identifiers,
+            ..
+        } = self.demand;
+        let mut places = Vec::from_iter(self.chosen());
+        if places.is_empty() {
+            places = self.likely_places();
+        }
+        places.sort_by_key(|place| !self.has_people(*place));
+        let mut plan = Plan::default();
+        for jurisdiction in places {
+            let uses_search = self.has_people(jurisdiction);
+            let undecided = self.listed(jurisdiction, |finding| &finding.undecided);
+            let mut subjects = accounts.clone();
+            if uses_search {
+                let decided = identifiers.iter().filter(|name| !undecided.contains(name));
+                subjects.extend(decided.cloned());
+            }
+            if !undecided.is_empty() {
+                plan.warnings
+                    .push(Warning::Undecided(jurisdiction, undecided));
+            } else if subjects.is_empty() {
+                plan.warnings.push(Warning::Nobody(jurisdiction));
+            }
+            if !subjects.is_empty() {
+                plan.steps.push(Step {
+                    jurisdiction,
+                    action: Action::Request,
+                    subjects,
+                    uses_search,
+                });
+            }
+        }
+        let gaps = self.gaps(&plan.places(Action::Request));
+        plan.warnings.extend(gaps);
+        plan
+    }
+
+    /// Returns the jurisdictions in which a search has found people whom the order means.
+    fn places_with_people(&self) -> BTreeSet<Jurisdiction> {
+        let searched = self.lookups.searches.keys().copied();
+        searched.filter(|place| self.has_people(*place)).collect()
+    }
+
+    /// Returns the jurisdictions for the requests, if the clerk has chosen none.
+    fn likely_places(&self) -> Vec<Jurisdiction> {
+        let unchecked = Holdings::default();
+        let holdings = self.lookups.holdings.as_ref().unwrap_or(&unchecked);
+        let searched = &self.lookups.searches;
+        if searched.is_empty() {
+            return places_or_home(holdings, self.home(holdings));
+        }
+        let mut places = self.places_with_people();
+        places.extend(holdings.found());
+        places.extend(
+            holdings
+                .unknown
+                .keys()
+                .filter(|place| searched.contains_key(*place)),
+        );
+        // Accounts without any records need a request too, or the letter could not answer for them.
+        if places.is_empty() && !self.demand.accounts.is_empty() {
+            places.extend(searched.keys());
+        }
+        Vec::from_iter(places)
+    }
+
+    /// Returns the home. An order without any records goes to its own state instead, if the home
+    /// would refuse it for its origin alone.
+    fn home(&self, holdings: &Holdings) -> Option<Jurisdiction> {
+        let home = self.options.home?;
+        let is_refused = |forum: &Jurisdiction| {
+            holdings.found().is_empty()
+                && holdings.looked.contains_key(&home)
+                && holdings.looked.contains_key(forum)
+                && self
+                    .policy(home)
+                    .is_some_and(|policy| !policy.reach().forums.contains(forum))
+        };
+        self.demand.forum.filter(is_refused).or(Some(home))
+    }
+
+    /// Describes what the clerk would miss if the order were entered only in `places`.
+    fn gaps(&self, places: &[Jurisdiction]) -> Vec<Warning> {
+        let mut warnings = Vec::new();
+        let mut concerned = self.places_with_people();
+        if let Some(holdings) = &self.lookups.holdings {
+            // If nothing at all was found, the request's own result says so.
+            let is_notable = !holdings.looked.is_empty()
+                && !(holdings.found().is_empty() && self.lookups.searches.is_empty());
+            for (index, account) in self.demand.accounts.iter().enumerate() {
+                if is_notable && !holdings.has_records(index) {
+                    warnings.push(Warning::NoRecords(account.clone()));
+                }
+            }
+            for (place, why) in &holdings.unknown {
+                if !places.contains(place) {
+                    warnings.push(Warning::Unchecked(*place, why.clone()));
+                }
+            }
+            concerned.extend(holdings.found());
+        }
+        concerned.retain(|place| !places.contains(place));
+        warnings.extend(concerned.into_iter().map(Warning::LeftOut));
+        warnings
+    }
+
+    /// Plans a hold wherever one is allowed, with or without records, because a lookup can fail.
+    fn holds(&self) -> Plan {
+        let Lookups {
+            searchable,
+            searches,
+            ..
+        } = self.lookups;
+        let mut subjects = &self.demand.accounts;
+        // With nothing else to preserve, the desk checks whether the numbers are account ids.
+        if subjects.is_empty() && searches.is_empty() {
+            subjects = &self.demand.identifiers;
+        }
+        let mut plan = Plan::default();
+        for jurisdiction in self.chosen() {
+            let matched = self.listed(jurisdiction, |finding| &finding.matched);
+            match self.policy(jurisdiction).and_then(Policy::law) {
+                None => plan
+                    .warnings
+                    .extend(self.unprotected(jurisdiction, matched)),
+                Some(_) if subjects.is_empty() && matched.is_empty() => {}
+                Some(law) => plan.steps.push(Step {
+                    jurisdiction,
+                    action: Action::Hold {
+                        days: law.preservation.initial_days,
+                    },
+                    subjects: subjects.clone(),
+                    uses_search: !matched.is_empty(),
+                }),
+            }
+        }
+        if !self.demand.identifiers.is_empty() {
+            let mut pending = searchable.clone();
+            pending.retain(|place| !searches.contains_key(place));
+            if searches.is_empty() || !pending.is_empty() {
+                plan.warnings.push(Warning::Unsearched);
+            }
+            let steps = pending.into_iter().map(|place| self.search(place));
+            plan.steps.extend(steps);
+        }
+        plan
+    }
+
+    /// Names the subjects that stay unprotected in a jurisdiction that allows no holds. A search has
+    /// found people there for the `matched` ones.
+    fn unprotected(&self, place: Jurisdiction, matched: Vec<String>) -> Vec<Warning> {
+        let Some(holdings) = &self.lookups.holdings else {
+            return vec![Warning::NoHolds(place)];
+        };
+        let with_records = holdings.looked.get(&place);
+        let accounts = self.demand.accounts.iter().enumerate();
+        accounts
+            .filter(|(index, _)| with_records.is_none_or(|found| found.contains(index)))
+            .map(|(_, account)| account.clone())
+            .chain(matched)
+            .map(|subject| Warning::Unprotected(place, subject))
+            .collect()
+    }
+}

@@ -1,0 +1,116 @@
+//! Makes the lookups for an order's [plan](bailiwick_casework::plan), and shows the plan to the clerk.
+
+use std::collections::BTreeMap;
+
+use bailiwick_api::desk::{AskedHoldings, OfficeDetail};
+use bailiwick_casework::plan::{Action, Demand, Lookups, Options, SearchFinding, plan};
+use bailiwick_policy::Order;
+use bailiwick_service::clock;
+use bailiwick_types::{Digest, Jurisdiction};
+
+use super::draft::{DraftStatus, OrderDraft};
+use super::entry::{EntryForm, entry_form};
+use super::found::{self, SearchResults};
+use super::lookup::Lookup;
+use super::preservation::{self, Preservation};
+use crate::page_error::PageError;
+use crate::visit::Visit;
+
+/// What entering an order would do.
+#[derive(Default)]
+pub(super) struct Preview {
+    /// The sentences that say what would be found, and what would be left out.
+    pub(super) lines: Vec<String>,
+    /// The form that enters the order's requests or searches.
+    pub(super) entry: Option<EntryForm>,
+    /// The jurisdictions in which an order for disclosure has records.
+    pub(super) with_records: Vec<Jurisdiction>,
+}
+
+/// Converts the results of searches for the plan. `undecided` lists a result's open choices.
+pub(super) fn search_findings(
+    people: &[SearchResults],
+    undecided: impl Fn(&SearchResults) -> Vec<String>,
+) -> BTreeMap<Jurisdiction, SearchFinding> {
+    let finding = |place: &SearchResults| SearchFinding {
+        matched: place.matched(),
+        undecided: undecided(place),
+    };
+    people
+        .iter()
+        .map(|place| (place.jurisdiction, finding(place)))
+        .collect()
+}
+
+/// Previews an order for disclosure. If nothing is `searchable`, only its accounts are entered.
+pub(super) async fn disclosure(
+    visit: &Visit,
+    (id, draft): (Digest, &OrderDraft),
+    order: &Order,
+    searchable: &[Jurisdiction],
+    people: &[SearchResults],
+) -> Result<Preview, PageError> {
+    let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
+    let scope = &order.scope;
+    let (from, to) = scope.window_at(clock::now());
+    let ask = AskedHoldings {
+        accounts: scope.subjects.clone(),
+        kinds: scope.kinds.iter().copied().collect(),
+        from: from.into(),
+        to: to.into(),
+        reference: order.reference.clone(),
+    };
+    let lookup = Lookup::for_order(visit, &office, id, draft, ask)
+        .await
+        .without_replaced();
+    let mut demand = Demand::disclosure(order.forum, &scope.subjects);
+    demand.identifiers.retain(|_| !searchable.is_empty());
+    let lookups = Lookups {
+        holdings: Some(lookup.holdings(&demand.accounts)),
+        searchable: searchable.to_vec(),
+        searches: search_findings(people, |_| Vec::new()),
+    };
+    let served = &office.jurisdictions;
+    let own = served.iter().find(|place| **place == order.forum);
+    let options = Options {
+        chosen: &[],
+        home: own.or(served.first()).copied(),
+    };
+    let plan = plan(&demand, draft.lists.policy.as_slice(), &lookups, options);
+    let mut lines = lookup.lines(visit.language, &scope.subjects, !people.is_empty());
+    lines.extend(found::lines(visit.language, people, false));
+    let entry = entry_form(visit.language, draft, order, &office, &plan, people);
+    Ok(Preview {
+        lines,
+        entry: Some(entry),
+        with_records: lookup.places().found,
+    })
+}
+
+/// Previews an order to preserve records. `order` is given if its searches can be entered.
+pub(super) async fn preservation(
+    visit: &Visit,
+    (id, draft): (Digest, &OrderDraft),
+    (stand, order): (&DraftStatus, Option<&Order>),
+    searchable: &[Jurisdiction],
+    people: &[SearchResults],
+) -> Result<Preview, PageError> {
+    let Preservation {
+        office,
+        lookup,
+        plan,
+    } = Preservation::new(visit, (id, draft), stand, searchable, people).await?;
+    let targets = stand.filled.texts("scope.subjects");
+    let mut lines = lookup.lines(visit.language, targets, !people.is_empty());
+    lines.extend(found::lines(visit.language, people, true));
+    let warnings = plan.warnings.iter();
+    lines.extend(warnings.filter_map(|warning| preservation::describe(visit.language, warning)));
+    let entry = order
+        .filter(|_| !plan.places(Action::Search).is_empty())
+        .map(|order| entry_form(visit.language, draft, order, &office, &plan, &[]));
+    Ok(Preview {
+        lines,
+        entry,
+        with_records: Vec::new(),
+    })
+}
