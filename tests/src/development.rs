@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use bailiwick_cli::dev::layout::Layout;
+use bailiwick_cli::dev::people::NEW_COURTS_ENTRY;
 use tempfile::TempDir;
 
 use crate::{Group, KEEP, ending, eventually, free_ports};
@@ -66,5 +67,24 @@ impl Development {
             _processes: processes,
             _folder: folder,
         })
+    }
+
+    /// Adds the new court to the register of each approver and of the desk, while they run. The vaults
+    /// have had its entry from the start, because logging it now would take a day.
+    ///
+    /// # Errors
+    /// Fails if a register cannot be read or written.
+    pub fn register_new_court(&self) -> anyhow::Result<()> {
+        let own_copies = self
+            .layout
+            .services()
+            .into_iter()
+            .map(|service| service.config.with_file_name("register.toml"))
+            .filter(|file| file.exists());
+        for file in own_copies.chain([self.layout.root().join("register.toml")]) {
+            let text = std::fs::read_to_string(&file)? + NEW_COURTS_ENTRY;
+            bailiwick_service::files::replace(&file, text.as_bytes())?;
+        }
+        Ok(())
     }
 }

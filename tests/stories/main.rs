@@ -12,6 +12,8 @@ mod campaign;
 mod cluster;
 #[cfg(feature = "tools")]
 mod console;
+#[cfg(feature = "tools")]
+mod courts;
 mod crashes;
 #[cfg(feature = "tools")]
 mod deploy;

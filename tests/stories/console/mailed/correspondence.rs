@@ -8,10 +8,10 @@
 use std::path::Path;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{CLERK, COLLEAGUE, Layout};
+use bailiwick_cli::dev::layout::{CLERK, COLLEAGUE};
 use bailiwick_cli::dev::mail::{MailedOrder, RECORDS};
 use bailiwick_cli::dev::mailbox::{self, authenticated};
-use bailiwick_cli::dev::people::{NEW_COURT, NEW_COURTS_ENTRY, PANEL};
+use bailiwick_cli::dev::people::{NEW_COURT, PANEL};
 use bailiwick_tests::development::Development;
 use bailiwick_tests::eventually;
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -54,19 +54,6 @@ fn save_attachment(mail: &str, path: &Path) -> anyhow::Result<()> {
     let (_, base64) = mail.rsplit_once("\"\n\n").context("an attachment")?;
     let base64: String = base64.lines().filter(|it| !it.starts_with("--")).collect();
     Ok(std::fs::write(path, BASE64_STANDARD.decode(base64)?)?)
-}
-
-/// Adds the court to the register of each approver and of the desk, while they run. The vaults have had its
-/// entry from the start, because logging it now would take a day.
-fn register(layout: &Layout) -> anyhow::Result<()> {
-    let own_copies = (layout.services().into_iter())
-        .map(|service| service.config.with_file_name("register.toml"))
-        .filter(|file| file.exists());
-    for file in own_copies.chain([layout.root().join("register.toml")]) {
-        let text = std::fs::read_to_string(&file)? + NEW_COURTS_ENTRY;
-        bailiwick_service::files::replace(&file, text.as_bytes())?;
-    }
-    Ok(())
 }
 
 /// Opens the answer in an e-mail as the court does, checks it, and returns its receipt code.
@@ -124,7 +111,7 @@ impl Story<'_> {
         import_users(&cluster.layout, routine).await?;
         let number = self.arrives_once(console, mail, routine).await?;
 
-        register(&cluster.layout)?;
+        cluster.register_new_court()?;
         let take = format!("form:has([value^='{number}']) button[value='true']");
         self.wait_for(&format!("{console}/mail"), &take).await?;
         let vouched =

@@ -1,0 +1,42 @@
+//! Lets invented courts correspond with the desk of a development cluster, and compares the desk
+//! with a model after every step. `courts/play.py` does the work, and CONTRIBUTING.md describes it.
+
+use anyhow::{Context, ensure};
+use bailiwick_cli::dev::mailbox;
+use bailiwick_tests::development::Development;
+use bailiwick_tests::pages::repository;
+use bailiwick_tests::{PATIENCE, ending, eventually, process_with_argument, signal};
+
+const BINARY: &str = env!("CARGO_BIN_EXE_bailiwick-process");
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_desk_follows_every_conversation_as_the_model_does() -> anyhow::Result<()> {
+    let cluster = Development::start(BINARY).await?;
+    let root = cluster.layout.root();
+
+    // A second authority with an e-mail address can write about the cases of the first.
+    cluster.register_new_court()?;
+    // The script starts and kills the desk and its mail service by itself.
+    let outbox = mailbox::folder(&cluster.layout).join("outbox");
+    for argument in [
+        format!("--outbox={}", outbox.display()),
+        root.join("clerk/clerk.toml").display().to_string(),
+    ] {
+        signal("-TERM", process_with_argument(&argument)?)?;
+        eventually("the end of a service", PATIENCE, || async {
+            Ok(process_with_argument(&argument).is_err().then_some(()))
+        })
+        .await?;
+    }
+
+    let played = ending("python3")
+        .arg("-B")
+        .arg(repository().join("tests/stories/courts/play.py"))
+        .arg(BINARY)
+        .arg(root)
+        .arg(&cluster.address)
+        .status()
+        .context("run python3 (apt-get install python3)")?;
+    ensure!(played.success(), "the desk differs from the model");
+    Ok(())
+}

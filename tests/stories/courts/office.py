@@ -1,0 +1,192 @@
+"""Does each of the model's steps for real: courts write into the Maildir, clerks use their pages, and reviewers the command line."""
+
+import datetime
+import email
+import email.policy
+import email.utils
+import itertools
+import pathlib
+import re
+import secrets
+
+from browser import Browser
+from model import COURTS, Kind, Link
+from services import CLERK, MAIL_SERVER, wait_for
+
+REVIEWERS = ["anna", "ben", "dora", "emil"]
+PANEL = ["gina", "hugo"]
+CHECKLIST = pathlib.Path(__file__).parents[3] / "config/checklist.txt"
+# These numbers are reserved for films.
+PHONE_PREFIX = "+493023125"
+
+
+class Office:
+    def __init__(self, services, origin):
+        self.services = services
+        self.clerk, self.colleague = Browser(origin, CLERK), Browser(origin, "noah")
+        self.checklist = services.folder / "checklist.txt"
+        self.checklist.write_text("".join(f"{question} yes\n" for question in CHECKLIST.read_text().splitlines()))
+        self.deliveries = itertools.count()
+        # The desk's id for each e-mail, by the e-mail's name.
+        self.ids = {}
+        self.phones = {}
+        # For each case, its requests and the passphrases of its answers, oldest first.
+        self.requests, self.passphrases = {}, {}
+        # For each case, the form for its answer in a tab that the clerk has left open.
+        self.old_forms = {}
+        self.sent_mails = {}
+
+    def sent(self):
+        """Returns the e-mails that have left, oldest first."""
+        for file in sorted(self.services.outbox.glob("*.eml"), key=lambda file: file.stat().st_mtime_ns):
+            if file not in self.sent_mails:
+                self.sent_mails[file] = email.message_from_bytes(file.read_bytes(), policy=email.policy.default)
+        return list(self.sent_mails.values())
+
+    def acknowledgements(self, mail):
+        return [sent for sent in self.sent() if sent["In-Reply-To"] == message_id(mail)]
+
+    def case_number(self, case):
+        """Returns the number that the court was given."""
+        return re.search(r"\b[0-9a-f]{8}\b", self.acknowledgements(case.order)[0]["Subject"])[0]
+
+    def order_page(self, case):
+        return f"/orders/{self.ids[case.order.name]}"
+
+    def request_page(self, case):
+        return f"/requests/DE/{self.requests[case][-1]}"
+
+    def read_request(self, request):
+        return self.services.ask(f"/v1/requests/DE/{request}")
+
+    def state_after(self, case, *passing):
+        """Waits until a case's latest request is in none of these states, and returns its state."""
+        def attempt():
+            state = self.read_request(self.requests[case][-1])["state"]
+            return state not in passing and state
+        return wait_for(f"{case} to leave {passing}", attempt)
+
+    def write(self, mail):
+        domain = mail.sender.split("@")[1]
+        subject = f"{'NOTFALL' if mail.kind is Kind.EMERGENCY else 'Schreiben'} {mail}"
+        headers = {
+            "Authentication-Results": f"{MAIL_SERVER}; dmarc={'pass' if mail.is_verified else 'fail'} header.from={domain}",
+            "Received": f"from {domain} by {MAIL_SERVER}; {email.utils.format_datetime(mail.arrived_at)}",
+            "From": mail.sender,
+            "Message-ID": message_id(mail),
+            "Subject": f"{subject}, Ihr Zeichen {self.case_number(mail.about)}" if mail.link is Link.NUMBER else subject,
+        }
+        if mail.link is Link.THREAD:
+            headers["In-Reply-To"] = message_id(mail.about.order)
+        elif mail.link is Link.REPLY:
+            headers["In-Reply-To"] = self.acknowledgements(mail.about.order)[0]["Message-ID"]
+        lines = [f"{name}: {value}" for name, value in headers.items()] + ["", f"An invented {mail.kind.name.lower()}: {mail.account}.", ""]
+        (self.services.maildir / f"new/{next(self.deliveries):06}").write_text("\n".join(lines))
+
+    deliver_again = write
+
+    def restart(self):
+        self.services.restart_desk()
+
+    def exchange_mail(self):
+        self.services.exchange_mail()
+
+    def enter(self, case):
+        version, path = case.version, self.order_page(case)
+        self.store_number(version.account)
+        first = {"authority": COURTS[case.order.sender], "priority": "emergency" if case.is_emergency else "routine"}
+        rest = {
+            "officer": "not-listed", "reference": f"1 Js {case}", "legal_basis": "Regulation (EU) 2023/1543",
+            "issued_at": f"{version.arrived_at:%Y-%m-%dT%H:%M}", "zone": "", "scope.subjects": version.account, "scope.kinds": "phone",
+            "scope.purpose": "identify", "offence.label": f"sold tickets that never existed, as {version} says", "offence.code": "other",
+            "offence.maximum_years": "5", "case_type": "fraud", "subject_role": "suspect", "terms_violation": "true",
+        }
+        if case.is_emergency:
+            rest |= {"threat.victim": "child", "threat.statement": "An invented danger."}
+        page = self.clerk.submit(self.clerk.submit(self.clerk.load(path), path, first), path, rest)
+        page = self.clerk.submit(page, "/enter", {"dual": "both", "conflict": "none", "protected": "none"})
+        known = self.requests.setdefault(case, [])
+        new = {request["id"] for request in self.services.ask(f"/v1/arrivals/{self.ids[case.order.name]}/case")["requests"]} - set(known)
+        assert len(new) == 1, f"{case} got the requests {new}, and the page with {page}"
+        known += new
+        state = self.state_after(case, "received", "triage")
+        assert state == "incomplete", f"{case} is {state} before its call-back"
+
+    def store_number(self, account):
+        if account not in self.phones:
+            self.phones[account] = f"{PHONE_PREFIX}{len(self.phones) % 1000:03}"
+            yesterday = datetime.datetime.now(datetime.UTC) - datetime.timedelta(days=1)
+            record = ["--account", account, "--residence", "DE", "--phone", self.phones[account], "--at", f"{yesterday:%Y-%m-%dT%H:%M:00Z}"]
+            self.services.run("backend-1", "record", "put", *record)
+
+    def approve(self, case):
+        self.state(self.clerk, case, "transcribed")
+        self.state(self.colleague, case, "confirmed")
+        request = [self.requests[case][-1], "--jurisdiction", "DE", "--checklist", self.checklist, "--yes"]
+        if self.state_after(case, "incomplete", "triage") == "escalated":
+            for person in PANEL:
+                self.services.run(person, "panel", "clear", *request)
+            self.state_after(case, "escalated")
+        for person in REVIEWERS:
+            self.services.run(person, "review", "approve", *request)
+        state = self.state_after(case, "in-review", "approved", "releasing")
+        assert state == "disclosed", f"{case} is {state} after its approvals"
+
+    def state(self, browser, case, what):
+        """Signs a statement. The page offers none while the approvers are at work."""
+        form = wait_for(f"the button '{what}'", lambda: browser.load(self.request_page(case)).form("/state", what))
+        browser.sign(browser.send(form, {"what": what}), "/decide")
+
+    def open_records(self, case):
+        page = self.clerk.post_multipart(f"{self.request_page(case)}/answer", [("files", "")])
+        assert page.status == 200, f"the records of {case} were not opened: {page}"
+        self.old_forms[case] = self.answer_form(case)
+
+    def open_in_vain(self, case):
+        self.clerk.post_multipart(f"{self.request_page(case)}/answer", [("files", "")])
+
+    def answer_form(self, case):
+        page = self.clerk.load(f"{self.order_page(case)}/case")
+        form = page.form(f"{self.order_page(case)}/mail")
+        assert form, f"{case} cannot be answered on the page with {page}"
+        return form
+
+    def send(self, case):
+        page = self.clerk.send(self.answer_form(case), {})
+        passphrase = re.search(r"\d{5}(-\d{5}){5}", page.source)
+        assert passphrase, f"the answer of {case} was not taken: {page}"
+        self.passphrases.setdefault(case, []).append(passphrase[0])
+
+    def send_in_vain(self, case):
+        # A form whose id was used before would be refused for that reason alone.
+        page = self.clerk.send(self.old_forms[case], {"id": secrets.token_hex(32)})
+        assert page.status != 200, f"the desk has taken an answer for {case}"
+
+    def file(self, mail, action, case=""):
+        page = self.clerk.post(f"/mail/{self.ids[mail.name]}", {"action": action, "case": case})
+        assert page.status == 200, f"'{action}' was refused for {mail} with {page}"
+
+    def read(self, mail):
+        self.file(mail, "read")
+
+    def correct(self, mail):
+        self.file(mail, "correct")
+
+    def withdraw(self, mail):
+        self.file(mail, "withdraw")
+
+    def move_in(self, mail):
+        self.file(mail, "move", self.case_number(mail.about))
+
+    def move_out(self, mail):
+        self.file(mail, "dismiss")
+
+    def discard(self, mail):
+        self.file(mail, "discard")
+
+    def restore(self, mail):
+        self.file(mail, "restore")
+
+
+def message_id(mail):
+    return f"<{mail}@{mail.sender.split('@')[1]}>"

@@ -1,0 +1,91 @@
+"""Runs the desk and the mail service of a development cluster, and calls the desk on its sockets."""
+
+import http.client
+import json
+import socket
+import subprocess
+import time
+
+from browser import PATIENCE_SECONDS
+
+MAIL_SERVER = "mx.example.org"
+CLERK = "mila"
+
+
+def wait_for(what, attempt):
+    """Repeats `attempt` until it returns a value."""
+    start = time.monotonic()
+    while not (value := attempt()):
+        waited = time.monotonic() - start
+        assert waited < PATIENCE_SECONDS, f"timed out waiting for {what}"
+        time.sleep(min(0.02 + waited / 4, 1))
+    return value
+
+
+class Services:
+    def __init__(self, program, folder):
+        self.program, self.folder = program, folder
+        self.maildir, self.outbox = folder / "mail/Maildir", folder / "mail/outbox"
+        self.desk = None
+
+    def run(self, person, *arguments):
+        command = [self.program, "--profile", self.folder / f"profiles/{person}.toml", *arguments]
+        done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE_SECONDS)
+        assert done.returncode == 0, f"{arguments} failed for {person}: {done.stderr}"
+
+    def start(self, log, *arguments):
+        """Starts a service, which ends with this script."""
+        with open(self.folder / f"logs/{log}.log", "a") as output:
+            return subprocess.Popen([self.program, *arguments, "--exit-with-parent"], stdin=subprocess.PIPE, stdout=output, stderr=output)
+
+    def call(self, socket_name, path, body=None):
+        """Returns the desk's reply, and raises `ConnectionError` if the desk does not accept the call."""
+        connection = http.client.HTTPConnection("desk")
+        with socket.socket(socket.AF_UNIX) as connection.sock:
+            connection.sock.settimeout(PATIENCE_SECONDS)
+            connection.sock.connect(str(self.folder / "clerk" / socket_name))
+            headers = {"Bailiwick-Person": CLERK, "Content-Type": "application/json"}
+            connection.request("GET" if body is None else "POST", path, None if body is None else json.dumps(body), headers)
+            response = connection.getresponse()
+            text = response.read().decode()
+        if response.status != 200:
+            raise ConnectionError(f"{path} answered {response.status}: {text}")
+        return json.loads(text)
+
+    def ask(self, path, body=None):
+        """Calls the desk as the clerk's console does."""
+        return self.call("console.sock", path, body)
+
+    def next_outgoing(self):
+        """Returns the e-mail that the desk would give the mail service next. The desk keeps it."""
+        return self.call("mail.sock", "/mail/exchange", {"attempt": None, "faults": []})
+
+    def kill_desk(self):
+        if self.desk:
+            self.desk.kill()
+            self.desk.communicate()
+
+    def restart_desk(self):
+        self.kill_desk()
+        self.desk = self.start("clerk", "desk", "--config", self.folder / "clerk/clerk.toml")
+        wait_for("the desk", self.is_desk_up)
+
+    def is_desk_up(self):
+        assert self.desk.poll() is None, "the desk has stopped: see logs/clerk.log"
+        try:
+            self.next_outgoing()
+            return self.ask("/v1/office")
+        except OSError:
+            return False
+
+    def exchange_mail(self):
+        """Runs the mail service until it has nothing left to do. Between such runs, no e-mail comes in or goes out."""
+        service = self.start(
+            "mail", "mail", f"--socket={self.folder}/clerk/mail.sock", f"--maildir={self.maildir}", f"--outbox={self.outbox}",
+            "--from=legal@example.org", f"--authserv-id={MAIL_SERVER}",
+        )
+        try:
+            wait_for("the mail service", lambda: not any((self.maildir / "new").iterdir()) and self.next_outgoing() is None)
+        finally:
+            service.terminate()
+            service.communicate()
