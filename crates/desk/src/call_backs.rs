@@ -69,7 +69,8 @@ pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Pr
     parts.retain(|(jurisdiction, _)| as_clerk.covers(*jurisdiction));
     let is_part = |request: RequestId| parts.iter().any(|part| part.1 == request);
 
-    let queue = office_queue(&desk.cluster, MAX_TASKS, &desk.letters.still_open()).await?;
+    let own = desk.last_views.still_open(&desk.inbox);
+    let queue = office_queue(&desk.cluster, MAX_TASKS, &own).await?;
     let mut entries = queue.entries;
     entries.retain(|entry| {
         entry.id != of.request

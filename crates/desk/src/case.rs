@@ -1,5 +1,6 @@
 //! A case, which has everything that the desk knows about one order. The module `inbox` stores it.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bailiwick_api::desk::ArrivalNotes;
@@ -8,7 +9,11 @@ use bailiwick_types::{Digest, Jurisdiction, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::mail::MailRecord;
+use super::part::Part;
 use super::user_notice::NoticeRecord;
+
+/// A request's id with its custody jurisdiction.
+pub(super) type RequestKey = (Jurisdiction, RequestId);
 
 /// Everything that the desk knows about one order. The API calls its id an arrival.
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -19,6 +24,9 @@ pub(super) struct Case {
     pub(super) files: Vec<Digest>,
     pub(super) notes: ArrivalNotes,
     pub(super) entries: Vec<EnteredOrder>,
+    /// The replies, reminders and yearly figures of the entries. Only [`crate::inbox`] changes them.
+    #[serde(default)]
+    pub(super) parts: BTreeMap<RequestId, Part>,
     /// The results of the searches among the entries.
     #[serde(default)]
     pub(super) searches: Vec<SearchSummary>,
@@ -57,6 +65,22 @@ pub(super) struct EnteredOrder {
 }
 
 impl Case {
+    /// Returns all requests that were entered from the case.
+    pub(super) fn request_keys(&self) -> Vec<RequestKey> {
+        self.entries
+            .iter()
+            .map(|entry| (entry.jurisdiction, entry.request))
+            .collect()
+    }
+
+    /// Returns the requests whose parts the case has.
+    pub(super) fn part_keys(&self) -> Vec<RequestKey> {
+        self.parts
+            .iter()
+            .map(|(request, part)| (part.jurisdiction, *request))
+            .collect()
+    }
+
     /// Records that the arrival's order was entered. `entry` is `None` if the order had already
     /// been entered in another way, which closes an arrival that has no requests of its own.
     pub(super) fn note_entry(&mut self, entry: Option<EnteredOrder>, now: Timestamp) {

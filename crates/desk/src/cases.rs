@@ -34,10 +34,10 @@ impl Desk {
             case.due = case.due.map(|_| due);
         }
         self.add_extension(detail);
-        detail.unsent = if self.letters.has(jurisdiction, request) {
+        detail.unsent = if self.inbox.is_due((jurisdiction, request)) {
             Some(true)
         } else {
-            self.sent.get((jurisdiction, request)).map(|_| false)
+            self.inbox.sent((jurisdiction, request)).map(|_| false)
         };
     }
 
@@ -137,8 +137,8 @@ pub(super) async fn read_history(desk: Call<Desk>, of: OfRequest) -> Result<Case
         .of_request(jurisdiction, of.request)
         .map(|(_, arrival, _)| CaseEvent::new(arrival.received_at, "arrived", None));
     let sent = desk
-        .sent
-        .get((jurisdiction, of.request))
+        .inbox
+        .sent((jurisdiction, of.request))
         .map(|(at, by)| CaseEvent::new(at, "sent", Some(by)));
     let mut history = CaseHistory::default();
     history.events = arrived.into_iter().chain(logged).chain(sent).collect();

@@ -39,8 +39,8 @@ use bailiwick_types::{
 
 use super::Desk;
 use super::access::attributed;
+use super::inbox::not_saved;
 use super::orders::{found_files, salts};
-use super::state_file::not_saved;
 
 const HOUR: Duration = Duration::from_secs(3600);
 /// The range of a hold's duration in days. No policy may allow more.
@@ -276,8 +276,8 @@ pub(super) async fn place_found(
     let placed = place_with(&desk, jurisdiction, ask.hold, &people).await?;
     // The hold has answered the request, so its searches need no letter of their own.
     for search in searches {
-        desk.letters
-            .settle(jurisdiction, search.request)
+        desk.inbox
+            .settle((jurisdiction, search.request))
             .map_err(not_saved)?;
     }
     Ok(placed)

@@ -21,7 +21,7 @@ mod erasures;
 mod holds;
 mod inbox;
 mod inbox_keys;
-mod letters_due;
+mod last_views;
 mod mail;
 mod notices;
 mod objections;
@@ -31,16 +31,14 @@ mod order_case;
 mod orders;
 mod others_requests;
 mod own_register;
+mod part;
 mod pending;
 mod reload;
 pub mod reminders;
 mod reports;
 mod requests;
 mod routes;
-mod sent;
 mod signers;
-mod state_file;
-mod stores;
 mod texts;
 mod user_notice;
 mod yearly_report;
@@ -64,7 +62,7 @@ use bailiwick_service::health::{self, Health, ServiceKind};
 use bailiwick_service::http::local::{LocalCaller, serve_local};
 use bailiwick_service::reporting::{self, Reporting, TrustComparison};
 use bailiwick_service::trust_source::TrustSource;
-use bailiwick_service::{clock, files, http, process, revocations, service};
+use bailiwick_service::{files, http, process, revocations, service};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_transport::{Operation, TlsIdentity};
 use bailiwick_types::{Jurisdiction, Name, PeerRole};
@@ -79,13 +77,10 @@ use zeroize::Zeroizing;
 use backup::BackupHealth;
 use inbox::Inbox;
 use inbox_keys::InboxKeys;
-use letters_due::LettersDue;
+use last_views::LastViews;
 use mail::Mailroom;
-use order_book::OrderBook;
 use others_requests::OthersRequests;
 use own_register::OwnRegister;
-use sent::SentReplies;
-use stores::Stores;
 
 pub use backup::DeskBackup;
 pub use config::DeskConfig;
@@ -118,11 +113,9 @@ struct Desk {
     /// configured.
     register: OwnRegister,
     inbox: Arc<Inbox>,
-    letters: Arc<LettersDue>,
-    sent: Arc<SentReplies>,
+    last_views: Arc<LastViews>,
     mailroom: Arc<Mailroom>,
     others: Arc<OthersRequests>,
-    order_book: Arc<OrderBook>,
     backup: Arc<Mutex<BackupHealth>>,
     /// Held while an extension of secrecy goes to the vaults, so that an outdated one is not sent last.
     sending_extension: Arc<tokio::sync::Mutex<()>>,
@@ -220,20 +213,25 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         let sender = config
             .reminders
             .as_ref()
-            .map(|section| reminders::Reminders::new(section, &config.tls, &config.data))
+            .map(|section| reminders::Reminders::new(section, &config.tls, desk.inbox.clone()))
             .transpose()?;
         // The background tasks are aborted when this set is dropped.
         let mut beside = JoinSet::new();
-        beside.spawn(reminders::watch(desk.cluster.clone(), sender, metrics));
         if let Some(section) = config.backup.clone() {
             let (data, health) = (config.data.clone(), desk.backup.clone());
-            beside.spawn(backup::keep_writing(section, data, desk.stores(), health));
+            beside.spawn(backup::keep_writing(
+                section,
+                data,
+                desk.inbox.clone(),
+                health,
+            ));
         }
         let routes = reload::Routes::new(&desk);
         desk.answer_console(routes.console.router(), stop.clone());
         let router = routes.programs.router();
         let current = Current::new(desk);
         beside.spawn(reload::run(current.clone(), routes));
+        beside.spawn(reminders::watch(current.clone(), sender, metrics));
         mail::socket::serve(&current, stop.clone());
         if let Some(section) = config.notices.clone() {
             let webhook = (config.reminders.as_ref().filter(|_| section.webhook))
@@ -277,13 +275,7 @@ impl Desk {
         let sealed: Vec<Jurisdiction> = custodies.keys().copied().collect();
         let source = TrustSource::open(&config.trust, &config.data, config.trust_signer);
         let trusted = service::load_trust(&source, &sealed)?;
-        let Stores {
-            inbox,
-            letters,
-            sent,
-            order_book,
-        } = Stores::open(&config.data, inbox(&config, &custodies)?, clock::now())
-            .context("cannot read the desk's lists")?;
+        let inbox = Arc::new(inbox(&config, &custodies)?);
         Ok(Self {
             leaders: LeaderWatch::start(cluster.clone(), jurisdictions),
             trust: trusted.trust,
@@ -292,15 +284,13 @@ impl Desk {
             source,
             access_log: AccessLog::new(config.data.join(ACCESS_LOG)),
             recipients: recipients(&config)?,
-            mailroom: Arc::new(Mailroom::new(inbox.clone(), letters.clone(), sent.clone())),
+            mailroom: Arc::new(Mailroom::new(inbox.clone())),
             inbox,
             custodies,
             register: register(&config)?,
-            letters,
-            sent,
+            last_views: Arc::default(),
             sending_extension: Arc::default(),
             others: Arc::default(),
-            order_book,
             backup: Arc::default(),
             has_passkeys: AtomicBool::new(false),
             console_fault: Arc::default(),
@@ -311,20 +301,11 @@ impl Desk {
         })
     }
 
-    fn stores(&self) -> Stores {
-        Stores {
-            inbox: self.inbox.clone(),
-            letters: self.letters.clone(),
-            sent: self.sent.clone(),
-            order_book: self.order_book.clone(),
-        }
-    }
-
     /// Starts the background tasks that work with this state.
     fn start_tasks(self: &Arc<Self>) -> JoinSet<()> {
         let mut tasks = JoinSet::new();
         tasks.spawn(arrivals::tidy(self.clone()));
-        tasks.spawn(yearly_report::keep_book(self.clone()));
+        tasks.spawn(order_book::keep_book(self.clone()));
         // Only the console needs to find requests that were entered elsewhere for this desk's
         // recipients. A case management system keeps track of its own requests.
         if self.config.console.is_some() {
@@ -403,10 +384,6 @@ impl Health for Desk {
             .without_leader()
             .into_iter()
             .map(|jurisdiction| format!("{jurisdiction}: no vault leads its requests"));
-        let unreadable = self.inbox.unreadable;
-        let inbox = (unreadable > 0).then(|| {
-            format!("{unreadable} arrivals in the inbox are damaged, or their key is gone")
-        });
         let backup = self
             .backup
             .lock()
@@ -416,10 +393,9 @@ impl Health for Desk {
         self.source
             .fault()
             .iter()
-            .chain(&inbox)
             .chain(self.console_fault.get())
             .cloned()
-            .chain(state_file::faults(&self.config.data))
+            .chain(self.inbox.faults())
             .chain(backup)
             .chain(self.trust_comparison.faults())
             .chain(self.register.fault())

@@ -186,7 +186,10 @@ async fn add_requests(desk: &Desk, waiting: &mut BTreeSet<Work>) -> Result<bool,
             break;
         }
     }
-    let beyond = desk.letters.beyond(&desk.cluster, &open).await;
+    let beyond = desk
+        .last_views
+        .beyond(&desk.cluster, &desk.inbox, &open)
+        .await;
     let to_answer = (beyond.iter()).filter(|view| view.state.is_disclosed() || view.state.is_end());
     waiting.extend(to_answer.map(|view| Work {
         audience: Audience::Clerks,

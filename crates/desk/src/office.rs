@@ -42,7 +42,6 @@ use bailiwick_types::{Jurisdiction, Name, Timestamp};
 use super::Desk;
 use super::access::attributed;
 use super::others_requests::records_wait;
-use super::state_file::not_saved;
 
 /// The maximum number of one jurisdiction's requests that appear in the clerks' to-do list, most
 /// urgent first. The rights panel has a separate limit of the same size.
@@ -225,7 +224,8 @@ fn needs_contact(kind: TaskKind) -> bool {
 
 pub(super) async fn tasks(desk: Call<Desk>, _: Nothing) -> Result<TaskList, Problem> {
     let now = clock::now();
-    let queue = office_queue(&desk.cluster, MAX_TASKS, &desk.letters.still_open()).await?;
+    let own = desk.last_views.still_open(&desk.inbox);
+    let queue = office_queue(&desk.cluster, MAX_TASKS, &own).await?;
     let entries = queue.entries.iter();
     let mut list = TaskList {
         tasks: entries
@@ -236,18 +236,22 @@ pub(super) async fn tasks(desk: Call<Desk>, _: Nothing) -> Result<TaskList, Prob
         more_panel: queue.more_panel,
         missing: queue.missing,
         entered: entries
-            .filter(|entry| desk.letters.has(entry.jurisdiction, entry.id))
+            .filter(|entry| desk.inbox.is_due((entry.jurisdiction, entry.id)))
             .map(queued_line)
             .collect(),
     };
-    for view in desk.letters.beyond(&desk.cluster, &queue.waiting).await {
+    for view in desk
+        .last_views
+        .beyond(&desk.cluster, &desk.inbox, &queue.waiting)
+        .await
+    {
         if view.state.is_end() {
             list.tasks.push(desk.letter_about(&view, now))
         } else {
             list.entered.push(approved_line(&view))
         }
     }
-    list.entered.extend(desk.others.to_open(&desk.letters));
+    list.entered.extend(desk.others.to_open(&desk.inbox));
     let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
     let on_panel = desk.reach(&desk.caller, Post::Panel)?;
     list.entered
@@ -416,18 +420,16 @@ pub(super) async fn mark_sent(
     desk.home_shard(asked.jurisdiction).await?;
     let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
     let completion = Completion::of(&view, clock::now());
-    if completion.is_none() || !desk.letters.has(asked.jurisdiction, asked.request) {
+    let request = (asked.jurisdiction, asked.request);
+    if completion.is_none() || !desk.inbox.is_due(request) {
         return Err(Problem::missing("request", "no letter about it is due"));
     }
-    if completion == Some(Completion::Reply) {
-        let request = (asked.jurisdiction, asked.request);
-        desk.sent
-            .note(request, &desk.caller.id, clock::now())
-            .map_err(not_saved)?;
-    }
-    desk.letters
-        .settle(asked.jurisdiction, asked.request)
-        .map_err(not_saved)?;
+    let by = desk.caller.id.clone();
+    desk.in_inbox(move |inbox| match completion {
+        Some(Completion::Reply) => inbox.note_sent(request, &by, clock::now()),
+        _ => inbox.settle(request),
+    })
+    .await?;
     desk.refresh_notice_of(asked).await;
     Ok(Nothing {})
 }

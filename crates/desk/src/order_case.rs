@@ -132,7 +132,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfOrderCase) -> Result<OrderCa
             may_lack_records: may_lack_records(&desk.cluster, &view).await?,
             losses: losses::of_result(&desk.cluster, &view).await?,
             events: DoubtfulEvents::read(&desk.cluster, &view).await?,
-            is_closed: !desk.letters.has(entry.jurisdiction, entry.request),
+            is_closed: !desk.inbox.is_due((entry.jurisdiction, entry.request)),
             is_unread,
             view,
         });

@@ -37,7 +37,7 @@ use sha2::Sha256;
 use super::access::{PERSON, attributed};
 use super::case::EnteredOrder;
 use super::entry_reply::{EntryReply, WarningLine, submission_problem, warning_lines};
-use super::state_file::not_saved;
+use super::inbox::not_saved;
 use super::{Custody, Desk};
 
 /// How long to wait for other jurisdictions' related requests. It is short because the request has
@@ -209,8 +209,8 @@ pub(super) async fn enter_found(
         if let Some(id) = asked.arrival {
             desk.note_search(id, &search).await?;
         }
-        desk.letters
-            .settle(jurisdiction, search.request)
+        desk.inbox
+            .settle((jurisdiction, search.request))
             .map_err(not_saved)?;
     }
     Ok(reply)
@@ -360,7 +360,7 @@ impl Desk {
         let view = submission.view;
         for warning in &submission.warnings {
             if let Warning::BeforeRestore(since) = warning {
-                let answered = self.order_book.answered_before(&view, *since);
+                let answered = self.inbox.answered_before(&view, *since);
                 warnings.extend(answered.map(WarningLine::answered_before));
             }
         }
@@ -403,15 +403,12 @@ impl Desk {
         }
         // Only the console needs a list of the requests that still await a reply. A case management
         // system keeps its own.
-        if self.config.console.is_some() {
-            self.letters
-                .note(jurisdiction, view.id)
-                .map_err(not_saved)?;
-        }
-        if let Ok(order) = order {
-            self.note_in_book(view.clone(), order, arrival.zip(kept))
-                .await?;
-        }
+        let is_due = self.config.console.is_some();
+        let (logged, order) = (view.clone(), order.ok());
+        self.in_inbox(move |inbox| {
+            inbox.note_request(&logged, order.as_ref(), arrival, is_due, clock::now())
+        })
+        .await?;
         let elsewhere = self.elsewhere(jurisdiction, &accounts, digest).await;
         let records = match view.state {
             RequestState::NoData if names_accounts => {

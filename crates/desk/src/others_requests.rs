@@ -18,7 +18,7 @@ use bailiwick_service::clock;
 use bailiwick_types::{Jurisdiction, RequestId, Timestamp};
 
 use super::Desk;
-use super::letters_due::LettersDue;
+use super::inbox::Inbox;
 use super::office::approved_line;
 
 /// The number of requests fetched at a time while scanning all requests of a jurisdiction.
@@ -124,12 +124,12 @@ impl OthersRequests {
     }
 
     /// Returns the requests whose records are ready for one of the desk's recipients. It leaves out
-    /// those in `own`, which the desk already tracks more precisely.
-    pub(super) fn to_open(&self, own: &LettersDue) -> Vec<EnteredRequest> {
+    /// those whose reply is due, which the desk already tracks more precisely.
+    pub(super) fn to_open(&self, inbox: &Inbox) -> Vec<EnteredRequest> {
         self.lock()
             .values()
             .flat_map(Scan::to_open)
-            .filter(|request| !own.has(request.jurisdiction, request.request))
+            .filter(|request| !inbox.is_due((request.jurisdiction, request.request)))
             .cloned()
             .collect()
     }
@@ -161,7 +161,7 @@ async fn scan_next_page(desk: &Desk, jurisdiction: Jurisdiction) {
         .entry(jurisdiction)
         .or_default()
         .unread_requests(&page, now);
-    unread.retain(|request| !desk.letters.has(jurisdiction, *request));
+    unread.retain(|request| !desk.inbox.is_due((jurisdiction, *request)));
     let mut read = ReadyRequests::new();
     for request in unread {
         if let Ok(view) = read_request(cluster, jurisdiction, request).await {
@@ -169,7 +169,7 @@ async fn scan_next_page(desk: &Desk, jurisdiction: Jurisdiction) {
             let waits = is_ours && view.state == RequestState::Disclosed;
             if waits && view.request.purpose != Purpose::Search {
                 // This desk's clerks send the answer, so track the request until they have.
-                if let Err(error) = desk.letters.note(jurisdiction, request) {
+                if let Err(error) = desk.inbox.note_due((jurisdiction, request)) {
                     tracing::error!(%error, "cannot list an answer as due");
                     continue;
                 }

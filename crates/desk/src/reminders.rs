@@ -19,8 +19,9 @@ use std::time::Duration;
 use anyhow::Context;
 use bailiwick_api::desk::{Reminder, ReminderEvent};
 use bailiwick_api::queue::{QUEUE_PAGE, QueueEntry};
+use bailiwick_client::CallFailure;
 use bailiwick_client::queue::{QueueAsk, review_queue};
-use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_service::current::Current;
 use bailiwick_service::exposition::registered;
 use bailiwick_service::{clock, files};
 use bailiwick_transport::TlsFiles;
@@ -39,8 +40,10 @@ use sha2::Sha256;
 use tokio_rustls::TlsConnector;
 use zeroize::Zeroizing;
 
+use super::Desk;
+use super::case::RequestKey;
 use super::config::RemindersSection;
-use super::state_file::StateFile;
+use super::inbox::Inbox;
 
 /// How long to wait for the webhook's response to a reminder.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
@@ -169,10 +172,15 @@ pub fn signature(key: &[u8; 32], seconds: u64, body: &[u8]) -> String {
     format!("t={seconds},v1={}", hex::encode(mac))
 }
 
-/// Returns the reminders that a request needs at `now`. There is at most one about its deadline,
+/// Returns the reminders that a request needs at `now`. There is at most one about its deadline `due`,
 /// for the smallest configured number of hours that applies, and one about its waiting time.
-fn due_reminders(entry: &QueueEntry, section: &RemindersSection, now: Timestamp) -> Vec<Reminder> {
-    let left = entry.due.0.0.saturating_sub(now.0);
+fn due_reminders(
+    entry: &QueueEntry,
+    due: Timestamp,
+    section: &RemindersSection,
+    now: Timestamp,
+) -> Vec<Reminder> {
+    let left = due.0.saturating_sub(now.0);
     let waited = now.0.saturating_sub(entry.received_at.0.0);
     let mut within = section.due_within_hours.iter().copied();
     let deadline = match left {
@@ -193,59 +201,42 @@ fn due_reminders(entry: &QueueEntry, section: &RemindersSection, now: Timestamp)
             jurisdiction: entry.jurisdiction,
             request: entry.id,
             state: entry.state,
-            due: entry.due,
+            due: due.into(),
             undecided: entry.undecided.clone(),
         }
     };
     events.map(reminder).collect()
 }
 
-/// The ids of the reminders that the receiver has accepted, saved one per line in a file in the
-/// data folder.
-struct SentReminders {
-    file: StateFile,
-    ids: BTreeSet<Digest>,
-}
-
-impl SentReminders {
-    fn open(data: &Path) -> io::Result<Self> {
-        let (file, ids) = StateFile::open(data, "reminded", |line| line.parse::<Digest>().ok())?;
-        let sent = Self {
-            file,
-            ids: ids.into_iter().collect(),
-        };
-        if sent.file.was_damaged {
-            sent.save()?;
-        }
-        Ok(sent)
-    }
-
-    fn save(&self) -> io::Result<()> {
-        self.file.save(self.ids.iter().map(Digest::to_string))
-    }
-}
-
-/// The configuration and state for sending reminders.
+/// The configuration and state for sending reminders. Each case records those that were given.
 pub(super) struct Reminders {
     section: RemindersSection,
     webhook: Webhook,
-    sent: SentReminders,
+    inbox: Arc<Inbox>,
+    /// The requests for which a reminder is recorded.
+    reminded: BTreeSet<RequestKey>,
+    /// The reminders that an earlier release has given, and those that could not be recorded.
+    unrecorded: BTreeSet<Digest>,
 }
 
 impl Reminders {
-    /// Creates the sender from its configuration. It records sent reminders in the folder `data`.
+    /// Creates the sender from its configuration.
     ///
     /// # Errors
-    /// As [`Webhook::new`], and if the list of sent reminders cannot be read.
+    /// As [`Webhook::new`], and if an earlier release's list of reminders cannot be read.
     pub(super) fn new(
         section: &RemindersSection,
         tls: &TlsFiles,
-        data: &Path,
+        inbox: Arc<Inbox>,
     ) -> anyhow::Result<Self> {
         Ok(Self {
             section: section.clone(),
             webhook: Webhook::new(section, tls)?,
-            sent: SentReminders::open(data)?,
+            reminded: BTreeSet::from_iter(
+                inbox.collect_parts(|request, part| part.reminders.first().map(|_| request)),
+            ),
+            unrecorded: inbox.old_reminders()?,
+            inbox,
         })
     }
 }
@@ -253,7 +244,7 @@ impl Reminders {
 /// Reads the review queue periodically, updates its metrics, and sends reminders if a webhook is
 /// configured.
 pub(super) async fn watch(
-    cluster: Cluster,
+    current: Arc<Current<Desk>>,
     mut sender: Option<Reminders>,
     metrics: ReminderMetrics,
 ) {
@@ -262,7 +253,8 @@ pub(super) async fn watch(
     });
     loop {
         let section = sender.as_ref().map(|sender| &sender.section);
-        match read_due_reminders(&cluster, section, &metrics).await {
+        let due = read_due_reminders(&current.get(), section, &metrics).await;
+        match due {
             Ok((reminders, whole)) => {
                 if let Some(sender) = &mut sender {
                     sender.send_new(reminders, whole, &metrics).await;
@@ -277,7 +269,7 @@ pub(super) async fn watch(
 /// Reads the queue and updates its metrics. Returns all reminders that are due, and whether every
 /// jurisdiction answered.
 async fn read_due_reminders(
-    cluster: &Cluster,
+    desk: &Desk,
     section: Option<&RemindersSection>,
     metrics: &ReminderMetrics,
 ) -> Result<(Vec<Reminder>, bool), CallFailure> {
@@ -289,10 +281,15 @@ async fn read_due_reminders(
         ..QueueAsk::default()
     };
     loop {
-        let page = review_queue(cluster, &ask).await?;
+        let page = review_queue(&desk.cluster, &ask).await?;
         if let Some(section) = section {
             for entry in &page.entries {
-                reminders.extend(due_reminders(entry, section, now));
+                reminders.extend(due_reminders(
+                    entry,
+                    desk.due_since_arrival(entry.jurisdiction, entry.id, entry.due.0),
+                    section,
+                    now,
+                ));
             }
         }
         whole &= page.missing.is_empty();
@@ -309,26 +306,51 @@ impl Reminders {
     /// Sends the reminders that have not been sent before. If `whole` is true, `reminders` covers
     /// every jurisdiction, so the ids of sent reminders that are not in it can be forgotten.
     async fn send_new(&mut self, reminders: Vec<Reminder>, whole: bool, metrics: &ReminderMetrics) {
-        if whole {
-            let wanted: BTreeSet<_> = reminders.iter().map(|reminder| reminder.id).collect();
-            self.sent.ids.retain(|id| wanted.contains(id));
-        }
-        for reminder in reminders {
-            let id = reminder.id;
-            if self.sent.ids.contains(&id) {
+        for reminder in &reminders {
+            let request = (reminder.jurisdiction, reminder.request);
+            if self.inbox.part(request).reminders.contains(&reminder.id) {
                 continue;
             }
-            match delivered(&self.webhook, &reminder, metrics).await {
-                DeliveryOutcome::Taken => {
-                    self.sent.ids.insert(id);
-                    if let Err(error) = self.sent.save() {
-                        tracing::error!(%error, "a reminder may be sent again after a restart");
-                    }
+            if !self.unrecorded.contains(&reminder.id) {
+                match delivered(&self.webhook, reminder, metrics).await {
+                    DeliveryOutcome::Taken => {}
+                    DeliveryOutcome::Rejected => continue,
+                    DeliveryOutcome::Unanswered => return,
                 }
-                DeliveryOutcome::Rejected => {}
-                DeliveryOutcome::Unanswered => return,
+            }
+            if let Err(error) = self.record(request, reminder.id) {
+                tracing::error!(%error, "a reminder may be sent again after a restart");
             }
         }
+        if whole && let Err(error) = self.forget_others(&reminders) {
+            tracing::warn!(%error, "cannot forget the reminders that no longer apply");
+        }
+    }
+
+    fn record(&mut self, request: RequestKey, id: Digest) -> io::Result<()> {
+        self.unrecorded.insert(id);
+        self.inbox
+            .update_part(request, |part| part.reminders.extend([id]))?;
+        self.unrecorded.remove(&id);
+        self.reminded.insert(request);
+        Ok(())
+    }
+
+    /// Forgets every reminder that is not among `due`.
+    fn forget_others(&mut self, due: &[Reminder]) -> io::Result<()> {
+        let wanted: BTreeSet<Digest> = due.iter().map(|reminder| reminder.id).collect();
+        for request in &self.reminded {
+            self.inbox.update_part(*request, |part| {
+                part.reminders.retain(|id| wanted.contains(id));
+            })?;
+        }
+        self.reminded
+            .retain(|request| !self.inbox.part(*request).reminders.is_empty());
+        self.unrecorded.retain(|id| wanted.contains(id));
+        if self.unrecorded.is_empty() {
+            self.inbox.delete_old_reminders()?;
+        }
+        Ok(())
     }
 }
 

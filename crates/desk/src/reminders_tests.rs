@@ -52,11 +52,20 @@ fn entry(due_in_hours: i64, waited_hours: u64) -> QueueEntry {
     }
 }
 
+fn reminders_for(
+    due_in_hours: i64,
+    waited_hours: u64,
+    section: &RemindersSection,
+) -> Vec<Reminder> {
+    let entry = entry(due_in_hours, waited_hours);
+    due_reminders(&entry, entry.due.0, section, NOW)
+}
+
 #[test]
 fn the_closest_distance_counts_and_each_is_another_reminder() {
     let section = section(String::new(), PathBuf::new());
     let about = |due, waited| {
-        let reminders = due_reminders(&entry(due, waited), &section, NOW);
+        let reminders = reminders_for(due, waited, &section);
         let about = reminders
             .iter()
             .map(|reminder| (reminder.event.as_str(), reminder.hours));
@@ -68,7 +77,7 @@ fn the_closest_distance_counts_and_each_is_another_reminder() {
     assert_eq!(about(-1, 50), [("overdue", 0), ("waiting", 48)]);
     let ids: BTreeSet<_> = [(24, 1), (2, 1), (-1, 50)]
         .into_iter()
-        .flat_map(|(due, waited)| due_reminders(&entry(due, waited), &section, NOW))
+        .flat_map(|(due, waited)| reminders_for(due, waited, &section))
         .map(|reminder| reminder.id)
         .collect();
     assert_eq!(ids.len(), 4);
@@ -104,8 +113,11 @@ async fn a_reminder_is_signed_retried_and_sent_once() {
         families: Vec::new(),
         revocations: None,
     };
-    let begin = || Reminders::new(&section, &nobody, folder.path()).expect("a receiver's address");
-    let reminders = due_reminders(&entry(1, 1), &section, NOW);
+    let begin = || {
+        let inbox = crate::inbox::testing::open(folder.path(), 1).expect("an inbox");
+        Reminders::new(&section, &nobody, inbox).expect("a receiver's address")
+    };
+    let reminders = reminders_for(1, 1, &section);
     assert_eq!(reminders.len(), 1);
 
     let metrics = ReminderMetrics::default();
@@ -139,7 +151,7 @@ async fn a_reminder_is_signed_retried_and_sent_once() {
     }
 
     // A reminder that the receiver rejects does not block the next one.
-    let late = due_reminders(&entry(-1, 50), &section, NOW);
+    let late = reminders_for(-1, 50, &section);
     let sending = sender.send_new(late, false, &metrics);
     let receiving = async {
         receive(&listener, "400 Bad Request").await;
@@ -152,4 +164,16 @@ async fn a_reminder_is_signed_retried_and_sent_once() {
     // would wait for an answer.
     begin().send_new(reminders, true, &metrics).await;
     assert_eq!(metrics.sent.get(), 2);
+
+    // The same holds for a reminder that an earlier release has listed, even after that list is gone.
+    let old = reminders_for(24, 1, &section);
+    let list = folder.path().join("reminded");
+    std::fs::write(&list, format!("{}\n", old[0].id)).expect("written");
+    for _ in 0..2 {
+        let mut sender = begin();
+        sender.send_new(old.clone(), true, &metrics).await;
+        let part = sender.inbox.part((old[0].jurisdiction, old[0].request));
+        assert_eq!((part.reminders, list.exists()), ([old[0].id].into(), false));
+    }
+    assert_eq!((metrics.failed.get(), metrics.sent.get()), (2, 2));
 }

@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! owner           a random id, which the data folder of the desk that writes here has too
-//! <day>/state     all cases and lists, as JSON; it is written after the originals that it names
+//! <day>/state     all cases, as JSON; it is written after the originals that it names
 //! <day>/<name>    one file that an authority has sent
 //! ```
 //!
@@ -16,26 +16,24 @@ mod restore;
 mod tests;
 mod writer;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
-use bailiwick_report::yearly::RequestFacts;
 use bailiwick_service::backup_key::{PartPlace, WriterKey};
 use bailiwick_service::files;
 use bailiwick_types::{Digest, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::case::Case;
-use crate::letters_due::RequestKey;
-use crate::sent::SentReply;
+use crate::part::Part;
 
 pub use restore::DeskBackup;
 pub(crate) use writer::{BackupHealth, keep_writing};
 
 /// The newest version of [`State`]. It is the first byte of the file's plaintext, and the time of
 /// the copy follows it.
-const VERSION: u8 = 1;
+const VERSION: u8 = 2;
 const STATE: &str = "state";
 const OWNER: &str = "owner";
 /// The name of the data folder's copy of [`OWNER`].
@@ -45,10 +43,10 @@ const OWN_ID: &str = "backup-owner";
 #[derive(Serialize, Deserialize)]
 struct State {
     arrivals: BTreeMap<Digest, Case>,
-    letters: BTreeSet<RequestKey>,
-    sent: Vec<SentReply>,
+    /// The parts that belong to none of those cases.
+    #[serde(default)]
+    parts: BTreeMap<RequestId, Part>,
     book_began_at: Timestamp,
-    book: BTreeMap<RequestId, RequestFacts>,
 }
 
 /// Returns the day of a time in UTC, such as `2027-01-31`.

@@ -10,9 +10,7 @@ use bailiwick_types::{Digest, Timestamp};
 
 use super::{OWN_ID, OWNER, STATE, State, VERSION, days, newest_day, original_name, place};
 use crate::inbox::Inbox;
-use crate::letters_due::RequestKey;
-use crate::order_book::OrderBook;
-use crate::stores::Stores;
+use crate::inbox::compat::OldLists;
 use crate::{DeskConfig, custodies, inbox};
 
 /// One day's copy in a desk's backup.
@@ -54,12 +52,16 @@ impl DeskBackup {
             "{} has format version {version}, but this program reads only versions up to {VERSION}",
             path.display()
         );
+        let mut state: State = serde_json::from_slice(json)?;
+        if version == 1 {
+            state.parts = serde_json::from_slice::<OldLists>(json)?.into_parts();
+        }
         Ok(Self {
             folder: folder.to_owned(),
             key,
             days,
             taken_at: Timestamp(u64::from_be_bytes(time)),
-            state: serde_json::from_slice(json)?,
+            state,
         })
     }
 
@@ -101,63 +103,31 @@ impl DeskBackup {
     ///
     /// # Errors
     /// Fails if the desk is running, or if its keys or its data folder cannot be used.
-    pub fn restore(&self, config: &DeskConfig, now: Timestamp) -> anyhow::Result<usize> {
+    pub fn restore(&self, config: &DeskConfig) -> anyhow::Result<usize> {
         service::prepare_data(&config.data)?;
         let _lock = DataLock::take(&config.data)?;
-        self.restore_into(&config.data, inbox(config, &custodies(config)?)?, now)
+        self.restore_into(&config.data, inbox(config, &custodies(config)?)?)
     }
 
-    pub(super) fn restore_into(
-        &self,
-        data: &Path,
-        inbox: Inbox,
-        now: Timestamp,
-    ) -> anyhow::Result<usize> {
-        self.restore_book(data, now)?;
-        let stores = Stores::open(data, inbox, now)?;
-        self.restore_lists(&stores)?;
+    pub(super) fn restore_into(&self, data: &Path, mut inbox: Inbox) -> anyhow::Result<usize> {
+        for (request, part) in &self.state.parts {
+            // For a case that the desk still has, its own part is newer than the backup's.
+            if inbox.entered_from(*request).is_empty() {
+                inbox.merge_part(*request, part)?;
+            }
+        }
         let mut added = 0;
         for (id, arrival) in &self.state.arrivals {
             let mut arrival = arrival.clone();
             arrival.hold_for_check(self.taken_at);
-            let is_added = stores
-                .inbox
-                .add_missing(*id, &arrival, |file| self.original(*id, file))?;
+            let is_added = inbox.add_missing(*id, &arrival, |file| self.original(*id, file))?;
             added += usize::from(is_added);
         }
+        // The desk reads the requests since the backup from the vaults, so its figures are complete again.
+        inbox.set_began_at(inbox.began_at.min(self.state.book_began_at))?;
         if let Some(owner) = files::optional(std::fs::read(self.folder.join(OWNER)))? {
             files::replace(&data.join(OWN_ID), &owner)?;
         }
         Ok(added)
-    }
-
-    /// The desk reads the requests since the backup from the vaults, so the book is complete again.
-    fn restore_book(&self, data: &Path, now: Timestamp) -> anyhow::Result<()> {
-        let mut book = OrderBook::open(data, now)?;
-        book.began_at = book.began_at.min(self.state.book_began_at);
-        Ok(book.change(now, |requests| {
-            for (id, facts) in &self.state.book {
-                requests.entry(*id).or_insert_with(|| facts.clone());
-            }
-        })?)
-    }
-
-    /// For a case that the desk still has, its own lists are newer than the backup's.
-    fn restore_lists(&self, stores: &Stores) -> anyhow::Result<()> {
-        let is_lost = |request: &RequestKey| {
-            stores.inbox.of_request(request.0, request.1).is_none()
-                && stores.sent.get(*request).is_none()
-                && !stores.letters.has(request.0, request.1)
-        };
-        let letters = self.state.letters.iter().copied().filter(is_lost).collect();
-        let sent: Vec<_> = self
-            .state
-            .sent
-            .iter()
-            .filter(|(request, _)| is_lost(request))
-            .cloned()
-            .collect();
-        stores.letters.add_missing(letters)?;
-        Ok(stores.sent.add_missing(sent)?)
     }
 }

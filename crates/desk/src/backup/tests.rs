@@ -1,19 +1,18 @@
 //! Writes backups of a desk, loses its data, and restores them.
 
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_envelope::sha256;
 use bailiwick_service::backup_key::{self, BackupKey};
-use bailiwick_threshold::DecapsulationKey;
 use tempfile::TempDir;
 
 use super::writer::Writer;
 use super::*;
 use crate::config::DeskBackupSection;
 use crate::inbox::Inbox;
-use crate::stores::Stores;
-use crate::stores::tests::{MONDAY, enter, open};
+use crate::inbox::testing::{MONDAY, enter, open, open_at};
 
 const DAY: Duration = Duration::from_secs(86_400);
 
@@ -34,14 +33,14 @@ impl Site {
         self.0.path().join(name)
     }
 
-    fn writer(&self, data: &str, stores: &Stores) -> Writer {
+    fn writer(&self, data: &str, inbox: &Arc<Inbox>) -> Writer {
         let section = DeskBackupSection {
             key: self.path("desk.writer"),
             folder: self.path("backup"),
             every_seconds: 60,
             keep_days: 2,
         };
-        Writer::new(section, self.path(data), stores.clone())
+        Writer::new(section, self.path(data), inbox.clone())
     }
 
     fn backup(&self, now: Timestamp) -> anyhow::Result<DeskBackup> {
@@ -50,10 +49,9 @@ impl Site {
     }
 
     fn restore(&self, data: &str, key: u8) -> anyhow::Result<usize> {
-        let keys = vec![DecapsulationKey::from_bytes(&[key; 32])];
-        let inbox = Inbox::open(&self.path(data), keys, u64::MAX)?;
         let now = MONDAY.plus(DAY);
-        self.backup(now)?.restore_into(&self.path(data), inbox, now)
+        let inbox = open_at(&self.path(data), key, now)?;
+        self.backup(now)?.restore_into(&self.path(data), inbox)
     }
 }
 
@@ -65,13 +63,16 @@ fn a_desk_with_other_keys_gets_every_case_and_duty_back() -> anyhow::Result<()> 
     let (_, answered) = enter(&old, 1, true)?;
     writer.update(MONDAY)?;
     let (case, due) = enter(&old, 2, false)?;
+    let (expired, lone) = enter(&old, 3, false)?;
+    old.remove(expired)?;
     writer.update(MONDAY)?;
     for file in files::entries(&site.path("backup").join(day_of(MONDAY)))? {
         assert!(!String::from_utf8_lossy(&std::fs::read(file)?).contains("order"));
     }
 
     // The new desk is started too early, and must leave the backup alone.
-    let early = open(&site.path("new"), 2)?;
+    let early = Arc::new(open_at(&site.path("new"), 2, MONDAY.plus(DAY))?);
+    early.note_due(answered)?;
     let refused = site
         .writer("new", &early)
         .update(MONDAY)
@@ -80,16 +81,16 @@ fn a_desk_with_other_keys_gets_every_case_and_duty_back() -> anyhow::Result<()> 
 
     assert_eq!((site.restore("new", 2)?, site.restore("new", 2)?), (2, 0));
     let new = open(&site.path("new"), 2)?;
-    assert_eq!(new.letters.all(), [due].into());
-    assert_eq!(new.sent.get(answered), old.sent.get(answered));
-    assert_eq!(*new.order_book.lock(), *old.order_book.lock());
-    assert_eq!(new.inbox.file(case, &sha256(b"order 2"))?, b"order 2");
+    assert_eq!(new.due_replies(), [due, lone].into());
+    for request in [answered, due, lone] {
+        assert_eq!(new.part(request), old.part(request));
+    }
     assert_eq!(
-        new.inbox
-            .measure(|case| case.restored_from == Some(MONDAY))
-            .0,
-        2
+        (new.complete_since(MONDAY.plus(DAY)), new.snapshot().1.len()),
+        (MONDAY, 1)
     );
+    assert_eq!(new.file(case, &sha256(b"order 2"))?, b"order 2");
+    assert_eq!(new.measure(|case| case.restored_from == Some(MONDAY)).0, 2);
     site.writer("new", &new).update(MONDAY)
 }
 
@@ -101,7 +102,7 @@ fn a_restore_mends_damage_and_keeps_newer_work() -> anyhow::Result<()> {
     let (sound, settled) = enter(&old, 2, false)?;
     let mut writer = site.writer("old", &old);
     writer.update(MONDAY)?;
-    old.letters.settle(settled.0, settled.1)?;
+    old.settle(settled)?;
     std::fs::write(site.path(&format!("old/inbox/{sound}/0")), "?")?;
     let refused = writer
         .update(MONDAY.plus(DAY))
@@ -111,16 +112,8 @@ fn a_restore_mends_damage_and_keeps_newer_work() -> anyhow::Result<()> {
 
     assert_eq!(site.restore("old", 1)?, 1);
     let mended = open(&site.path("old"), 1)?;
-    assert_eq!(
-        (mended.inbox.unreadable, mended.letters.all().len()),
-        (0, 1)
-    );
-    let is_held = |id| {
-        mended
-            .inbox
-            .get(id)
-            .map(|case| case.restored_from.is_some())
-    };
+    assert_eq!((mended.unreadable, mended.due_replies().len()), (0, 1));
+    let is_held = |id| mended.get(id).map(|case| case.restored_from.is_some());
     assert_eq!([damaged, sound].map(is_held), [Some(true), Some(false)]);
 
     std::fs::remove_dir_all(site.path("backup").join(day_of(MONDAY)))?;

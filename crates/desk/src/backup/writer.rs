@@ -12,7 +12,7 @@ use bailiwick_types::{Digest, Timestamp};
 
 use super::{OWN_ID, OWNER, STATE, State, VERSION, day_of, days, newest_day, original_name, place};
 use crate::config::DeskBackupSection;
-use crate::stores::Stores;
+use crate::inbox::Inbox;
 
 const DAY: Duration = Duration::from_secs(86_400);
 /// How long one update may take. The first of a day copies the whole inbox.
@@ -43,7 +43,7 @@ impl BackupHealth {
 pub(super) struct Writer {
     section: DeskBackupSection,
     data: PathBuf,
-    stores: Stores,
+    inbox: Arc<Inbox>,
     /// The day and the digest of the last state that was written with all its originals.
     written: Option<(String, Digest)>,
 }
@@ -52,11 +52,11 @@ pub(super) struct Writer {
 pub(crate) async fn keep_writing(
     section: DeskBackupSection,
     data: PathBuf,
-    stores: Stores,
+    inbox: Arc<Inbox>,
     health: Arc<Mutex<BackupHealth>>,
 ) {
     let pause = Duration::from_secs(section.every_seconds.into());
-    let mut writer = Writer::new(section, data, stores);
+    let mut writer = Writer::new(section, data, inbox);
     let lock = || health.lock().unwrap_or_else(PoisonError::into_inner);
     loop {
         lock().busy_since = Some(Instant::now());
@@ -78,11 +78,11 @@ pub(crate) async fn keep_writing(
 }
 
 impl Writer {
-    pub(super) fn new(section: DeskBackupSection, data: PathBuf, stores: Stores) -> Self {
+    pub(super) fn new(section: DeskBackupSection, data: PathBuf, inbox: Arc<Inbox>) -> Self {
         Self {
             section,
             data,
-            stores,
+            inbox,
             written: None,
         }
     }
@@ -154,24 +154,18 @@ impl Writer {
         Ok(())
     }
 
-    /// A reply is noted as sent before its letter is settled, so this order misses neither.
     fn read_state(&self) -> State {
-        let stores = &self.stores;
-        let arrivals = stores.inbox.select(|_| true).into_iter().collect();
-        let letters = stores.letters.all();
-        let sent = stores.sent.all();
+        let (arrivals, parts) = self.inbox.snapshot();
         State {
             arrivals,
-            letters,
-            sent,
-            book_began_at: stores.order_book.began_at,
-            book: stores.order_book.lock().clone(),
+            parts,
+            book_began_at: self.inbox.began_at,
         }
     }
 
     /// Adds the originals that `copy` lacks. Returns the number of those that cannot be read.
     fn copy_originals(&self, key: &WriterKey, state: &State, copy: &Path) -> anyhow::Result<usize> {
-        let inbox = &self.stores.inbox;
+        let inbox = &self.inbox;
         let mut unreadable = 0;
         for (id, arrival) in &state.arrivals {
             for file in &arrival.files {

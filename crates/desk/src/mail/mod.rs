@@ -30,10 +30,8 @@ use bailiwick_casework::mail::{Delivery, MailKind, SentMail};
 use bailiwick_types::{Digest, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::case::Case;
+use super::case::{Case, RequestKey};
 use super::inbox::Inbox;
-use super::letters_due::{LettersDue, RequestKey};
-use super::sent::SentReplies;
 
 /// How long the mail service may be silent. It calls every few seconds, unless `sendmail` keeps it
 /// waiting for up to a minute.
@@ -124,8 +122,6 @@ impl Case {
 /// The desk's correspondence. Its methods block on the disk.
 pub(super) struct Mailroom {
     inbox: Arc<Inbox>,
-    letters: Arc<LettersDue>,
-    sent: Arc<SentReplies>,
     state: Mutex<State>,
     /// The time of the mail service's last call, and the faults that it reported.
     last_report: Mutex<(Instant, Vec<String>)>,
@@ -147,11 +143,9 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 impl Mailroom {
-    pub(super) fn new(inbox: Arc<Inbox>, letters: Arc<LettersDue>, sent: Arc<SentReplies>) -> Self {
+    pub(super) fn new(inbox: Arc<Inbox>) -> Self {
         Self {
             inbox,
-            letters,
-            sent,
             state: Mutex::default(),
             last_report: Mutex::new((Instant::now(), Vec::new())),
         }

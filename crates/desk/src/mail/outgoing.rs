@@ -13,6 +13,7 @@ use bailiwick_types::{Digest, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::{Dispatch, MailRecord, Mailroom, lock};
+use crate::part::Part;
 use crate::texts::outgoing as text;
 use crate::user_notice::restored::unchecked;
 
@@ -224,14 +225,13 @@ impl Mailroom {
                 .any(|it| it.is_delivered() && it.completes.iter().any(|(key, _)| *key == request));
             match delivery {
                 Delivery::Sent | Delivery::Confirmed if !own.is_delivered() => {
-                    if let Some(by) = own.mail.by.as_ref().filter(|_| is_reply) {
-                        self.sent.note(request, by, now)?;
+                    match own.mail.by.as_ref().filter(|_| is_reply) {
+                        Some(by) => self.inbox.note_sent(request, by, now)?,
+                        None => self.inbox.settle(request)?,
                     }
-                    self.letters.settle(request.0, request.1)?;
                 }
                 Delivery::Bounced if !is_answered_otherwise => {
-                    self.letters.note(request.0, request.1)?;
-                    self.sent.forget(request)?;
+                    self.inbox.update_part(request, Part::note_bounce)?;
                 }
                 _ => {}
             }

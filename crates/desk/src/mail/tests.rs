@@ -28,9 +28,7 @@ fn register() -> Register {
 fn open(data: &TempDir) -> Mailroom {
     let keys = vec![DecapsulationKey::from_bytes(&[1; 32])];
     let inbox = Inbox::open(data.path(), keys, INBOX_BYTES).expect("an inbox");
-    let letters = LettersDue::open(data.path()).expect("a disk");
-    let sent = SentReplies::open(data.path()).expect("a disk");
-    Mailroom::new(inbox.into(), letters.into(), sent.into())
+    Mailroom::new(inbox.into())
 }
 
 fn from(address: &str) -> Incoming {
@@ -100,13 +98,13 @@ fn post_answer(room: &Mailroom, arrival: Digest, number: u8) -> io::Result<bool>
 fn case(room: &Mailroom) -> Digest {
     let arrival = deliver(room, &from(COURT));
     send_all(room);
-    room.letters.note(request().0, request().1).expect("a disk");
+    room.inbox.note_due(request()).expect("a disk");
     arrival
 }
 
 fn is_answered(room: &Mailroom) -> bool {
-    let is_due = room.letters.has(request().0, request().1);
-    assert_eq!(room.sent.get(request()).is_none(), is_due);
+    let is_due = room.inbox.is_due(request());
+    assert_eq!(room.inbox.sent(request()).is_none(), is_due);
     !is_due
 }
 
@@ -145,10 +143,10 @@ fn an_order_is_one_arrival_with_one_acknowledgement_across_restarts() -> io::Res
 #[test]
 fn a_restored_case_sends_no_answer_until_it_is_checked() -> io::Result<()> {
     let data = tempfile::tempdir()?;
-    let stores = crate::stores::tests::open(data.path(), 1)?;
-    let (case, _) = crate::stores::tests::enter(&stores, 7, false)?;
-    let (second_copy, _) = crate::stores::tests::enter(&stores, 8, false)?;
-    let room = Mailroom::new(stores.inbox, stores.letters, stores.sent);
+    let inbox = crate::inbox::testing::open(data.path(), 1)?;
+    let (case, _) = crate::inbox::testing::enter(&inbox, 7, false)?;
+    let (second_copy, _) = crate::inbox::testing::enter(&inbox, 8, false)?;
+    let room = Mailroom::new(inbox);
     room.inbox
         .update(case, |case| case.hold_for_check(MONDAY))?;
     assert!(!post_answer(&room, case, 1)? && !post_answer(&room, second_copy, 1)?);

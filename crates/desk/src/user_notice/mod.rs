@@ -231,10 +231,9 @@ impl Desk {
 
     /// Returns the end of a request's extended secrecy, unless that has passed.
     fn extension_of(&self, of: OfRequest) -> Option<Timestamp> {
-        let own = self
-            .inbox
-            .collect(|id, arrival| has_request(arrival, of).then_some(id));
-        own.into_iter()
+        self.inbox
+            .entered_from(of.request)
+            .into_iter()
             .filter_map(|id| self.inbox.extended_until(id))
             .max()
             .filter(|end| clock::now() < *end)

@@ -91,14 +91,14 @@ mod tests {
 
     use super::super::findings::{Disclosure, Findings, Users};
     use super::*;
-    use crate::stores::tests::{MONDAY, enter, open};
+    use crate::inbox::testing::{MONDAY, enter, open};
 
     #[test]
     fn a_restored_case_tells_nobody_and_shortens_no_secrecy() -> anyhow::Result<()> {
         let data = tempfile::tempdir()?;
-        let stores = open(data.path(), 1)?;
-        let (id, (jurisdiction, request)) = enter(&stores, 1, true)?;
-        let mut case = stores.inbox.get(id).expect("the case");
+        let inbox = open(data.path(), 1)?;
+        let (id, (jurisdiction, request)) = enter(&inbox, 1, true)?;
+        let mut case = inbox.get(id).expect("the case");
         let mut findings = Findings {
             entries: 1,
             is_over: true,

@@ -48,7 +48,7 @@ pub(super) fn run(options: &RestoreDeskOptions, output: Output) -> Result<(), Fa
     if let Some(path) = options.config.as_ref().filter(|_| !options.dry_run) {
         let config = DeskConfig::load(path).for_file(path)?;
         let restored = keeping_owner(&config.data, || {
-            backup.restore(&config, clock::now()).or_refused(
+            backup.restore(&config).or_refused(
                 "the desk was not restored",
                 "stop the desk, fix the cause, and run the command again",
             )

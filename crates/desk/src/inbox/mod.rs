@@ -1,32 +1,46 @@
-//! Stores the desk's inbox on disk. Each arrival has its files, the clerk's notes, and the orders
-//! that were entered from it.
+//! The one store of the desk's cases.
 //!
 //! ```text
-//! inbox/<arrival>/case      the arrival, as JSON
-//! inbox/<arrival>/<number>  each of its files
-//! inbox/<arrival>/<id>      the attachment of an e-mail that waits to be sent
-//! inbox/<arrival>/unwanted  a mark that stands while the arrival is being added or deleted
+//! inbox-header              the format's version, and the number of cases
+//! inbox/<case>/case         the case, as JSON
+//! inbox/<case>/<number>     each of its files
+//! inbox/<case>/<id>         the attachment of an e-mail that waits to be sent
+//! inbox/<case>/unwanted     a mark that stands while the case is being added or deleted
+//! inbox/parts/DE-<request>  a part whose case has been deleted, or was entered elsewhere
+//! <name>.damaged-<hash>     a report of damage, which stays until an operator deletes it
 //! ```
 //!
-//! Everything is encrypted, so a copy of the data folder alone reveals no order. The module
-//! `inbox_keys` provides the keys.
+//! A case's files are encrypted and authenticated, so a copy of the data folder alone reveals no
+//! order. The module `inbox_keys` provides the keys. The header and the lone parts have checksums.
 
-use std::collections::BTreeMap;
+mod checked;
+pub(super) mod compat;
+mod contents;
+mod load;
+mod parts;
+#[cfg(test)]
+pub(super) mod testing;
+#[cfg(test)]
+mod tests;
+
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
+use axum::http::StatusCode;
 use bailiwick_api::desk::ArrivalNotes;
 use bailiwick_envelope::sha256;
 use bailiwick_service::files;
+use bailiwick_service::http::Problem;
 use bailiwick_threshold::{DecapsulationKey, hpke};
 use bailiwick_types::limits::ORDER_BYTES;
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 
 use super::case::{Case, EnteredOrder};
 use super::mail::MailRecord;
+use contents::Contents;
 
 const CASE: &str = "case";
 /// The mark without which the desk never deletes the files of an arrival that lacks its `case`.
@@ -34,13 +48,14 @@ const UNWANTED: &str = "unwanted";
 /// The room that an arrival takes in addition to its files, for the clerk's notes and the orders.
 const CASE_BYTES: u64 = 2 * ORDER_BYTES as u64;
 
-/// All of the desk's arrivals. Their files stay on disk, and are read on demand.
+/// All of the desk's cases. Their files stay on disk, and are read on demand.
 pub(super) struct Inbox {
+    data: PathBuf,
     folder: PathBuf,
     /// The inbox's keys. The first encrypts new data. The others decrypt data that was written
     /// before the desk's keys changed.
     keys: ArcSwap<Vec<DecapsulationKey>>,
-    arrivals: Mutex<BTreeMap<Digest, Case>>,
+    contents: Mutex<Contents>,
     /// The maximum size of all arrivals, including closed ones that are still kept.
     pub(super) max_bytes: u64,
     /// A mutex that is locked while an arrival is added, so that two arrivals cannot both claim the
@@ -48,67 +63,19 @@ pub(super) struct Inbox {
     adding: Mutex<()>,
     /// The number of arrivals that could not be read at startup. Their files are left untouched.
     pub(super) unreadable: usize,
+    /// Whether some of those are missing from `contents`, and not only lack an original.
+    has_hidden_cases: bool,
+    /// The time since which each request has had a line for the yearly sheet.
+    pub(super) began_at: Timestamp,
 }
 
-/// Returns whether an arrival's folder is marked for deletion, or has no original to lose.
-fn is_unwanted(folder: &Path) -> bool {
-    folder.join(UNWANTED).exists()
-        || std::fs::read_dir(folder).is_ok_and(|mut files| files.next().is_none())
+/// Returns the error for a call whose change could not be saved.
+pub(super) fn not_saved(error: io::Error) -> Problem {
+    let reason = format!("the desk cannot save the change, so repeat it later: {error}");
+    Problem::new(StatusCode::SERVICE_UNAVAILABLE, "arrival", "disk", &reason)
 }
 
 impl Inbox {
-    /// Reads the inbox of a data folder. It will accept new arrivals up to a total of `max_bytes`.
-    pub(super) fn open(
-        data: &Path,
-        keys: Vec<DecapsulationKey>,
-        max_bytes: u64,
-    ) -> io::Result<Self> {
-        let mut inbox = Self {
-            folder: data.join("inbox"),
-            keys: ArcSwap::from_pointee(keys),
-            arrivals: Mutex::default(),
-            max_bytes,
-            adding: Mutex::default(),
-            unreadable: 0,
-        };
-        let entries = match std::fs::read_dir(&inbox.folder) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(inbox),
-            entries => entries?,
-        };
-        for entry in entries {
-            let entry = entry?;
-            let Some(id) = entry
-                .file_name()
-                .to_str()
-                .and_then(|name| name.parse().ok())
-            else {
-                continue;
-            };
-            match inbox
-                .read(id, CASE)
-                .and_then(|json| Ok(serde_json::from_slice::<Case>(&json)?))
-            {
-                Ok(mut arrival) => {
-                    inbox.remove_file(id, UNWANTED)?;
-                    arrival.bytes = inbox.size(id, arrival.files.len());
-                    // The files are never encrypted again, so they can have an older key.
-                    if !arrival.files.is_empty() && inbox.read(id, "0").is_err() {
-                        inbox.unreadable += 1;
-                    }
-                    inbox.lock().insert(id, arrival);
-                }
-                // The desk stopped while it was adding or deleting this arrival.
-                Err(error)
-                    if error.kind() == io::ErrorKind::NotFound && is_unwanted(&entry.path()) =>
-                {
-                    std::fs::remove_dir_all(entry.path())?;
-                }
-                Err(_) => inbox.unreadable += 1,
-            }
-        }
-        Ok(inbox)
-    }
-
     pub(super) fn keys(&self) -> Arc<Vec<DecapsulationKey>> {
         self.keys.load_full()
     }
@@ -118,8 +85,25 @@ impl Inbox {
         self.keys.store(keys.into());
     }
 
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<Digest, Case>> {
-        self.arrivals.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> MutexGuard<'_, Contents> {
+        self.contents.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Writes a case to disk, and then puts it into `contents`.
+    fn store(&self, contents: &mut Contents, id: Digest, case: Case) -> io::Result<()> {
+        self.write(id, CASE, &serde_json::to_vec(&case)?)?;
+        contents.insert(id, case);
+        Ok(())
+    }
+
+    /// Adds a case whose originals have been written.
+    fn store_new(&self, id: Digest, case: Case) -> io::Result<()> {
+        // The sender may delete its copy now, so the case's own folder must survive a power cut.
+        files::sync_folder(&self.folder)?;
+        let mut contents = self.lock();
+        self.store(&mut contents, id, case)?;
+        self.note_growth(&contents);
+        self.remove_file(id, UNWANTED)
     }
 
     /// Stores files as a new arrival. If the same files are sent again, in any order, this reopens
@@ -181,7 +165,6 @@ impl Inbox {
         if used + needed as u64 + CASE_BYTES > self.max_bytes {
             return Ok(false);
         }
-        files::create_private_folder(&self.folder)?;
         files::create_private_folder(&self.folder.join(id.to_string()))?;
         self.mark_unwanted(id)?;
         for (number, file) in contents.iter().enumerate() {
@@ -199,11 +182,7 @@ impl Inbox {
             bytes: needed as u64,
             ..Case::default()
         };
-        self.write(id, CASE, &serde_json::to_vec(&arrival)?)?;
-        self.remove_file(id, UNWANTED)?;
-        // The sender may delete its copy now, so the arrival's own folder must survive a power cut.
-        files::sync_folder(&self.folder)?;
-        self.lock().insert(id, arrival);
+        self.store_new(id, arrival)?;
         Ok(true)
     }
 
@@ -227,15 +206,20 @@ impl Inbox {
         if self.get(id).is_some() {
             return Ok(false);
         }
-        self.write(id, CASE, &serde_json::to_vec(arrival)?)?;
-        files::sync_folder(&self.folder)?;
-        self.lock().insert(id, arrival.clone());
+        // The desk may have learnt of the same requests from the vaults in the meantime.
+        let mut case = arrival.clone();
+        for (request, part) in std::mem::take(&mut case.parts) {
+            self.merge_part(request, &part)?;
+        }
+        self.store_new(id, case)?;
+        self.gather(arrival.request_keys())?;
         Ok(true)
     }
 
     /// Returns the number of the arrivals that match a condition, and the room that they take.
     pub(super) fn measure(&self, is_wanted: impl Fn(&Case) -> bool) -> (usize, u64) {
         self.lock()
+            .cases()
             .values()
             .filter(|arrival| is_wanted(arrival))
             .fold((0, 0), |(count, bytes), arrival| {
@@ -243,20 +227,13 @@ impl Inbox {
             })
     }
 
-    /// Returns the size on disk of an arrival that has `files` files.
-    fn size(&self, id: Digest, files: usize) -> u64 {
-        (0..files)
-            .filter_map(|number| self.folder.join(format!("{id}/{number}")).metadata().ok())
-            .map(|file| file.len())
-            .sum()
-    }
-
     pub(super) fn get(&self, id: Digest) -> Option<Case> {
-        self.lock().get(&id).cloned()
+        self.lock().cases().get(&id).cloned()
     }
 
     pub(super) fn select(&self, is_wanted: impl Fn(&Case) -> bool) -> Vec<(Digest, Case)> {
         self.lock()
+            .cases()
             .iter()
             .filter(|(_, arrival)| is_wanted(arrival))
             .map(|(id, arrival)| (*id, arrival.clone()))
@@ -266,6 +243,7 @@ impl Inbox {
     /// Collects a value from each arrival that has one, without copying the arrivals.
     pub(super) fn collect<T>(&self, value: impl Fn(Digest, &Case) -> Option<T>) -> Vec<T> {
         self.lock()
+            .cases()
             .iter()
             .filter_map(|(id, arrival)| value(*id, arrival))
             .collect()
@@ -277,23 +255,28 @@ impl Inbox {
         jurisdiction: Jurisdiction,
         request: RequestId,
     ) -> Option<(Digest, Case, EnteredOrder)> {
-        let is_it =
-            |entry: &&EnteredOrder| entry.jurisdiction == jurisdiction && entry.request == request;
-        self.lock().iter().find_map(|(id, arrival)| {
-            let entry = arrival.entries.iter().find(is_it)?;
-            Some((*id, arrival.clone(), entry.clone()))
-        })
+        let contents = self.lock();
+        let id = contents.entered_from(request).next()?;
+        let case = contents.cases().get(&id)?;
+        let entry = case
+            .entries
+            .iter()
+            .find(|entry| entry.jurisdiction == jurisdiction && entry.request == request)?;
+        Some((id, case.clone(), entry.clone()))
+    }
+
+    /// Returns all cases from which a request was entered. An order can arrive twice.
+    pub(super) fn entered_from(&self, request: RequestId) -> Vec<Digest> {
+        self.lock().entered_from(request).collect()
     }
 
     /// Changes an arrival, and writes the change to disk before applying it in memory.
     pub(super) fn update(&self, id: Digest, change: impl FnOnce(&mut Case)) -> io::Result<()> {
-        let mut arrivals = self.lock();
-        let known = arrivals.get_mut(&id).ok_or(io::ErrorKind::NotFound)?;
+        let mut contents = self.lock();
+        let known = contents.cases().get(&id).ok_or(io::ErrorKind::NotFound)?;
         let mut changed = known.clone();
         change(&mut changed);
-        self.write(id, CASE, &serde_json::to_vec(&changed)?)?;
-        *known = changed;
-        Ok(())
+        self.store(&mut contents, id, changed)
     }
 
     /// Reads the arrival's file that has this SHA-256.
@@ -309,18 +292,23 @@ impl Inbox {
     pub(super) fn forget_closed(&self, kept: Duration, now: Timestamp) -> io::Result<()> {
         for (id, arrival) in self.select(|arrival| arrival.has_expired(kept, now)) {
             let case = arrival.mail.reply_to.filter(|_| arrival.mail.is_aside);
-            if !case.is_some_and(|case| self.lock().contains_key(&case)) {
+            if !case.is_some_and(|case| self.lock().cases().contains_key(&case)) {
                 self.remove(id)?;
             }
         }
-        Ok(())
+        self.forget_old_parts(now)
     }
 
+    /// Deletes a case, except for its parts.
     pub(super) fn remove(&self, id: Digest) -> io::Result<()> {
+        let mut contents = self.lock();
+        self.detach_parts(&mut contents, id)?;
+        self.write_header(contents.count().saturating_sub(1))?;
         // After these two steps, the next start deletes the rest.
         self.mark_unwanted(id)?;
         self.remove_file(id, CASE)?;
-        self.lock().remove(&id);
+        contents.remove(id);
+        drop(contents);
         let folder = self.folder.join(id.to_string());
         for entry in std::fs::read_dir(&folder)? {
             let entry = entry?;
@@ -366,116 +354,5 @@ impl Inbox {
             .find_map(|key| hpke::open(key, place.as_bytes(), &sealed).ok())
             .map(|opened| opened.to_vec())
             .ok_or_else(|| io::Error::other("none of the inbox's keys opens it"))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const KEPT_AFTER_CLOSING: Duration = Duration::from_secs(30 * 24 * 3600);
-    const MONDAY: Timestamp = Timestamp(1_800_000_000_000_000);
-
-    fn open(data: &Path, seeds: &[u8]) -> Inbox {
-        let keys = seeds
-            .iter()
-            .map(|seed| DecapsulationKey::from_bytes(&[*seed; 32]));
-        Inbox::open(data, keys.collect(), 3 * CASE_BYTES).expect("an inbox")
-    }
-
-    fn add(inbox: &Inbox, file: &[u8]) -> Option<Digest> {
-        inbox
-            .add(String::new(), MONDAY, &[file.to_vec()])
-            .expect("a disk")
-    }
-
-    #[test]
-    fn closed_arrivals_take_room_until_they_are_deleted() -> io::Result<()> {
-        let data = tempfile::tempdir()?;
-        let scan = vec![7; CASE_BYTES as usize];
-        let inbox = open(data.path(), &[1]);
-        let id = add(&inbox, &scan).expect("room");
-        inbox.update(id, |arrival| arrival.closed_at = Some(MONDAY))?;
-        assert_eq!(add(&inbox, b"another"), None);
-
-        let inbox = open(data.path(), &[1]);
-        assert_eq!(add(&inbox, b"another"), None, "after a restart");
-        assert_eq!(add(&inbox, &scan), Some(id), "known files need no room");
-        inbox.update(id, |arrival| arrival.closed_at = Some(MONDAY))?;
-        inbox.forget_closed(KEPT_AFTER_CLOSING, MONDAY.plus(KEPT_AFTER_CLOSING))?;
-        assert!(add(&inbox, b"another").is_some());
-        Ok(())
-    }
-
-    #[test]
-    fn an_arrival_survives_a_restart_and_is_unreadable_without_the_key() -> io::Result<()> {
-        let data = tempfile::tempdir()?;
-        let files = [b"account-4711".to_vec(), b"a map".to_vec()];
-        let id = open(data.path(), &[1])
-            .add("account-4711".to_owned(), MONDAY, &files)?
-            .expect("room");
-        for entry in std::fs::read_dir(data.path().join(format!("inbox/{id}")))? {
-            let stored = std::fs::read(entry?.path())?;
-            assert!(!String::from_utf8_lossy(&stored).contains("account-4711"));
-        }
-        let stranger = open(data.path(), &[2]);
-        assert!(stranger.get(id).is_none() && stranger.unreadable == 1);
-
-        let inbox = open(data.path(), &[2, 1]);
-        assert_eq!(inbox.file(id, &sha256(&files[1]))?, files[1]);
-        let swapped = [files[1].clone(), files[0].clone()];
-        assert_eq!(
-            inbox.add(String::new(), MONDAY.plus(KEPT_AFTER_CLOSING), &swapped)?,
-            Some(id)
-        );
-        assert_eq!(
-            inbox.get(id).map(|arrival| arrival.received_at),
-            Some(MONDAY)
-        );
-        Ok(())
-    }
-
-    #[test]
-    fn originals_stay_when_their_case_file_is_lost() -> io::Result<()> {
-        let data = tempfile::tempdir()?;
-        let inbox = open(data.path(), &[1]);
-        let [lost, half_deleted] = [b"one", b"two"].map(|file| add(&inbox, file).expect("room"));
-        inbox.mark_unwanted(half_deleted)?;
-        for id in [lost, half_deleted] {
-            inbox.remove_file(id, CASE)?;
-        }
-        let inbox = open(data.path(), &[1]);
-        assert_eq!(
-            (inbox.read(lost, "0")?, inbox.unreadable),
-            (b"one".to_vec(), 1)
-        );
-        assert!(inbox.read(half_deleted, "0").is_err());
-        Ok(())
-    }
-
-    #[test]
-    fn an_earlier_time_of_arrival_corrects_a_waiting_arrival() -> io::Result<()> {
-        let data = tempfile::tempdir()?;
-        let inbox = open(data.path(), &[1]);
-        let id = add(&inbox, b"one").expect("room");
-        let earlier = Timestamp(MONDAY.0 - 1);
-        inbox.add(String::new(), earlier, &[b"one".to_vec()])?;
-        assert_eq!(inbox.get(id).expect("an arrival").received_at, earlier);
-        Ok(())
-    }
-
-    #[test]
-    fn only_an_arrival_that_was_closed_a_month_ago_is_deleted() -> io::Result<()> {
-        let data = tempfile::tempdir()?;
-        let inbox = open(data.path(), &[1]);
-        let waiting = add(&inbox, b"one").expect("room");
-        let closed = add(&inbox, b"two").expect("room");
-        inbox.update(closed, |arrival| arrival.closed_at = Some(MONDAY))?;
-        inbox.forget_closed(KEPT_AFTER_CLOSING, MONDAY.plus(KEPT_AFTER_CLOSING / 2))?;
-        assert!(inbox.get(closed).is_some());
-        inbox.forget_closed(KEPT_AFTER_CLOSING, MONDAY.plus(KEPT_AFTER_CLOSING))?;
-        let inbox = open(data.path(), &[1]);
-        assert!(inbox.get(closed).is_none() && inbox.get(waiting).is_some());
-        Ok(())
     }
 }

@@ -1,0 +1,95 @@
+//! What the desk knows about one request of a case, apart from its order. A part names no user,
+//! authority or reference, so it can outlive its case for the yearly sheet.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use bailiwick_report::yearly::RequestFacts;
+use bailiwick_types::{Digest, Jurisdiction, Name, Quarter, Timestamp};
+use serde::{Deserialize, Serialize};
+
+/// The number of past years for which the yearly sheet can be built.
+pub(super) const PAST_YEARS: u32 = 3;
+/// How long the desk remembers who sent a reply. Vaults delete most requests 400 days after their end.
+pub(super) const SENDER_KEPT: Duration = Duration::from_secs(2 * 365 * 24 * 3600);
+
+/// One request of a case.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Part {
+    pub(super) jurisdiction: Jurisdiction,
+    /// Whether the authority still needs an answer or a letter. Vaults do not know this.
+    pub(super) is_due: bool,
+    /// When the answer or the letter was sent, and by whom.
+    pub(super) sent: Option<(Timestamp, Name)>,
+    /// The ids of the reminders that the webhook has accepted, for as long as they apply.
+    pub(super) reminders: BTreeSet<Digest>,
+    /// The request's line for the yearly sheet.
+    pub(super) facts: Option<RequestFacts>,
+}
+
+impl Part {
+    /// Creates a part about which nothing is known. The inbox does not store such a part.
+    pub(super) fn new(jurisdiction: Jurisdiction) -> Self {
+        Self {
+            jurisdiction,
+            is_due: false,
+            sent: None,
+            reminders: BTreeSet::new(),
+            facts: None,
+        }
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        *self == Self::new(self.jurisdiction)
+    }
+
+    pub(super) fn sent_at(&self) -> Option<Timestamp> {
+        self.sent.as_ref().map(|(at, _)| *at)
+    }
+
+    /// Records that the reply was sent. The yearly sheet keeps the time of the first one.
+    pub(super) fn note_sent(&mut self, by: &Name, now: Timestamp) {
+        self.is_due = false;
+        self.sent = Some((now, by.clone()));
+        if let Some(facts) = &mut self.facts {
+            facts.replied_at.get_or_insert(now);
+        }
+    }
+
+    /// Records that the reply has not reached the authority after all.
+    pub(super) fn note_bounce(&mut self) {
+        self.is_due = true;
+        self.sent = None;
+        if let Some(facts) = &mut self.facts {
+            facts.replied_at = None;
+        }
+    }
+
+    /// Adds what another copy of the part knows, such as a backup's. A reply that either copy lists as
+    /// due stays due, unless the other knows that it was sent. Repeating this changes nothing.
+    pub(super) fn merge(&mut self, other: &Self) {
+        if other.sent_at() > self.sent_at() {
+            self.sent.clone_from(&other.sent);
+            self.is_due = other.is_due;
+        } else if self.sent.is_none() {
+            self.is_due |= other.is_due;
+        }
+        self.reminders.extend(&other.reminders);
+        // Facts without a type of case came from the vaults, which can supply them again.
+        let worth = |part: &Self| part.facts.as_ref().map(|facts| facts.case_type.is_some());
+        if worth(other) > worth(self) {
+            self.facts.clone_from(&other.facts);
+        }
+    }
+
+    /// Forgets the sender of an old reply, and a line that is too old for any yearly sheet.
+    pub(super) fn forget_old(&mut self, now: Timestamp) {
+        self.sent.take_if(|(at, _)| at.plus(SENDER_KEPT) <= now);
+        // One more year is kept, so that a request in January still joins its order of December.
+        let first_year = Quarter::of(now).year() - PAST_YEARS - 1;
+        let is_old = |facts: &mut RequestFacts| Quarter::of(facts.logged_at).year() < first_year;
+        if self.facts.take_if(is_old).is_some() {
+            self.reminders.clear();
+        }
+    }
+}
