@@ -71,6 +71,27 @@ pub struct SearchOutcome {
 pub struct AskedAnswer {
     /// The outline that the desk wrote.
     pub outline: String,
+    /// If this is given, the reply has all files of the answer instead of only the letter. These
+    /// forms are among them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forms: Option<Vec<AnswerFile>>,
+}
+
+/// One file of an answer.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct AnswerFile {
+    /// The file's name.
+    pub name: String,
+    /// The file's contents, in base64.
+    pub contents: String,
+}
+
+impl AnswerFile {
+    /// Creates a file from its name and its contents in base64.
+    pub fn new(name: String, contents: String) -> Self {
+        Self { name, contents }
+    }
 }
 
 /// The one letter that answers a whole order.
@@ -81,4 +102,8 @@ pub struct OrderAnswer {
     pub file: String,
     /// Whether the PDF is encrypted to the authority's certificate.
     pub is_encrypted: bool,
+    /// In place of `file`, if the call had `forms`: the letter, the signed list of files, each
+    /// request's records and the forms.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub files: Vec<AnswerFile>,
 }

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use bailiwick_answer::authenticity::CertificateText;
 use bailiwick_client::{JurisdictionTrust, TrustFile};
 use bailiwick_envelope::SigningKey;
+use bailiwick_policy::vocabulary::EncryptionForm;
 use bailiwick_policy::{Policy, Register};
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy, chain};
 use bailiwick_service::files::{read_pseudonym_key, read_secret};
@@ -246,6 +247,18 @@ impl Profile {
             .ok()
             .and_then(|id: Name| register.titles().get(&id).cloned());
         Ok(title.unwrap_or(named))
+    }
+
+    /// Looks up the form of encryption that an authority needs. Without a register, it is the default.
+    ///
+    /// # Errors
+    /// Returns a usage [`Failure`] if the profile's register cannot be read.
+    pub fn encryption(&self, authority: &Name) -> Result<EncryptionForm, Failure> {
+        let register = match &self.register {
+            Some(file) => files::parse(file, Register::parse)?,
+            None => Register::default(),
+        };
+        Ok(register.encryption(authority))
     }
 
     /// Returns the profile's reviewer section, and reads the reviewer's key.

@@ -4,6 +4,7 @@
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::proposal::{AuthorityStatement, CallBack, Change};
 use bailiwick_policy::AuthorityEntry;
+use bailiwick_policy::vocabulary::EncryptionForm;
 use bailiwick_types::{Name, Timestamp};
 
 /// Builds the change that replaces `before`, if there is such an entry, with `entry`. `called_back`
@@ -24,6 +25,19 @@ pub fn change(
             finding,
         }),
     })
+}
+
+/// Works like [`file_section`], with the keys that are not part of the logged entry. The default form
+/// of encryption is left out, because earlier releases refuse that key.
+pub fn file_section_with(entry: &AuthorityEntry, title: &str, form: EncryptionForm) -> String {
+    let mut head = "[[authorities]]\n".to_owned();
+    if !title.is_empty() {
+        head.push_str(&format!("title = {}\n", toml::Value::from(title)));
+    }
+    if form != EncryptionForm::Oaep {
+        head.push_str(&format!("encryption = \"{form}\"\n"));
+    }
+    file_section(entry).replacen("[[authorities]]\n", &head, 1)
 }
 
 /// Formats an entry as a section of the register file that each approver and desk keeps.

@@ -101,7 +101,9 @@ pub(super) async fn read_register(
     let mut detail = RegisterDetail::default();
     let next = page.authorities.drain(count..).next();
     detail.next = next.and_then(authority).map(|it| it.name);
+    let own = desk.register.get();
     for stored in page.authorities {
+        let name = AuthorityEntry::from_bytes(&stored.entry).map(|entry| entry.name);
         let entry = hex::encode(&stored.entry);
         let mut record = AuthorityRecord::new(
             entry,
@@ -110,6 +112,10 @@ pub(super) async fn read_register(
             stored.since.into(),
         );
         record.call_back = stored.callback.map(|call| call.finding);
+        if let Ok(name) = name {
+            record.title = own.titles().get(&name).cloned();
+            record.encryption = Some(own.encryption(&name).to_string());
+        }
         detail.authorities.push(record);
     }
     detail.changes = page

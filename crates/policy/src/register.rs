@@ -8,7 +8,7 @@
 //! name = "tribunal-paris"              forum = "FR"              kind = "investigating-judge"
 //! competences = ["identification"]     status = "active"         keys = ["<hex>"]
 //! callback_contact = "+33 1 99 00 12 34"                        seals = ["<SHA-256>"]
-//! title = "Tribunal judiciaire de Paris"
+//! title = "Tribunal judiciaire de Paris"                        encryption = "pkcs1"
 //! [[authorities.officers]]
 //!   name = "officer-martin"  key = "<hex>"  status = "active"
 //!   valid_from = "2026-01-01T00:00:00Z"     valid_until = "2028-01-01T00:00:00Z"
@@ -16,8 +16,8 @@
 //! entry  = E(name, forum, kind, [competence], status, [key], contact, [officer]), and [seal] if there is one
 //! digest = H("authority", entry)
 //! ```
-//! A title is an authority's display name. It is local to the file, and not part of the entry or
-//! its digest.
+//! A title is an authority's display name, and `encryption` is the form that its programs can
+//! decrypt. Both are local to the file, and not part of the entry or its digest.
 //!
 //! `bailiwick-shard` controls changes to the register, which take two people. Each verifier counts
 //! an officer's orders from the audit log.
@@ -33,7 +33,7 @@ use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp, account};
 use serde::Deserialize;
 
 use crate::policy::describe_toml_error;
-use crate::vocabulary::{AuthorityStatus, DataCategory, IssuerKind};
+use crate::vocabulary::{AuthorityStatus, DataCategory, EncryptionForm, IssuerKind};
 
 /// The maximum number of authorities in a register.
 pub const AUTHORITIES: usize = 65_536;
@@ -118,6 +118,7 @@ pub enum RegisterError {
 pub struct Register {
     authorities: BTreeMap<Name, AuthorityEntry>,
     titles: BTreeMap<Name, String>,
+    encryption: BTreeMap<Name, EncryptionForm>,
 }
 
 impl Register {
@@ -131,9 +132,14 @@ impl Register {
         }
         let authorities = parse_in_pieces(text)?;
         let titles = titles(&authorities)?;
+        let encryption = authorities
+            .iter()
+            .filter_map(|file| Some((file.name.clone(), file.encryption?)))
+            .collect();
         let entries: Result<Vec<_>, _> = authorities.into_iter().map(entry).collect();
         Ok(Self {
             titles,
+            encryption,
             ..Self::new(entries?)?
         })
     }
@@ -165,7 +171,7 @@ impl Register {
         }
         Ok(Self {
             authorities,
-            titles: BTreeMap::new(),
+            ..Self::default()
         })
     }
 
@@ -182,6 +188,12 @@ impl Register {
     /// Returns the display names of the authorities that have a title in the file.
     pub fn titles(&self) -> &BTreeMap<Name, String> {
         &self.titles
+    }
+
+    /// Returns the form in which answers are encrypted to an authority's certificate.
+    pub fn encryption(&self, name: &Name) -> EncryptionForm {
+        let stated = self.encryption.get(name).copied();
+        stated.unwrap_or(EncryptionForm::Oaep)
     }
 
     /// Returns all authorities, sorted by name.
@@ -350,6 +362,7 @@ struct AuthorityFile {
     #[serde(default)]
     seals: BTreeSet<Digest>,
     title: Option<String>,
+    encryption: Option<EncryptionForm>,
 }
 
 #[derive(Deserialize)]

@@ -72,6 +72,16 @@ words! {
     }
 }
 
+words! {
+    /// The padding with which an answer's key is encrypted to an authority's RSA certificate.
+    EncryptionForm {
+        /// RSAES-OAEP, which is the default.
+        Oaep = "oaep",
+        /// The older RSAES-PKCS1-v1_5, which GnuPG 2.2 and NSS 3.87 need.
+        Pkcs1 = "pkcs1",
+    }
+}
+
 impl DataCategory {
     /// Returns the most intrusive category in a scope. A window of IP records longer than
     /// `identify_minutes` is traffic data regardless of the stated purpose. An empty scope also

@@ -123,6 +123,12 @@ shapes! {
         /// The notes of the call that verified the authority.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub call_back: Option<String>,
+        /// The display name in the desk's own register file.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub title: Option<String>,
+        /// The form of encryption in the desk's own register file: `oaep` or `pkcs1`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub encryption: Option<String>,
     }
 
     /// A user's request for erasure, which a clerk has signed with a passkey.
@@ -255,6 +261,8 @@ impl AuthorityRecord {
             confirmed_by,
             since,
             call_back: None,
+            title: None,
+            encryption: None,
         }
     }
 }

@@ -6,7 +6,6 @@ mod moved_accounts;
 mod opened_accounts;
 mod options;
 mod package;
-mod records_only;
 mod revised;
 #[cfg(test)]
 mod tests;
@@ -29,6 +28,7 @@ use bailiwick_threshold::Identifier;
 use bailiwick_types::{Category, Digest, RequestId, SubjectPseudonym, Timestamp};
 
 use super::encryption::AuthorityCertificate;
+use super::handout::Handout;
 use super::other_ports;
 use super::thefts::{Thefts, may_have_hidden, read_declared};
 use crate::compat::may_hide_numbers;
@@ -45,7 +45,6 @@ use crate::whole_order::enclosures::Findings;
 pub use kept::Kept;
 pub use options::AnswerOptions;
 pub use package::Package;
-pub use records_only::RecordsOnly;
 pub(crate) use revised::Origin;
 pub use revised::current_package;
 
@@ -91,6 +90,7 @@ pub struct Answer {
     is_found: bool,
     /// The authority's certificate to which the files are encrypted, if there is one.
     only_for: Option<AuthorityCertificate>,
+    handout: Handout,
     thefts: Thefts,
 }
 
@@ -275,8 +275,11 @@ impl Answer {
         if let Some(address) = &order.address {
             heading.authority = format!("{}\n{address}", heading.authority);
         }
+        let authority = only_for.as_ref().map(|_| &view.request.authority);
+        let handout = Handout::new(profile, authority)?;
         Ok(Self {
-            only_for,
+            only_for: only_for.map(|certificate| certificate.in_form(handout.form)),
+            handout,
             thefts: Thefts::default(),
             cover: Cover {
                 legal_basis: Some(view.request.legal_basis.clone()),
@@ -519,6 +522,11 @@ impl Answer {
         self.only_for.as_ref()
     }
 
+    /// Returns how the answer is signed and encrypted.
+    pub fn handout(&self) -> &Handout {
+        &self.handout
+    }
+
     /// Builds the package. `kept` is the output of `disclose open --out`, or the `records.json` of
     /// an earlier package.
     ///
@@ -634,7 +642,7 @@ impl Answer {
         kept: &Kept<'_>,
         folder: &Path,
     ) -> Result<Written, Failure> {
-        let package = self.make(kept)?;
+        let mut package = self.make(kept)?;
         let jurisdiction = view.request.jurisdiction;
         let is_logged = try_log_answer(cluster, jurisdiction, view.id, package.manifest())
             .await
@@ -642,6 +650,7 @@ impl Answer {
         if self.is_served {
             package.write_served(folder)?;
         } else {
+            package.sign(&self.handout)?;
             package.write(folder)?;
         }
         Ok(Written {

@@ -28,6 +28,7 @@ use aws_lc_rs::rsa::{
 };
 use bailiwick_envelope::sha256;
 use bailiwick_policy::ErrorCause;
+use bailiwick_policy::vocabulary::EncryptionForm;
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_types::{Digest, Timestamp};
 use x509_parser::extensions::KeyUsage;
@@ -38,15 +39,15 @@ use yasna::tags::TAG_INTEGER;
 use yasna::{DERWriter, DERWriterSeq, Tag, construct_der};
 use zeroize::Zeroizing;
 
-const DATA: &[u64] = &[1, 2, 840, 113_549, 1, 7, 1];
+pub(super) const DATA: &[u64] = &[1, 2, 840, 113_549, 1, 7, 1];
 const ENVELOPED_DATA: &[u64] = &[1, 2, 840, 113_549, 1, 7, 3];
 const AES_256_CBC: &[u64] = &[2, 16, 840, 1, 101, 3, 4, 1, 42];
 const AES_256_WRAP: &[u64] = &[2, 16, 840, 1, 101, 3, 4, 1, 45];
 const RSA_ENCRYPTION: &[u64] = &[1, 2, 840, 113_549, 1, 1, 1];
 const RSAES_OAEP: &[u64] = &[1, 2, 840, 113_549, 1, 1, 7];
 const MGF1: &[u64] = &[1, 2, 840, 113_549, 1, 1, 8];
-const SHA_256: &[u64] = &[2, 16, 840, 1, 101, 3, 4, 2, 1];
-const EC_PUBLIC_KEY: &[u64] = &[1, 2, 840, 10_045, 2, 1];
+pub(super) const SHA_256: &[u64] = &[2, 16, 840, 1, 101, 3, 4, 2, 1];
+pub(super) const EC_PUBLIC_KEY: &[u64] = &[1, 2, 840, 10_045, 2, 1];
 /// `dhSinglePass-stdDH-sha256kdf-scheme`.
 const ECDH_SHA256_KDF: &[u64] = &[1, 3, 132, 1, 11, 1];
 
@@ -61,8 +62,7 @@ pub struct AuthorityCertificate {
     /// `IssuerAndSerialNumber`, by which the authority's program finds the private key.
     identifier: Vec<u8>,
     key: PublicKey,
-    /// Whether the authority's program needs PKCS #1 v1.5 for an RSA key.
-    needs_pkcs1: bool,
+    form: EncryptionForm,
 }
 
 enum PublicKey {
@@ -124,38 +124,35 @@ impl AuthorityCertificate {
     }
 
     /// Reads the content of a PEM or DER file. Returns `None` if it cannot be used for encryption at `now`.
-    ///
-    /// In a PEM file, the line `Encryption: pkcs1` selects the older form for an RSA key.
     pub fn usable(file: &[u8], now: Timestamp) -> Option<Self> {
-        let text = String::from_utf8_lossy(file);
-        let form = text
-            .split_once("Encryption:")
-            .and_then(|(_, rest)| rest.lines().next());
-        let needs_pkcs1 = match form.map(str::trim) {
-            None | Some("oaep") => false,
-            Some("pkcs1") => true,
-            Some(_) => return None,
-        };
-        Some(Self {
-            needs_pkcs1,
-            ..Self::read(file, now).ok()?
-        })
+        Self::read(file, now).ok()
+    }
+
+    /// Selects the form of encryption. It matters only for an RSA key.
+    #[must_use]
+    pub fn in_form(self, form: EncryptionForm) -> Self {
+        Self { form, ..self }
+    }
+
+    /// Reads the certificate of a kept package. Its validity was checked when the package was made.
+    pub(super) fn of_package(der: &[u8]) -> Option<Self> {
+        Self::from_der(der, None).ok()
     }
 
     fn read(file: &[u8], now: Timestamp) -> Result<Self, CertificateError> {
-        Self::from_der(&first_certificate(file)?, now)
+        Self::from_der(&first_certificate(file)?, Some(now))
     }
 
-    fn from_der(der: &[u8], now: Timestamp) -> Result<Self, CertificateError> {
+    fn from_der(der: &[u8], now: Option<Timestamp>) -> Result<Self, CertificateError> {
         let (_, read) = X509Certificate::from_der(der).map_err(|_| CertificateError::Malformed)?;
         let instant = |seconds: i64| Timestamp::from_seconds(seconds.try_into().unwrap_or(0));
         let validity = read.validity();
         let from = instant(validity.not_before.timestamp());
         let until = instant(validity.not_after.timestamp());
-        if now < from {
+        if now.is_some_and(|now| now < from) {
             return Err(CertificateError::NotYetValid(from));
         }
-        if now > until {
+        if now.is_some_and(|now| now > until) {
             return Err(CertificateError::Expired(until));
         }
         let key = PublicKey::from_der(read.public_key().raw).ok_or(CertificateError::Key)?;
@@ -174,7 +171,7 @@ impl AuthorityCertificate {
             der: der.to_vec(),
             identifier,
             key,
-            needs_pkcs1: false,
+            form: EncryptionForm::Oaep,
         })
     }
 
@@ -193,7 +190,7 @@ impl AuthorityCertificate {
         // The version is 0 if every `RecipientInfo` has version 0, and 2 otherwise (RFC 5652,
         // section 6.1).
         let (version, recipient) = match &self.key {
-            PublicKey::Rsa(public) if self.needs_pkcs1 => {
+            PublicKey::Rsa(public) if self.form == EncryptionForm::Pkcs1 => {
                 (0, self.transport_by_pkcs1(public, key)?)
             }
             PublicKey::Rsa(public) => (0, self.transport(public, key)?),
@@ -425,11 +422,11 @@ fn up_to_first(file: &[u8]) -> &[u8] {
     &file[..length]
 }
 
-fn sequence(fill: impl FnOnce(&mut DERWriterSeq<'_>)) -> Vec<u8> {
+pub(super) fn sequence(fill: impl FnOnce(&mut DERWriterSeq<'_>)) -> Vec<u8> {
     construct_der(|writer| writer.write_sequence(fill))
 }
 
-fn write_oid(writer: DERWriter<'_>, components: &[u64]) {
+pub(super) fn write_oid(writer: DERWriter<'_>, components: &[u64]) {
     writer.write_oid(&ObjectIdentifier::from_slice(components));
 }
 
@@ -488,13 +485,9 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let folder = folder.path();
         certificate(folder, "rsa:2048", "keyEncipherment");
-        let pem = std::fs::read_to_string(folder.join("certificate")).unwrap();
-        let read = |form: &str| {
-            let file = format!("Encryption: {form}\r\n{pem}");
-            AuthorityCertificate::usable(file.as_bytes(), bailiwick_client::now())
-        };
-        assert!(read("pkcs").is_none());
-        let sealed = read("pkcs1").unwrap().encrypt(b"an answer").unwrap();
+        let read = AuthorityCertificate::load(&folder.join("certificate"), bailiwick_client::now());
+        let read = read.unwrap().in_form(EncryptionForm::Pkcs1);
+        let sealed = read.encrypt(b"an answer").unwrap();
         std::fs::write(folder.join("sealed"), sealed).unwrap();
         let script = "trap 'gpgconf --homedir . --kill gpg-agent' EXIT
             openssl pkcs12 -export -in certificate -inkey key -out pair -passout pass:word \

@@ -14,9 +14,8 @@ use serde::{Deserialize, Serialize};
 
 use super::deliveries::{RECEIVED, has_package, paths};
 
-/// The subfolder with a package's encrypted files. If it exists, only those files are handed out.
-/// The unencrypted files are kept, so that the answer can be encrypted again if the authority
-/// cannot read it.
+/// The subfolder with a package's encrypted files, which [`zipped`] hands out. The unencrypted
+/// files are kept, so that the answer can be encrypted again in another form.
 pub(super) const ENCRYPTED: &str = "encrypted";
 /// The name of the file that holds a package's [`PackageDetails`].
 pub(super) const ABOUT: &str = "about.json";

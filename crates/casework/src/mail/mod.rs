@@ -15,6 +15,7 @@ pub mod service;
 use bailiwick_api::schema::{Described, Object, Schemas};
 use bailiwick_envelope::order::{ATTACHMENTS, FILES_BYTES, ORIGINALS_BYTES};
 use bailiwick_intake::{Attachment, Mail, ReadError};
+use bailiwick_policy::vocabulary::EncryptionForm;
 use bailiwick_types::{Digest, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -38,6 +39,9 @@ pub struct CaseMail {
     /// Whether the desk's register has an address, but the logged register lacks that entry.
     #[serde(default)]
     pub is_unlogged: bool,
+    /// The form of encryption that the desk's register names for the authority.
+    #[serde(default)]
+    pub encryption: Option<EncryptionForm>,
     /// The e-mails to the authority.
     pub sent: Vec<SentMail>,
     /// The e-mails that have come in reply.

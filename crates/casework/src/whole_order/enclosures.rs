@@ -13,9 +13,13 @@ use serde::{Deserialize, Serialize};
 
 use crate::disclose::answer::{Origin, Package};
 use crate::disclose::encryption::AuthorityCertificate;
+use crate::disclose::file_list::{FileList, NamedFile};
+use crate::disclose::handout::Handout;
 
 /// The file in which a package that is kept for a console has its [`Findings`].
 pub(crate) const FINDINGS: &str = "findings.json";
+/// The name of the letter, unless it is encrypted.
+pub const LETTER: &str = "answer.pdf";
 /// The file in which a package has its records.
 pub(crate) const RECORDS: &str = "records.json";
 
@@ -134,14 +138,25 @@ impl<'a> OrderLetter<'a> {
     /// # Errors
     /// Returns [`Failure`] if the authority's certificate can no longer be used.
     pub fn finish(self) -> Result<(Vec<u8>, bool), Failure> {
-        let pdf = print(self.outline, &self.enclosures).bytes;
-        let Some(certificate) = self.certificate else {
-            return Ok((pdf, false));
-        };
-        let certificate = AuthorityCertificate::of_order(&[certificate], bailiwick_client::now())?;
-        let encrypted = certificate
-            .encrypt(&pdf)
-            .for_file(Path::new("answer.pdf"))?;
-        Ok((encrypted, true))
+        let (name, letter) = self.files(&Handout::default(), &[])?.swap_remove(0);
+        Ok((letter, name != LETTER))
+    }
+
+    /// Returns the letter, followed by the list that names it and the files `beside` it, and by the
+    /// list's signature. All three are encrypted if one of the letter's enclosures is.
+    ///
+    /// # Errors
+    /// As [`Self::finish`].
+    pub fn files(self, handout: &Handout, beside: &[NamedFile]) -> Result<Vec<NamedFile>, Failure> {
+        let files = vec![(
+            LETTER.to_owned(),
+            print(self.outline, &self.enclosures).bytes,
+        )];
+        let list = FileList::new(&self.outline.heading.reference, files.iter().chain(beside));
+        let list = serde_json::to_vec_pretty(&list).for_file(Path::new(MANIFEST))?;
+        let certificate = self
+            .certificate
+            .map(|der| AuthorityCertificate::of_order(&[der], bailiwick_client::now()));
+        handout.finish(files, list, certificate.transpose()?)
     }
 }

@@ -396,6 +396,10 @@ async fn write_package(
         fields.push(("encrypted to", certificate.subject.clone()));
         fields.push(("fingerprint", certificate.fingerprint.to_string()));
     }
+    match answer.handout().fingerprint() {
+        Some(fingerprint) => fields.push(("signed with", fingerprint.to_string())),
+        None => output::note("the list of files is not signed: the profile has no `recipient_key`"),
+    }
     caller.output.fields(&fields);
     Ok(())
 }

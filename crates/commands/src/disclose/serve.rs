@@ -4,8 +4,8 @@
 //! ```text
 //! GET  /v1/packages              list the available answers
 //! POST /v1/packages              open a released request, and write its package
-//! GET  /v1/packages/{request}    download a package as one ZIP file; ?without_letter=true omits answer.pdf
-//! POST /v1/answers               print the one letter that answers a whole order
+//! GET  /v1/packages/{request}    download a package as one ZIP file
+//! POST /v1/answers               print the one letter that answers a whole order, or pack that whole answer
 //! POST /v1/searches/{jurisdiction}/{request}    run an approved search
 //!
 //! FOLDER/<request>/              a package, as `disclose open --package` writes it
@@ -27,7 +27,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::{DefaultBodyLimit, Path as InPath, Query, State};
+use axum::extract::{DefaultBodyLimit, Path as InPath, State};
 use axum::http::StatusCode;
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
@@ -37,16 +37,18 @@ use bailiwick_answer::order::Outline;
 use bailiwick_answer::package::MANIFEST;
 use bailiwick_api::desk::OfRequest;
 use bailiwick_api::packages::{
-    AskedAnswer, OrderAnswer, PackageLine, PackageList, SearchOutcome, ToOpen,
+    AnswerFile, AskedAnswer, OrderAnswer, PackageLine, PackageList, SearchOutcome, ToOpen,
 };
 use bailiwick_api::request::RequestView;
-use bailiwick_casework::disclose::answer::{AnswerOptions, RecordsOnly, current_package};
+use bailiwick_casework::disclose::answer::{AnswerOptions, current_package};
 use bailiwick_casework::disclose::deliveries::{self, acknowledge_noted};
-use bailiwick_casework::disclose::kept_packages::{
-    self, delete_old, delete_unfinished, packages, zipped,
-};
+use bailiwick_casework::disclose::file_list::NamedFile;
+use bailiwick_casework::disclose::handout::Handout;
+use bailiwick_casework::disclose::kept_packages::{self, delete_old, delete_unfinished, packages};
+use bailiwick_casework::mail::MAILED_FILE_BYTES;
 use bailiwick_casework::profile::{Profile, missing};
-use bailiwick_casework::whole_order::enclosures::OrderLetter;
+use bailiwick_casework::whole_order::enclosures::{LETTER, OrderLetter};
+use bailiwick_client::compat::try_log_answer;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::recipient::acknowledge_later;
 use bailiwick_client::{CallFailure, Cluster, ClusterOptions};
@@ -123,6 +125,7 @@ type SearchJob = (OfRequest, oneshot::Sender<Result<SearchOutcome, Failure>>);
 /// The state that the HTTP handlers share. The future that opens a request is not `Send`, so
 /// handlers queue that work for a separate task.
 struct ServerState {
+    profile: Profile,
     folder: PathBuf,
     kept: Duration,
     /// The people named with `--person`.
@@ -180,7 +183,11 @@ pub(super) async fn run_with_profile_file(
     create_private_folder(&options.folder).for_file(&options.folder)?;
     let (asked, mut waiting) = mpsc::channel(OPEN_QUEUE_CAPACITY);
     let (searches, mut waiting_searches) = mpsc::channel(OPEN_QUEUE_CAPACITY);
+    if let Some(fingerprint) = Handout::new(&caller.profile, None)?.fingerprint() {
+        tracing::info!(%fingerprint, "the lists of answers' files are signed with this certificate");
+    }
     let state = ServerState {
+        profile: caller.profile.clone(),
         folder: options.folder.clone(),
         kept: DAY * u32::from(options.keep_days),
         people: options.people.clone(),
@@ -522,39 +529,58 @@ fn stopping() -> Problem {
     Problem::new(StatusCode::SERVICE_UNAVAILABLE, "call", "stopping", reason)
 }
 
-/// The query of a download.
-#[derive(serde::Deserialize)]
-struct DownloadQuery {
-    /// Whether the package goes with the letter to its whole order, and needs no letter of its own.
-    #[serde(default)]
-    without_letter: bool,
+/// Runs work that reads files and encrypts them.
+async fn blocking<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, Failure> + Send + 'static,
+) -> Result<T, Problem> {
+    let done = tokio::task::spawn_blocking(work).await;
+    done.map_err(|_| stopping())?
+        .map_err(|failure| problem(&failure, "not_opened"))
+}
+
+/// Packs a request's package, and logs its manifest if that is a new one.
+async fn archive(
+    state: &Arc<ServerState>,
+    view: &RequestView,
+    package: PathBuf,
+    has_letter: bool,
+) -> Result<Option<Vec<u8>>, Problem> {
+    let (own, authority) = (state.clone(), view.request.authority.clone());
+    let pack = move || Handout::new(&own.profile, Some(&authority))?.archive(&package, has_letter);
+    let Some(archive) = blocking(pack).await? else {
+        return Ok(None);
+    };
+    if let Some(manifest) = archive.new_manifest {
+        try_log_answer(&state.cluster, view.request.jurisdiction, view.id, manifest).await?;
+    }
+    Ok(Some(archive.bytes))
 }
 
 async fn download(
     State(state): State<Arc<ServerState>>,
     Extension(caller): Extension<Arc<Identity>>,
     InPath(request): InPath<RequestId>,
-    Query(query): Query<DownloadQuery>,
 ) -> Result<Response, Problem> {
     let places = state.places(&caller)?;
     let view = state.check(&places, request).await?;
     let package = state.package(&view).await?;
-    if query.without_letter {
-        let kept = package.clone();
-        let records = tokio::task::spawn_blocking(move || RecordsOnly::read(&kept)).await;
-        let not_opened = |failure| problem(&failure, "not_opened");
-        if let Some(records) = records.map_err(|_| stopping())?.map_err(not_opened)? {
-            let bytes = records
-                .log(&state.cluster, &view)
-                .await
-                .map_err(not_opened)?;
-            return Ok(([(CONTENT_TYPE, "application/zip")], bytes).into_response());
-        }
-    }
-    match tokio::task::spawn_blocking(move || zipped(&package)).await {
-        Ok(Ok(bytes)) => Ok(([(CONTENT_TYPE, "application/zip")], bytes).into_response()),
-        _ => Err(no_answer()),
-    }
+    let bytes = archive(&state, &view, package, true)
+        .await?
+        .ok_or_else(no_answer)?;
+    Ok(([(CONTENT_TYPE, "application/zip")], bytes).into_response())
+}
+
+/// Decodes a form that the console adds to an answer. Its name must not pass for that of records.
+fn form(file: &AnswerFile) -> Result<NamedFile, Problem> {
+    let number = file
+        .name
+        .strip_prefix("annex-iii-")
+        .and_then(|rest| rest.strip_suffix(".pdf"));
+    let contents = BASE64_STANDARD.decode(&file.contents).ok();
+    contents
+        .filter(|_| number.is_some_and(|number| hex::decode(number).is_ok()))
+        .map(|contents| (file.name.clone(), contents))
+        .ok_or_else(|| Problem::input("forms", "malformed", "not annex-iii-NUMBER.pdf in base64"))
 }
 
 /// Prints the letter of an outline. Each package that it encloses is checked and logged like a download.
@@ -566,7 +592,15 @@ async fn answer_order(
     let outline: Outline = serde_json::from_str(&asked.outline)
         .map_err(|_| Problem::input("outline", "malformed", "not an outline that a desk wrote"))?;
     let places = state.places(&caller)?;
+    let forms: Vec<NamedFile> = asked
+        .forms
+        .iter()
+        .flatten()
+        .map(form)
+        .collect::<Result<_, _>>()?;
     let mut packages = Vec::new();
+    let mut beside = Vec::new();
+    let mut authority = None;
     let opened: Vec<_> = outline
         .opened()
         .map(|part| (part.jurisdiction, part.request))
@@ -582,22 +616,44 @@ async fn answer_order(
         let role = AccessRole::AnswerClerk.as_str();
         let access = Access::new(caller.id.as_str(), role, "download-answer", &object);
         state.access_log.record_call(access).await?;
-        packages.push(state.package(&view).await?);
+        let package = state.package(&view).await?;
+        if asked.forms.is_some()
+            && let Some(records) = archive(&state, &view, package.clone(), false).await?
+        {
+            beside.push((
+                format!("records-{}.zip", &request.to_string()[..8]),
+                records,
+            ));
+        }
+        packages.push(package);
+        authority = Some(view.request.authority);
     }
-    let printed = tokio::task::spawn_blocking(move || {
+    beside.extend(forms);
+    if beside.iter().map(|(_, file)| file.len()).sum::<usize>() > MAILED_FILE_BYTES {
+        let reason = "the answer has more than 16 MiB: download each package instead";
+        return Err(Problem::input("forms", "too_large", reason));
+    }
+    let files = blocking(move || {
         let mut letter = OrderLetter::new(&outline);
         for package in &packages {
             letter.enclose_kept(package)?;
         }
-        letter.finish()
+        let mut files =
+            letter.files(&Handout::new(&state.profile, authority.as_ref())?, &beside)?;
+        files.extend(beside);
+        Ok(files)
     });
-    let (file, is_encrypted) = printed
-        .await
-        .map_err(|_| stopping())?
-        .map_err(|failure| problem(&failure, "not_opened"))?;
+    let mut files: Vec<AnswerFile> = files
+        .await?
+        .into_iter()
+        .map(|(name, bytes)| AnswerFile::new(name, BASE64_STANDARD.encode(bytes)))
+        .collect();
     let mut answer = OrderAnswer::default();
-    answer.file = BASE64_STANDARD.encode(file);
-    answer.is_encrypted = is_encrypted;
+    answer.is_encrypted = files[0].name != LETTER;
+    match asked.forms {
+        Some(_) => answer.files = files,
+        None => answer.file = files.swap_remove(0).contents,
+    }
     Ok(Json(answer))
 }
 

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_answer::order::Outline;
 use bailiwick_casework::disclose::answer::{Answer, Kept};
+use bailiwick_casework::disclose::handout::Handout;
 use bailiwick_casework::files::{parse, write_new};
 use bailiwick_casework::whole_order::enclosures::OrderLetter;
 use bailiwick_client::named::RequestName;
@@ -30,6 +31,8 @@ pub(super) async fn run(
 ) -> Result<(), Failure> {
     let outline: Outline = parse(outline, |text| serde_json::from_str(text))?;
     let mut letter = OrderLetter::new(&outline);
+    let mut beside = Vec::new();
+    let mut authority = None;
     let further = options.parts.iter().map(|(name, file)| (name, None, file));
     let first = (&options.request, options.jurisdiction, &options.records);
     for (name, jurisdiction, file) in [first].into_iter().chain(further) {
@@ -41,14 +44,19 @@ pub(super) async fn run(
             Answer::load(&caller.profile, &caller.cluster, &view, &options.answer).await?;
         let kept = Kept { file, text: &text };
         answer.add_kept_accounts(&kept)?;
-        letter.enclose(&answer.make(&kept)?, file)?;
-        let folder = options.out.join(&view.id.to_string()[..8]);
-        write_package(caller, &view, &answer, &folder, &kept).await?;
+        let package = answer.make(&kept)?;
+        letter.enclose(&package, file)?;
+        let number = &view.id.to_string()[..8];
+        beside.extend(package.data_files(number));
+        write_package(caller, &view, &answer, &options.out.join(number), &kept).await?;
+        authority = Some(view.request.authority);
     }
-    let (bytes, is_encrypted) = letter.finish()?;
-    let ending = if is_encrypted { ".p7m" } else { "" };
-    let path = options.out.join(format!("answer.pdf{ending}"));
-    write_new(&path, &bytes)?;
+    let handout = Handout::new(&caller.profile, authority.as_ref())?;
+    let files = letter.files(&handout, &beside)?;
+    for (name, bytes) in &files {
+        write_new(&options.out.join(name), bytes)?;
+    }
+    let path = options.out.join(&files[0].0);
     caller
         .output
         .fields(&[("letter", path.display().to_string())]);

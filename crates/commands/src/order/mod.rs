@@ -72,6 +72,8 @@ pub enum OrderVerb {
     /// find. The order is printed, not stored.
     Read(ReadOptions),
     /// Verify the electronic signature or seal on a document that an authority sent, and show who made it.
+    ///
+    /// An authority checks the signed list of an answer's files with the same command.
     Verify(VerifyOptions),
     /// Convert a file that an authority sent into the order (JSON) that `order sign` takes.
     Convert(Box<ConvertOptions>),

@@ -1,32 +1,37 @@
 //! `bailiwick order verify`: checks the electronic signature on an authority's document against
-//! certificates that the user trusts, and shows the signer. The command works locally, and enters
-//! no request.
+//! certificates that the user trusts, and shows the signer. An authority checks an answer's signed
+//! list of files in the same way. The command works locally, and enters no request.
 
 use std::fs::File;
 use std::io::Write;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
+use bailiwick_casework::disclose::file_list::{FileList, SIGNATURE};
 use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_service::files::optional;
 use bailiwick_signature::{
     EarlierRevision, Revocation, SignatureRefusal, TrustedCertificates, VerifiedSignature,
     earlier_revisions, unpack, verify,
 };
+use bailiwick_types::Digest;
 use clap::Args;
 
 use crate::options::instant;
-use crate::output::Output;
+use crate::output::{Output, listed};
 
 /// `bailiwick order verify`.
 #[derive(Clone, Debug, Args)]
 pub struct VerifyOptions {
-    /// The document, exactly as it came.
+    /// The document, exactly as it came. For an answer, give its manifest.json: the files beside it
+    /// are then checked too.
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
     /// The signature, if it came in a separate file (.p7s). A signature inside a PDF or a .p7m
     /// file is found automatically.
     #[arg(long, value_name = "FILE")]
     pub signature: Option<PathBuf>,
-    /// The certificates that you trust (PEM or DER): the authority's own, or its issuer's.
+    /// The certificates that you trust (PEM or DER): the authority's own, or its issuer's. Instead
+    /// of a file, you can give the SHA-256 fingerprint of the signer's certificate.
     #[arg(long, value_name = "FILE")]
     pub trusted: PathBuf,
     /// A list of certificates that an issuer has revoked (CRL, in DER or PEM); may be repeated. Lists that came with the
@@ -48,12 +53,19 @@ pub struct VerifyOptions {
 pub fn run(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
     let file = &options.file;
     let document = std::fs::read(file).for_file(file)?;
+    let list = FileList::parse(&document);
+    let folder = file
+        .parent()
+        .filter(|folder| !folder.as_os_str().is_empty());
+    let folder = folder.unwrap_or(Path::new("."));
     let detached = match &options.signature {
         Some(file) => Some(std::fs::read(file).for_file(file)?),
+        None if list.is_some() => {
+            optional(std::fs::read(folder.join(SIGNATURE))).for_file(folder)?
+        }
         None => None,
     };
-    let trusted = std::fs::read(&options.trusted).for_file(&options.trusted)?;
-    let mut trusted = TrustedCertificates::read(&trusted).for_file(&options.trusted)?;
+    let mut trusted = read_trusted(&options.trusted)?;
     for file in &options.revoked {
         let list = std::fs::read(file).for_file(file)?;
         trusted.add_revocation_list(&list).for_file(file)?;
@@ -76,7 +88,11 @@ pub fn run(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
                 why += &format!("; {signer} signed an earlier revision, the first {bytes} bytes");
             }
             let what = format!("{} does not count as signed", file.display());
-            Failure::refused(what, why, remedy(&refusal))
+            let remedy = match list {
+                Some(_) => "compare --trusted with the fingerprint that the provider has given you, and if it is right, ask for the answer again",
+                None => remedy(&refusal),
+            };
+            Failure::refused(what, why, remedy)
         })?;
     let mut shown: Vec<_> = verified.iter().flat_map(fields).collect();
     shown.extend(
@@ -84,6 +100,13 @@ pub fn run(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
             .iter()
             .map(|revision| ("earlier", describe_revision(revision))),
     );
+    if let Some(list) = list {
+        let others = list.check(folder)?;
+        let names = list.files.iter().map(|file| &file.name);
+        shown.push(("unchanged", listed(names, "none")));
+        shown.push(("not listed", listed(others, "none")));
+        shown.push(("reference", list.reference));
+    }
     if let Some(out) = &options.out {
         let mut written = File::create_new(out).for_file(out)?;
         written
@@ -96,6 +119,17 @@ pub fn run(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
     }
     output.fields(&shown);
     Ok(())
+}
+
+/// Reads `--trusted`, which is a file with certificates or else a fingerprint.
+fn read_trusted(given: &Path) -> Result<TrustedCertificates, Failure> {
+    let digits = given.to_string_lossy().replace([':', ' '], "");
+    match digits.to_lowercase().parse::<Digest>() {
+        Ok(fingerprint) if !given.exists() => {
+            Ok(TrustedCertificates::from_signers([fingerprint].into()))
+        }
+        _ => TrustedCertificates::read(&std::fs::read(given).for_file(given)?).for_file(given),
+    }
 }
 
 fn describe_revision(revision: &EarlierRevision) -> String {

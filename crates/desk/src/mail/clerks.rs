@@ -16,7 +16,7 @@ use bailiwick_casework::mail::{
     CaseMail, Delivery, MAILED_FILE_BYTES, MailKind, Mailbox, NewMail, SentMail, Sorting, addresses,
 };
 use bailiwick_client::intake::read_request;
-use bailiwick_policy::vocabulary::AuthorityStatus;
+use bailiwick_policy::vocabulary::{AuthorityStatus, EncryptionForm};
 use bailiwick_policy::{AuthorityEntry, Order, Register};
 use bailiwick_service::access::{Post, forbidden};
 use bailiwick_service::clock;
@@ -142,6 +142,7 @@ pub(crate) async fn read(desk: Call<Desk>, of: OfRequest) -> Result<CaseMail, Pr
         address: addresses(contact).next().map(str::to_owned),
         contact: contact.to_owned(),
         is_unlogged,
+        encryption: authority.map(|entry| register.encryption(&entry.name)),
         sent: dispatches.map(|dispatch| dispatch.mail).collect(),
         replies: desk.mailroom.items(|it| it.mail.reply_to == Some(id)),
     })
@@ -191,7 +192,10 @@ pub(crate) async fn send(
         .collect();
     let language = Language::of_state(authority.forum);
     let sentence = language.of(match new.kind {
-        MailKind::AnswerForCertificate => text::FOR_CERTIFICATE,
+        MailKind::AnswerForCertificate => match register.encryption(&authority.name) {
+            EncryptionForm::Oaep => text::FOR_CERTIFICATE,
+            EncryptionForm::Pkcs1 => text::FOR_CERTIFICATE_PKCS1,
+        },
         MailKind::AnswerWithPassphrase => text::WITH_PASSPHRASE,
         MailKind::Letter | MailKind::Acknowledgement => text::LETTER,
     });

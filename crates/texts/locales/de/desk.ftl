@@ -15,7 +15,11 @@ cover-letter = Anbei erhalten Sie unser Schreiben.
 
 cover-for-certificate =
     Anbei erhalten Sie unsere Antwort. Sie ist ein ZIP-Archiv, das für Ihr Zertifikat verschlüsselt ist.
-    OpenSSL kann es entschlüsseln. Falls Sie Kleopatra verwenden und es damit nicht gelingt, senden wir Ihnen auf Nachricht ein passendes Format.
+    OpenSSL kann es entschlüsseln. Falls Sie GnuPG (Kleopatra) oder NSS (Thunderbird) verwenden und es damit nicht gelingt, senden wir Ihnen auf Nachricht ein passendes Format.
+
+cover-for-certificate-pkcs1 =
+    Anbei erhalten Sie unsere Antwort. Sie ist ein ZIP-Archiv, das für Ihr Zertifikat verschlüsselt ist.
+    OpenSSL kann es entschlüsseln. Wenn Ihr Zertifikat einen RSA-Schlüssel hat, können das auch GnuPG (gpgsm, Kleopatra) und NSS (cmsutil).
 
 cover-with-passphrase =
     Anbei erhalten Sie unsere Antwort als verschlüsseltes ZIP-Archiv, das 7-Zip öffnen kann.

@@ -16,7 +16,11 @@ cover-letter = Please find our letter attached.
 
 cover-for-certificate =
     Our answer is attached. It is a ZIP archive that is encrypted to your certificate.
-    OpenSSL can decrypt it. If you use Kleopatra and it cannot, tell us, and we will send a form that it can.
+    OpenSSL can decrypt it. If you use GnuPG (Kleopatra) or NSS (Thunderbird) and it cannot, tell us, and we will send a form that it can.
+
+cover-for-certificate-pkcs1 =
+    Our answer is attached. It is a ZIP archive that is encrypted to your certificate.
+    OpenSSL can decrypt it. If your certificate has an RSA key, so can GnuPG (gpgsm, Kleopatra) and NSS (cmsutil).
 
 cover-with-passphrase =
     Our answer is attached as an encrypted ZIP archive, which 7-Zip can open.

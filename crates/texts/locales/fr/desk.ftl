@@ -15,7 +15,11 @@ cover-letter = Veuillez trouver notre lettre en pièce jointe.
 
 cover-for-certificate =
     Notre réponse est jointe. C'est une archive ZIP chiffrée pour votre certificat.
-    OpenSSL peut la déchiffrer. Si vous utilisez Kleopatra et qu'il n'y parvient pas, dites-le-nous, et nous enverrons un format adapté.
+    OpenSSL peut la déchiffrer. Si vous utilisez GnuPG (Kleopatra) ou NSS (Thunderbird) et qu'il n'y parvient pas, dites-le-nous, et nous enverrons un format adapté.
+
+cover-for-certificate-pkcs1 =
+    Notre réponse est jointe. C'est une archive ZIP chiffrée pour votre certificat.
+    OpenSSL peut la déchiffrer. Si votre certificat a une clé RSA, GnuPG (gpgsm, Kleopatra) et NSS (cmsutil) le peuvent aussi.
 
 cover-with-passphrase =
     Notre réponse est jointe dans une archive ZIP chiffrée, que 7-Zip peut ouvrir.

@@ -10,6 +10,8 @@ use bailiwick_service::files::create_private_folder;
 use bailiwick_types::Digest;
 
 use crate::disclose::encryption::AuthorityCertificate;
+use crate::disclose::file_list::{NamedFile, SIGNATURE};
+use crate::disclose::handout::Handout;
 use crate::disclose::kept_packages::{ABOUT, ENCRYPTED, PackageDetails};
 use crate::files::write_new;
 use crate::whole_order::enclosures::{FINDINGS, Findings};
@@ -27,8 +29,31 @@ pub struct Package<'a> {
 impl Package<'_> {
     /// Returns the SHA-256 hash of the manifest, which lists the other files.
     pub fn manifest(&self) -> Digest {
+        sha256(self.manifest_file())
+    }
+
+    fn manifest_file(&self) -> &[u8] {
         let manifest = self.files.iter().find(|file| file.name == MANIFEST);
-        sha256(&manifest.expect("every package has one").bytes)
+        &manifest.expect("every package has one").bytes
+    }
+
+    /// Returns the files with the records, named as they are in `folder`.
+    pub fn data_files(&self, folder: &str) -> Vec<NamedFile> {
+        self.files
+            .iter()
+            .filter(|file| file.name.starts_with("records."))
+            .map(|file| (format!("{folder}/{}", file.name), file.bytes.clone()))
+            .collect()
+    }
+
+    /// Adds the manifest's signature. A kept package is signed when it is handed out instead.
+    pub(super) fn sign(&mut self, handout: &Handout) -> Result<(), Failure> {
+        let signature = handout.signature(self.manifest_file())?;
+        self.files.extend(signature.map(|bytes| File {
+            name: SIGNATURE,
+            bytes,
+        }));
+        Ok(())
     }
 
     /// Writes the files into `folder`, creating it if necessary. The names of encrypted files end

@@ -693,3 +693,68 @@ fn a_former_holder_is_not_named_for_the_number_in_the_order() {
     let refusal = answer.make(&Kept { file, text: "[]" }).err().unwrap();
     assert!(refusal.why.contains("former holder"), "{refusal}");
 }
+
+#[test]
+fn a_kept_package_is_handed_out_signed_and_without_a_second_letter() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path();
+    let view = view_about(&[SubjectPseudonym([1; 16])]);
+    let profile = profile(file);
+    let answer = Answer::prepare(&profile, &view, &AnswerOptions::default()).unwrap();
+    let text = &line(None);
+    let kept = file.join("kept");
+    let package = answer.make(&Kept { file, text }).unwrap();
+    package.write_served(&kept).unwrap();
+
+    let handout = answer.handout();
+    for has_letter in [true, false] {
+        let packed = handout.archive(&kept, has_letter).unwrap().unwrap();
+        let zip = String::from_utf8_lossy(&packed.bytes);
+        assert!(zip.contains("192.0.2.7") && zip.contains("manifest.json.p7s"));
+        assert_eq!(zip.contains("answer.pdf"), has_letter);
+        assert_eq!(packed.new_manifest.is_none(), has_letter);
+    }
+    std::fs::write(kept.join("records.csv"), "changed").unwrap();
+    assert!(handout.archive(&kept, true).is_err());
+    assert!(handout.archive(&file.join("gone"), true).unwrap().is_none());
+}
+
+/// The register is read when a kept package is handed out, so a corrected form needs no second opening.
+#[test]
+fn every_encrypted_file_has_the_form_that_the_register_names() {
+    const OAEP: &[u8] = b"\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x01\x07";
+    let is_oaep = |file: &[u8]| file.windows(OAEP.len()).any(|part| part == OAEP);
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path();
+    let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_RSA_SHA256).unwrap();
+    let certificate = rcgen::CertificateParams::default().self_signed(&key);
+    std::fs::write(file.join("court.pem"), certificate.unwrap().pem()).unwrap();
+    let options = AnswerOptions {
+        encrypt_to: Some(file.join("court.pem")),
+        ..AnswerOptions::default()
+    };
+    let mut view = view_about(&[SubjectPseudonym([1; 16])]);
+    view.request.authority = "tribunal-paris".parse().unwrap();
+    let mut profile = profile(file);
+    profile.register = Some(file.join("register.toml"));
+    let sample = include_str!("../../../../../config/register.toml");
+    let text = &line(None);
+    for form in ["oaep", "pkcs1"] {
+        let register = sample.replace(
+            "# encryption = \"pkcs1\"",
+            &format!("encryption = {form:?}"),
+        );
+        std::fs::write(file.join("register.toml"), register).unwrap();
+        let answer = Answer::prepare(&profile, &view, &options).unwrap();
+        let package = answer.make(&Kept { file, text }).unwrap();
+        package.write_served(&file.join(form)).unwrap();
+        let written = std::fs::read(file.join(form).join("encrypted/answer.pdf.p7m")).unwrap();
+        let first = answer.handout().archive(&file.join("oaep"), true).unwrap();
+        let handed_out = first.unwrap().bytes;
+        assert_eq!(
+            [is_oaep(&written), is_oaep(&handed_out)],
+            [form == "oaep"; 2]
+        );
+        assert!(!String::from_utf8_lossy(&handed_out).contains("192.0.2.7"));
+    }
+}

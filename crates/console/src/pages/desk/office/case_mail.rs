@@ -8,13 +8,16 @@
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_answer::Language;
-use bailiwick_answer::order::Outline;
+use bailiwick_answer::order::{Outline, print};
 use bailiwick_answer::pdf::print_letter;
 use bailiwick_api::cases::OrderCase;
 use bailiwick_api::desk::{LetterKind, LetterPart, LetterText, Nothing, OfRequest};
+use bailiwick_api::packages::{AnswerFile, AskedAnswer, OrderAnswer};
 use bailiwick_casework::disclose::encryption::AuthorityCertificate;
 use bailiwick_casework::mail::parcel::Parcel;
 use bailiwick_casework::mail::{CaseMail, MAILED_FILE_BYTES, NewMail};
+use bailiwick_casework::whole_order::enclosures::LETTER;
+use bailiwick_policy::vocabulary::EncryptionForm;
 use bailiwick_service::clock;
 use bailiwick_service::files::optional;
 use bailiwick_types::{Digest, RequestId};
@@ -150,44 +153,20 @@ pub(super) fn add_table(visit: &Visit, sheet: &mut Sheet, mail: &CaseMail) {
     }
 }
 
-/// Fetches the answer's letter, the data files of each opened request, and the forms for refused parts.
-/// The inner error says why the answer cannot be mailed. A repeated answer must have all its records again.
+/// Fetches the answer's letter, its signed list of files, the records of each opened request, and the forms
+/// for refused parts. The inner error says why the answer cannot be mailed. A repeated answer must have all
+/// its records again.
 async fn files(
     visit: &Visit,
     case: OrderCase,
     outline: Outline,
     is_repeated: bool,
 ) -> Result<Result<Vec<(String, Vec<u8>)>, Text>, PageError> {
-    let mut files = Vec::new();
-    for request in outline
-        .opened()
-        .map(|part| part.request)
-        .collect::<Vec<_>>()
-    {
-        let Some(recipient) = &visit.console.packages else {
-            return Ok(Err(w::NO_RECORDS));
-        };
-        let is_sent = (case.requests.iter()).any(|it| it.id == request && it.unsent == Some(false));
-        let path = format!("/v1/packages/{request}?without_letter=true");
-        let body = match recipient.download(&visit.person, &path).await {
-            // The letter then says that this part was answered separately, which is true.
-            Err(PageError::NotFound) if is_sent && !is_repeated => continue,
-            Err(PageError::NotFound) => return Ok(Err(w::NO_RECORDS)),
-            body => body?,
-        };
-        let Ok(package) = axum::body::to_bytes(body, MAILED_FILE_BYTES).await else {
-            return Ok(Err(w::TOO_LARGE));
-        };
-        files.push((
-            format!("records-{}.zip", case_number(request)),
-            package.into(),
-        ));
-    }
-    for detail in case
-        .requests
-        .iter()
-        .filter(|detail| order_case::needs_annex_iii(&outline, detail))
-    {
+    let mut forms = Vec::new();
+    for detail in &case.requests {
+        if !order_case::needs_annex_iii(&outline, detail) {
+            continue;
+        }
         let asked = LetterPart {
             kind: LetterKind::AnnexIii,
             language: None,
@@ -196,11 +175,45 @@ async fn files(
         let form: LetterText = visit.post(&path, &asked).await?;
         let printed = tokio::task::spawn_blocking(move || print_letter(&form.text).bytes);
         let name = format!("annex-iii-{}.pdf", case_number(detail.id));
-        files.push((name, printed.await.map_err(|_| PageError::Away)?));
+        forms.push((name, printed.await.map_err(|_| PageError::Away)?));
     }
-    let (name, _, letter) = order_case::letter(visit, case, outline).await?;
-    files.insert(0, (name.to_owned(), letter));
-    Ok(Ok(files))
+    let mut asked = AskedAnswer::default();
+    asked.outline = case.outline;
+    let encode = |(name, pdf): &(String, Vec<u8>)| {
+        AnswerFile::new(name.clone(), BASE64_STANDARD.encode(pdf))
+    };
+    asked.forms = Some(forms.iter().map(encode).collect());
+    let answer: Result<OrderAnswer, PageError> = match &visit.console.packages {
+        Some(recipient) => recipient.post(&visit.person, "/v1/answers", &asked).await,
+        None => Err(PageError::NotFound),
+    };
+    let opened: Vec<RequestId> = outline.opened().map(|part| part.request).collect();
+    let packed = match answer {
+        Ok(answer) => answer.files,
+        // An answer without records has a deadline too, and goes without a list if nobody can sign one.
+        Err(_) if opened.is_empty() => {
+            let printed = tokio::task::spawn_blocking(move || print(&outline, &[]).bytes);
+            let letter = printed.await.map_err(|_| PageError::Away)?;
+            forms.insert(0, (LETTER.to_owned(), letter));
+            return Ok(Ok(forms));
+        }
+        Err(PageError::NotFound) => return Ok(Err(w::NO_RECORDS)),
+        Err(PageError::Refused { error, .. }) if error.basic.code == "too_large" => {
+            return Ok(Err(w::TOO_LARGE));
+        }
+        Err(page_error) => return Err(page_error),
+    };
+    for request in opened {
+        let name = format!("records-{}.zip", case_number(request));
+        let is_sent = (case.requests.iter()).any(|it| it.id == request && it.unsent == Some(false));
+        // The letter says of a part that was sent before that it is not enclosed.
+        if packed.iter().all(|file| file.name != name) && (is_repeated || !is_sent) {
+            return Ok(Err(w::NO_RECORDS));
+        }
+    }
+    let decode = |file: AnswerFile| Some((file.name, BASE64_STANDARD.decode(file.contents).ok()?));
+    let files: Option<Vec<_>> = packed.into_iter().map(decode).collect();
+    files.map(Ok).ok_or(PageError::Away)
 }
 
 /// `POST /orders/{order}/mail`: encrypts the answer, and has the desk send it.
@@ -219,7 +232,9 @@ pub(super) async fn send(
     let (case, outline) = order_case::read(&visit, id, None).await?;
     let path = path_of_case(&visit, &case)?;
     let mail: CaseMail = visit.get(&path).await?;
-    let certificate = certificate(certificate_file(&visit, &case).as_deref());
+    let encryption = mail.encryption.unwrap_or(EncryptionForm::Oaep);
+    let certificate = certificate(certificate_file(&visit, &case).as_deref())
+        .map(|certificate| certificate.in_form(encryption));
     let forum = case.requests.first().map(|first| first.forum);
     let language = forum.map_or(Language::English, Language::of_state);
     let files = match files(&visit, case, outline, form.lines(PART).is_empty()).await? {

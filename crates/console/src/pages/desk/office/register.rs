@@ -4,17 +4,17 @@
 use axum::extract::Query;
 use axum::response::Response;
 use bailiwick_api::desk::{AuthorityRecord, ChangeDetail, OfChange, Pending, RegisterDetail};
-use bailiwick_casework::register::file_section;
+use bailiwick_casework::register::file_section_with;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::consent::{ChangeStep, PasskeyConsent};
 use bailiwick_envelope::proposal::Change;
-use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory};
+use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory, EncryptionForm};
 use bailiwick_policy::{AuthorityEntry, OfficerEntry};
 use bailiwick_service::clock;
 use bailiwick_types::{Jurisdiction, Name};
 use serde::Deserialize;
 
-use super::sheet::{Form, NO_HINT, Part, Row, Sheet, attachment, link};
+use super::sheet::{Form, FormInput, NO_HINT, Part, Row, Sheet, attachment, link};
 use super::signing::{self, NoticeQuery, SignableItem, decode_canonical};
 use crate::moments;
 use crate::page_error::PageError;
@@ -31,8 +31,9 @@ use crate::words::{codes, queue};
 const INSTRUCTIONS: &str = "\
 # For the administrator of each organisation that runs approvers:
 # 1. Check the contact, keys and seals with the authority yourself. This file is not signed.
-# 2. Put the entry into your register.toml, in place of any entry of the same name. You may add a `title`.
-#    Change nothing else, or your approvers will treat the authority as suspended.
+# 2. Put the entry into your register.toml, in place of any entry of the same name. You may change `title`
+#    and `encryption`, but nothing else, or your approvers will treat the authority as suspended. Release 1.1.0
+#    refuses a register with `encryption`, so leave that line out until all its readers are upgraded.
 # 3. When the change takes effect, run `bailiwick org admit --register register.toml`, and hand out the bundles.
 #    Without bundles, copy the register to your approvers and desks. Nothing needs a restart.
 # 4. The policy must admit a new authority in `reach.registered`, or list it in `reach.authorities`. Its recipient
@@ -356,16 +357,62 @@ pub(super) struct OfAuthority {
     authority: Name,
 }
 
-fn add_download(visit: &Visit, sheet: &mut Sheet) {
+/// The keys of a register file that are not part of the logged entry.
+#[derive(Default, Deserialize)]
+pub(super) struct LocalKeys {
+    title: Option<String>,
+    encryption: Option<String>,
+}
+
+impl LocalKeys {
+    /// Returns the title and the form. The desk's own register supplies those that are not given.
+    fn complete(self, register: &Register, name: &Name) -> (String, EncryptionForm) {
+        let record = register.record(name).map(|(_, record)| record);
+        let title = self.title.or_else(|| record?.title.clone());
+        let word = self.encryption.filter(|word| !word.is_empty());
+        let word = word.or_else(|| record?.encryption.clone());
+        let form = word.and_then(|word| EncryptionForm::from_word(&word));
+        let words: Vec<&str> = title
+            .iter()
+            .flat_map(|title| title.split_whitespace())
+            .collect();
+        (words.join(" "), form.unwrap_or(EncryptionForm::Oaep))
+    }
+}
+
+fn form_name(form: EncryptionForm) -> Text {
+    match form {
+        EncryptionForm::Oaep => w::OAEP,
+        EncryptionForm::Pkcs1 => w::PKCS1,
+    }
+}
+
+fn add_download(visit: &Visit, sheet: &mut Sheet, register: &Register, name: &Name) {
     sheet.subheading(visit.say(w::FILES));
     sheet.note(visit.say(w::FILES_HINT));
     let steps = w::REMAINING.map(|[who, step]| fact(visit.say(who), visit.say(step)));
     sheet.add(Part::Facts(steps.into()));
-    sheet.add(Part::Links(vec![link(
-        visit,
-        &format!("{}/entry.toml", visit.path),
-        visit.say(w::DOWNLOAD),
-    )]));
+    let (title, form) = LocalKeys::default().complete(register, name);
+    let mut typed = FormInput::default();
+    typed.set("title", title);
+    typed.set("encryption", form);
+    let forms = EncryptionForm::ALL
+        .iter()
+        .map(|form| (form, visit.say(form_name(*form))));
+    let fields = vec![
+        typed.field(visit, "title", [w::DISPLAY_NAME, NO_HINT]),
+        typed.choice(
+            visit,
+            "encryption",
+            [w::ENCRYPTION, w::ENCRYPTION_HINT],
+            forms,
+        ),
+    ];
+    let path = format!("{}/entry.toml", visit.path);
+    sheet.add(Part::Form(Form {
+        method: "get",
+        ..Form::new(visit, &path, fields, w::DOWNLOAD)
+    }));
 }
 
 /// `GET /authorities/{jurisdiction}/{authority}`: shows an authority's entry.
@@ -386,7 +433,9 @@ pub(super) async fn show(
             .as_deref()
             .map(|call| fact(visit.say(w::CALL), call)),
     );
+    let (_, form) = LocalKeys::default().complete(&register, &entry.name);
     facts.extend([
+        fact(visit.say(w::ENCRYPTION), visit.say(form_name(form))),
         fact(visit.say(w::PROPOSED_BY), record.proposed_by.as_str()),
         fact(visit.say(w::CONFIRMED_BY), record.confirmed_by.as_str()),
         fact(visit.say(w::SINCE), instant(visit.language, record.since.0)),
@@ -396,7 +445,7 @@ pub(super) async fn show(
         let form = format!("/register/{}?authority={}", of.jurisdiction, entry.name);
         sheet.add(Part::Links(vec![link(&visit, &form, visit.say(w::CHANGE))]));
     }
-    add_download(&visit, &mut sheet);
+    add_download(&visit, &mut sheet, &register, &entry.name);
     Ok(sheet.show())
 }
 
@@ -441,7 +490,7 @@ pub(super) async fn show_change(
     sheet.add(Part::Facts(facts));
     proposal.describe(&visit, &mut sheet);
     if is_confirmed {
-        add_download(&visit, &mut sheet);
+        add_download(&visit, &mut sheet, &register, &proposal.entry.name);
     } else if detail.proposed_by == visit.person {
         sheet.note(visit.say(w::OWN_PROPOSAL));
     } else if visit.is_on_panel() {
@@ -489,11 +538,12 @@ pub(super) async fn review(
     ))
 }
 
-fn section(entry: &AuthorityEntry) -> Response {
+fn section(register: &Register, entry: &AuthorityEntry, keys: LocalKeys) -> Response {
+    let (title, form) = keys.complete(register, &entry.name);
     attachment(
         &format!("{}.toml", entry.name),
         "application/toml",
-        format!("{INSTRUCTIONS}{}", file_section(entry)).into_bytes(),
+        format!("{INSTRUCTIONS}{}", file_section_with(entry, &title, form)).into_bytes(),
     )
 }
 
@@ -502,11 +552,12 @@ fn section(entry: &AuthorityEntry) -> Response {
 pub(super) async fn download(
     visit: Visit,
     PathParameters(of): PathParameters<OfAuthority>,
+    Query(keys): Query<LocalKeys>,
 ) -> Result<Response, PageError> {
     let register = Register::read(&visit, of.jurisdiction, Some(&of.authority)).await?;
     register
         .entry(&of.authority)
-        .map(section)
+        .map(|entry| section(&register, entry, keys))
         .ok_or(PageError::NotFound)
 }
 
@@ -515,6 +566,7 @@ pub(super) async fn download(
 pub(super) async fn download_change(
     visit: Visit,
     PathParameters(of): PathParameters<OfChange>,
+    Query(keys): Query<LocalKeys>,
 ) -> Result<Response, PageError> {
     let register = Register::of_change(&visit, &of).await?;
     let proposal = register.proposal(&of)?;
@@ -522,7 +574,7 @@ pub(super) async fn download_change(
         .detail
         .confirmed_by
         .as_ref()
-        .map(|_| section(&proposal.entry))
+        .map(|_| section(&register, &proposal.entry, keys))
         .ok_or(PageError::NotFound)
 }
 

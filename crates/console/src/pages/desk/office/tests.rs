@@ -375,6 +375,19 @@ async fn an_entry_comes_with_the_steps_that_approvers_still_need() {
     assert!(file.contains("org admit --register"));
     let read = bailiwick_policy::Register::parse(&file).expect("a register");
     assert_eq!(read.authority(&police().name), Some(&police()));
+    assert!(
+        !file.contains("\nencryption ="),
+        "earlier releases refuse it"
+    );
+
+    assert!(says(&page, register::ENCRYPTION));
+    let chosen = format!("{path}/entry.toml?title=Polizei+%22Berlin%22&encryption=pkcs1");
+    let file = world.get(&chosen, &ada).await.text;
+    let read = bailiwick_policy::Register::parse(&file).expect("a register");
+    let name = police().name;
+    assert_eq!(read.authority(&name), Some(&police()));
+    assert_eq!(read.titles()[&name], "Polizei \"Berlin\"");
+    assert_eq!(read.encryption(&name).as_str(), "pkcs1");
 }
 
 #[tokio::test]
