@@ -128,9 +128,12 @@ shapes! {
         /// The requests on this page whose order has further requests.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub parts: Vec<OrderPart>,
+        /// The case of each request that was entered from the desk's inbox.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub arrivals: Vec<OrderPart>,
     }
 
-    /// One of several requests that were entered for the same order.
+    /// A request, with the arrival from which it was entered.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[non_exhaustive]
     pub struct OrderPart {
@@ -198,6 +201,9 @@ shapes! {
         /// Those of the requests whose order has further requests.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub parts: Vec<OrderPart>,
+        /// The case of each request that was entered from the desk's inbox.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub arrivals: Vec<OrderPart>,
         /// Those of the requests whose case a clerk has taken.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub assigned: Vec<AssignedRequest>,

@@ -27,6 +27,13 @@ pub(super) const PERSON: PeerRole = PeerRole::Reviewer;
 pub(super) struct Reach(Option<BTreeSet<Jurisdiction>>);
 
 impl Reach {
+    pub(super) const EVERYWHERE: Self = Self(None);
+    pub(super) const NOWHERE: Self = Self(Some(BTreeSet::new()));
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.as_ref().is_some_and(BTreeSet::is_empty)
+    }
+
     pub(super) fn covers(&self, jurisdiction: Jurisdiction) -> bool {
         self.0
             .as_ref()

@@ -80,6 +80,11 @@ fn time_allowed<'a>(policies: impl Iterator<Item = &'a Policy>, notes: &ArrivalN
     HOUR * hours.unwrap_or(otherwise)
 }
 
+/// Returns a case's legal deadline, counted from its arrival.
+pub(super) fn due_of<'a>(case: &Case, policies: impl Iterator<Item = &'a Policy>) -> Timestamp {
+    case.received_at.plus(time_allowed(policies, &case.notes))
+}
+
 /// Returns when the reply to a request is due, counted from its entry.
 ///
 /// A request has a deadline of its own only once both committees' approvers have agreed on one.
@@ -142,10 +147,7 @@ impl Desk {
     }
 
     fn due(&self, arrival: &Case) -> Timestamp {
-        let policies = self.policies.values().map(|file| &file.policy);
-        arrival
-            .received_at
-            .plus(time_allowed(policies, &arrival.notes))
+        due_of(arrival, self.policies.values().map(|file| &file.policy))
     }
 
     /// Returns the time by which a request's authority must have its answer or refusal.

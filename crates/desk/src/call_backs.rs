@@ -5,7 +5,6 @@ use bailiwick_api::queue::Urgency;
 use bailiwick_api::request::RequestView;
 use bailiwick_casework::call_back::{CallPlan, WaitingCall, earlier_call, needs_call_by};
 use bailiwick_client::intake::read_request;
-use bailiwick_client::office_queue::office_queue;
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_policy::RuleId;
@@ -15,7 +14,6 @@ use bailiwick_types::{Jurisdiction, RequestId};
 use futures::future::try_join_all;
 
 use super::Desk;
-use super::office::MAX_TASKS;
 
 /// The maximum number of waiting requests in a plan. Further ones appear as these are done.
 const MAX_WAITING: usize = 20;
@@ -69,8 +67,7 @@ pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Pr
     parts.retain(|(jurisdiction, _)| as_clerk.covers(*jurisdiction));
     let is_part = |request: RequestId| parts.iter().any(|part| part.1 == request);
 
-    let own = desk.last_views.still_open(&desk.inbox);
-    let queue = office_queue(&desk.cluster, MAX_TASKS, &own).await?;
+    let queue = desk.office_queue().await?;
     let mut entries = queue.entries;
     entries.retain(|entry| {
         entry.id != of.request

@@ -35,6 +35,10 @@ pub(super) struct Case {
     pub(super) assignee: Option<Name>,
     /// The time at which the arrival was closed because no work remained on it.
     pub(super) closed_at: Option<Timestamp>,
+    /// The time by which the authority must be told of the holds for its preservation order, until it
+    /// has been. The case is kept for that long.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) confirm_holds_by: Option<Timestamp>,
     #[serde(default)]
     pub(super) mail: MailRecord,
     #[serde(default)]
@@ -105,6 +109,7 @@ impl Case {
     /// case before its notice was settled, so that is checked again.
     pub(super) fn has_expired(&self, kept: Duration, now: Timestamp) -> bool {
         self.closed_at.is_some_and(|at| at.plus(kept) <= now)
+            && self.confirm_holds_by.is_none()
             && (self.entries.is_empty() || self.is_notice_over(now))
     }
 

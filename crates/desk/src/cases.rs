@@ -11,7 +11,7 @@ use bailiwick_casework::review::views;
 use bailiwick_client::intake::read_request;
 use bailiwick_service::access::Post;
 use bailiwick_service::http::{Call, Problem};
-use bailiwick_types::Jurisdiction;
+use bailiwick_types::{Digest, Jurisdiction};
 use futures::future::join_all;
 
 use super::Desk;
@@ -41,23 +41,24 @@ impl Desk {
         };
     }
 
-    /// Returns the newest arrivals without a request whose title or typed reference or authority
+    /// Returns the newest arrivals without a request whose number, title, or typed reference or authority
     /// matches a search.
-    fn arrivals_found(&self, search: &Search, is_waiting: bool) -> Vec<ArrivalDetail> {
-        let is_found = |arrival: &Case| {
+    fn arrivals_found(&self, search: &Search, words: &str, is_waiting: bool) -> Vec<ArrivalDetail> {
+        let is_found = |id: Digest, arrival: &Case| {
             let typed = arrival
                 .notes
                 .typed
                 .iter()
                 .filter(|field| matches!(field.name.as_str(), "reference" | "authority"));
             let text = typed.fold(arrival.title.clone(), |text, field| text + &field.value);
-            search.finds(&text)
+            search.finds(&text) || id.short().eq_ignore_ascii_case(words.trim())
         };
-        let mut found = self.inbox.select(|arrival| {
-            arrival.entries.is_empty()
+        let mut found = self.inbox.collect(|id, arrival| {
+            let is_wanted = arrival.entries.is_empty()
                 && !arrival.is_unsorted()
                 && arrival.is_waiting() == is_waiting
-                && is_found(arrival)
+                && is_found(id, arrival);
+            is_wanted.then(|| (id, arrival.clone()))
         });
         found.sort_by_key(|(_, arrival)| std::cmp::Reverse(arrival.received_at));
         found
@@ -72,6 +73,7 @@ impl Desk {
 }
 
 pub(super) async fn search(desk: Call<Desk>, asked: CaseSearch) -> Result<CaseList, Problem> {
+    let words = asked.q.clone().unwrap_or_default();
     let search = Search::new(&desk.resolve_case_number(asked))?;
     let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
     let mut places: Vec<Jurisdiction> = desk.cluster.describe().await?.jurisdictions();
@@ -84,8 +86,9 @@ pub(super) async fn search(desk: Call<Desk>, asked: CaseSearch) -> Result<CaseLi
         desk.add_own_facts(detail);
     }
     list.parts = desk.order_parts(&as_clerk, &list.requests);
-    list.waiting_arrivals = desk.arrivals_found(&search, true);
-    list.closed_arrivals = desk.arrivals_found(&search, false);
+    list.arrivals = desk.arrivals_of(&as_clerk, &list.requests);
+    list.waiting_arrivals = desk.arrivals_found(&search, &words, true);
+    list.closed_arrivals = desk.arrivals_found(&search, &words, false);
     Ok(list)
 }
 
@@ -119,6 +122,7 @@ pub(super) async fn read_several(
         }
     }
     read.parts = desk.order_parts(&as_clerk, &read.requests);
+    read.arrivals = desk.arrivals_of(&as_clerk, &read.requests);
     read.assigned = desk.assigned_requests(&read.requests);
     Ok(read)
 }

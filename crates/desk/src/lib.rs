@@ -40,6 +40,7 @@ mod requests;
 mod routes;
 mod signers;
 mod texts;
+mod todo;
 mod user_notice;
 mod yearly_report;
 

@@ -6,10 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use bailiwick_api::desk::{NoticeStage, TaskKind};
-use bailiwick_api::queue::{QUEUE_PAGE, QueueEntry, Urgency};
-use bailiwick_api::request::RequestState;
+use bailiwick_api::queue::QUEUE_PAGE;
 use bailiwick_casework::mail::service::Outgoing;
+use bailiwick_casework::tasks::{Actor, CaseTask, CaseTasks, Duty, Urgency};
 use bailiwick_client::CallFailure;
 use bailiwick_client::queue::{QueueAsk, review_queue};
 use bailiwick_envelope::sha256;
@@ -20,8 +19,8 @@ use serde::Serialize;
 
 use super::Desk;
 use super::config::NoticesSection;
-use super::inbox::Inbox;
 use super::reminders::Webhook;
+use super::todo::{OpenRequest, Viewer};
 
 /// How often the desk looks for new work.
 const INTERVAL: Duration = Duration::from_secs(10);
@@ -121,56 +120,33 @@ impl Notice {
     }
 }
 
-/// Returns the work that an open request needs.
-fn work_of(entry: &QueueEntry) -> Vec<Work> {
-    let tasks = entry
-        .steps()
-        .into_iter()
-        .filter_map(|step| TaskKind::for_step(&step))
-        .map(|(kind, _)| match kind {
-            TaskKind::Panel => (Audience::Panel, String::new()),
-            _ => (Audience::Clerks, format!("{kind:?}")),
-        });
-    let decisions = (entry.needed.iter())
-        .filter(|needed| entry.state == RequestState::InReview && needed.approvals > 0)
-        .map(|needed| match needed.role {
-            Role::Workflow => (Audience::Workflow, String::new()),
-            Role::LegalReview => (Audience::LegalReview, String::new()),
-        });
-    let work = |(audience, step)| Work {
-        audience,
-        key: format!("{} {step}", entry.id),
-        is_emergency: entry.priority == Some(Urgency::Emergency),
+/// Returns the work behind one of a case's tasks, unless no person can do it.
+fn work_of(case: &CaseTasks, task: &CaseTask) -> Option<Work> {
+    let audience = match task.duty.actor() {
+        Actor::Clerk => Audience::Clerks,
+        Actor::Panel => Audience::Panel,
+        Actor::Reviewers(Role::Workflow) => Audience::Workflow,
+        Actor::Reviewers(Role::LegalReview) => Audience::LegalReview,
+        Actor::Servers | Actor::Provider => return None,
     };
-    tasks.chain(decisions).map(work).collect()
+    // A clerk who has begun a piece of work is not told of its next step.
+    let step = match task.duty {
+        Duty::SortMail | Duty::Preserve => Duty::Enter,
+        Duty::Open | Duty::Find | Duty::Missed | Duty::Compare | Duty::Letter => Duty::Send,
+        duty => duty,
+    };
+    let request = task.request.map(|of| Digest(of.request.0));
+    let subject = task.message.or(request).or(case.arrival)?;
+    Some(Work {
+        audience,
+        key: format!("{subject} {step:?}"),
+        is_emergency: task.urgency != Urgency::Routine,
+    })
 }
 
-/// Returns the arrivals that have to be entered or sorted, the e-mails that have failed, and the
-/// users who have to be told.
-fn work_in(inbox: &Inbox) -> BTreeSet<Work> {
-    let now = clock::now();
-    let users = inbox.collect(|id, arrival| {
-        (arrival.notice_stage(now) == NoticeStage::Due).then(|| Work {
-            audience: Audience::Clerks,
-            key: format!("{id} notice"),
-            is_emergency: false,
-        })
-    });
-    inbox
-        .select(|it| it.is_waiting() || it.is_unsorted() || it.open_failures().next().is_some())
-        .into_iter()
-        .map(|(id, arrival)| Work {
-            audience: Audience::Clerks,
-            key: format!("{id} {:?}", arrival.open_failures().last().map(|it| it.id)),
-            is_emergency: arrival.notes.emergency || arrival.mail.is_urgent,
-        })
-        .chain(users)
-        .collect()
-}
-
-/// Adds the work on requests to `waiting`. Returns whether every jurisdiction has answered.
-async fn add_requests(desk: &Desk, waiting: &mut BTreeSet<Work>) -> Result<bool, CallFailure> {
-    let mut open = BTreeSet::new();
+/// Adds the open requests to `requests`. Returns whether every jurisdiction has answered.
+async fn add_requests(desk: &Desk, requests: &mut Vec<OpenRequest>) -> Result<bool, CallFailure> {
+    let mut queued = BTreeSet::new();
     let mut is_whole = true;
     let mut ask = QueueAsk {
         limit: QUEUE_PAGE,
@@ -179,8 +155,10 @@ async fn add_requests(desk: &Desk, waiting: &mut BTreeSet<Work>) -> Result<bool,
     loop {
         let page = review_queue(&desk.cluster, &ask).await?;
         is_whole &= page.missing.is_empty();
-        open.extend(page.entries.iter().map(|it| (it.jurisdiction, it.id)));
-        waiting.extend(page.entries.iter().flat_map(work_of));
+        for entry in &page.entries {
+            queued.insert((entry.jurisdiction, entry.id));
+            requests.push(desk.queued_request(entry));
+        }
         ask.after = page.next;
         if ask.after.is_none() {
             break;
@@ -188,16 +166,24 @@ async fn add_requests(desk: &Desk, waiting: &mut BTreeSet<Work>) -> Result<bool,
     }
     let beyond = desk
         .last_views
-        .beyond(&desk.cluster, &desk.inbox, &open)
+        .beyond(&desk.cluster, &desk.inbox, &queued)
         .await;
-    let to_answer = (beyond.iter()).filter(|view| view.state.is_disclosed() || view.state.is_end());
-    waiting.extend(to_answer.map(|view| Work {
-        audience: Audience::Clerks,
-        key: format!("{} reply", view.id),
-        is_emergency:
-            (view.case.as_ref()).is_some_and(|it| it.ticket.priority == Urgency::Emergency),
-    }));
+    requests.extend(beyond.iter().map(|view| desk.open_request(view)));
     Ok(is_whole)
+}
+
+/// Returns all work that waits, and whether every jurisdiction has answered.
+async fn waiting_work(desk: &Desk) -> (BTreeSet<Work>, bool) {
+    let mut requests = Vec::new();
+    // The task that sends reminders already logs a queue that cannot be read.
+    let is_whole = add_requests(desk, &mut requests).await.unwrap_or(false);
+    let list = desk.open_cases(&Viewer::DESK, &requests);
+    let work = list.cases.iter().flat_map(|case| {
+        case.tasks
+            .iter()
+            .filter_map(move |task| work_of(case, task))
+    });
+    (work.collect(), is_whole)
 }
 
 /// Announces new work for as long as the desk runs.
@@ -210,9 +196,8 @@ pub(super) async fn watch(
     let [mut by_mail, mut by_webhook] = <[Announced; 2]>::default();
     loop {
         let desk = current.get();
-        let mut waiting = work_in(&desk.inbox);
-        // The task that sends reminders already logs a queue that cannot be read.
-        if add_requests(&desk, &mut waiting).await.unwrap_or(false) {
+        let (waiting, is_whole) = waiting_work(&desk).await;
+        if is_whole {
             by_mail.work.retain(|work| waiting.contains(work));
             by_webhook.work.retain(|work| waiting.contains(work));
         }

@@ -1,5 +1,5 @@
-//! The desk's HTTP handlers for clerks' work other than entering orders: call-backs, letters,
-//! notifications, the rights panel's cases, and previews of the records that an order would match.
+//! The desk's HTTP handlers for clerks' work other than entering orders: letters, and previews of the
+//! records that an order would match.
 //!
 //! Statements about a case are signed by the person who makes them, and are handled in `requests`
 //! and `signers`.
@@ -9,13 +9,10 @@ use bailiwick_answer::impossibility::Certificate;
 use bailiwick_answer::reply::is_wrongly_entered;
 use bailiwick_answer::{Heading, Reply};
 use bailiwick_api::desk::{
-    AskedHoldings, EnteredRequest, LetterKind, LetterPart, LetterText, Nothing, OfJurisdiction,
-    OfRequest, OfficeDetail, OfficePart, Task, TaskKind, TaskList,
+    AskedHoldings, LetterKind, LetterPart, LetterText, Nothing, OfJurisdiction, OfRequest,
+    OfficeDetail, OfficePart,
 };
-use bailiwick_api::moment::Moment;
-use bailiwick_api::order::PendingStep;
-use bailiwick_api::queue::{QueueEntry, Urgency};
-use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_api::request::RequestView;
 use bailiwick_casework::comparison::{NOT_COMPARED, awaits_comparison};
 use bailiwick_casework::confirmations::ConfirmationLookup;
 use bailiwick_casework::correspondence::OrderSaid;
@@ -28,7 +25,6 @@ use bailiwick_casework::reading::{NOT_READ, wait_for_reading};
 use bailiwick_casework::review::views;
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::intake::{Intake, read_request, scope_line};
-use bailiwick_client::office_queue::office_queue;
 use bailiwick_client::search::search_gaps;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_policy::{ErrorCause, Policy, Register};
@@ -42,12 +38,6 @@ use bailiwick_types::{Jurisdiction, Name, Timestamp};
 use super::Desk;
 use super::access::attributed;
 use super::others_requests::records_wait;
-
-/// The maximum number of one jurisdiction's requests that appear in the clerks' to-do list, most
-/// urgent first. The rights panel has a separate limit of the same size.
-pub(super) const MAX_TASKS: u32 = 200;
-/// The maximum number of requests in progress that are shown next to the clerks' to-do list.
-const MAX_LISTED_REQUESTS: usize = 100;
 
 pub(super) async fn office(desk: Call<Desk>, part: OfficePart) -> Result<OfficeDetail, Problem> {
     let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
@@ -74,56 +64,6 @@ impl Desk {
         let register = self.register.get();
         let known = register.authority(authority)?;
         (known.forum == forum).then(|| known.callback_contact.clone())
-    }
-
-    /// Returns the to-do items, such as a call-back, that people have to carry out for an open
-    /// request.
-    fn tasks_of(&self, entry: &QueueEntry, now: Timestamp) -> Vec<Task> {
-        let task = |step: &PendingStep| {
-            let (kind, by) = TaskKind::for_step(step)?;
-            let mut due = by.unwrap_or(entry.due);
-            // The time allowed for the enforcing authority to object, or for another authority to
-            // validate the order, is not shortened by the provider's own deadline for the arrival.
-            if !matches!(kind, TaskKind::Clearance | TaskKind::Validation) {
-                due = self
-                    .due_since_arrival(entry.jurisdiction, entry.id, due.0)
-                    .into();
-            }
-            Some(Task {
-                kind,
-                jurisdiction: entry.jurisdiction,
-                request: entry.id,
-                forum: entry.forum,
-                authority: entry.authority.clone(),
-                reference: entry.reference.clone(),
-                due,
-                overdue: due.0 <= now,
-                emergency: entry.priority == Some(Urgency::Emergency),
-                contact: needs_contact(kind)
-                    .then(|| self.contact(entry.forum, &entry.authority))
-                    .flatten(),
-            })
-        };
-        entry.steps().iter().filter_map(task).collect()
-    }
-
-    /// Builds the task of writing to the authority about a request that has ended.
-    fn letter_about(&self, view: &RequestView, now: Timestamp) -> Task {
-        let request = &view.request;
-        let case = view.case.as_ref();
-        let due = self.reply_due(&views::unsignable(view));
-        Task {
-            kind: TaskKind::Letter,
-            jurisdiction: request.jurisdiction,
-            request: view.id,
-            forum: request.forum,
-            authority: request.authority.clone(),
-            reference: request.reference.clone(),
-            due: due.into(),
-            overdue: due <= now,
-            emergency: case.is_some_and(|case| case.ticket.priority == Urgency::Emergency),
-            contact: self.contact(request.forum, &request.authority),
-        }
     }
 
     /// Reads the details of a request's order from the inbox. If the order was entered elsewhere,
@@ -175,123 +115,6 @@ pub(super) fn title(register: &Register, authority: &Name) -> String {
         .get(authority)
         .cloned()
         .unwrap_or_else(|| authority.to_string())
-}
-
-/// Converts an entry of the review queue to a line of the desk's list of requests.
-fn queued_line(entry: &QueueEntry) -> EnteredRequest {
-    EnteredRequest {
-        jurisdiction: entry.jurisdiction,
-        request: entry.id,
-        authority: entry.authority.clone(),
-        reference: entry.reference.clone(),
-        state: entry.state,
-        lapses: entry.lapses,
-        purpose: Some(entry.purpose),
-        due: Some(entry.due),
-        emergency: Some(entry.priority == Some(Urgency::Emergency)),
-    }
-}
-
-/// Converts a request that has left the review queue to a line of the desk's list of requests.
-pub(super) fn approved_line(view: &RequestView) -> EnteredRequest {
-    let request = &view.request;
-    let case = view.case.as_ref();
-    let due = case.and_then(|case| case.decide_by);
-    EnteredRequest {
-        jurisdiction: request.jurisdiction,
-        request: view.id,
-        authority: request.authority.clone(),
-        reference: request.reference.clone(),
-        state: view.state,
-        lapses: request.not_after.into(),
-        purpose: Some(request.purpose),
-        due: Some(
-            due.map_or(request.not_after, |due| due.min(request.not_after))
-                .into(),
-        ),
-        emergency: Some(case.is_some_and(|case| case.ticket.priority == Urgency::Emergency)),
-    }
-}
-
-/// Returns whether this kind of item on the clerks' to-do list requires contacting the issuing
-/// authority.
-fn needs_contact(kind: TaskKind) -> bool {
-    matches!(
-        kind,
-        TaskKind::CallBack | TaskKind::Correction | TaskKind::Signature | TaskKind::Validation
-    )
-}
-
-pub(super) async fn tasks(desk: Call<Desk>, _: Nothing) -> Result<TaskList, Problem> {
-    let now = clock::now();
-    let own = desk.last_views.still_open(&desk.inbox);
-    let queue = office_queue(&desk.cluster, MAX_TASKS, &own).await?;
-    let entries = queue.entries.iter();
-    let mut list = TaskList {
-        tasks: entries
-            .clone()
-            .flat_map(|entry| desk.tasks_of(entry, now))
-            .collect(),
-        more: queue.more,
-        more_panel: queue.more_panel,
-        missing: queue.missing,
-        entered: entries
-            .filter(|entry| desk.inbox.is_due((entry.jurisdiction, entry.id)))
-            .map(queued_line)
-            .collect(),
-    };
-    for view in desk
-        .last_views
-        .beyond(&desk.cluster, &desk.inbox, &queue.waiting)
-        .await
-    {
-        if view.state.is_end() {
-            list.tasks.push(desk.letter_about(&view, now))
-        } else {
-            list.entered.push(approved_line(&view))
-        }
-    }
-    list.entered.extend(desk.others.to_open(&desk.inbox));
-    let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
-    let on_panel = desk.reach(&desk.caller, Post::Panel)?;
-    list.entered
-        .retain(|request| as_clerk.covers(request.jurisdiction));
-    list.tasks.retain(|task| {
-        as_clerk.covers(task.jurisdiction)
-            || (task.kind == TaskKind::Panel && on_panel.covers(task.jurisdiction))
-    });
-    list.tasks.sort_by_key(|task| (!task.emergency, task.due));
-    for request in &mut list.entered {
-        let since_arrival = |due: Moment| {
-            desk.due_since_arrival(request.jurisdiction, request.request, due.0)
-                .into()
-        };
-        request.due = request.due.map(since_arrival);
-    }
-    list.more |= shorten(&mut list.entered, now);
-    Ok(list)
-}
-
-/// Sorts the requests by urgency, and truncates the list. Emergencies come first, then requests
-/// whose records or answers are waiting. Requests whose records were not opened in time come last.
-/// Returns whether any waiting request was cut off.
-fn shorten(entered: &mut Vec<EnteredRequest>, now: Timestamp) -> bool {
-    let is_missed = |request: &EnteredRequest| {
-        request.state == RequestState::Disclosed && request.lapses.0 <= now
-    };
-    let waits = |request: &EnteredRequest| request.state.is_disclosed() && !is_missed(request);
-    entered.sort_by_key(|request| {
-        let due = request.due.unwrap_or(request.lapses);
-        (
-            request.emergency != Some(true),
-            is_missed(request),
-            !waits(request),
-            due,
-        )
-    });
-    let more = entered.get(MAX_LISTED_REQUESTS).is_some_and(waits);
-    entered.truncate(MAX_LISTED_REQUESTS);
-    more
 }
 
 pub(super) async fn letter(
@@ -516,27 +339,7 @@ impl Desk {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
-    use bailiwick_envelope::case::Awaited;
-    use bailiwick_envelope::request::DisclosureRequest;
-    use bailiwick_policy::next_step::progress;
-    use bailiwick_shard::office_queue::due_at_office;
-    use bailiwick_testkit::requests::{in_review, request};
-    use bailiwick_types::{Role, Slot};
-
     use super::*;
-
-    const SOON: Timestamp = Timestamp(1_800_000_000_000_000);
-
-    /// Builds an unsigned request that is waiting for `awaited`.
-    fn waiting(awaited: Awaited) -> RequestView {
-        let request = DisclosureRequest {
-            not_after: SOON,
-            ..request("DE")
-        };
-        in_review(request, awaited)
-    }
 
     #[test]
     fn a_letter_is_addressed_to_the_authority_by_its_name() {
@@ -548,63 +351,6 @@ mod tests {
         ] {
             let id = id.parse().expect("a name");
             assert_eq!(title(&register, &id), name);
-        }
-    }
-
-    #[test]
-    fn records_that_nobody_has_opened_in_time_hide_no_others() {
-        let entered = |state, lapses: Timestamp| EnteredRequest {
-            state,
-            lapses: lapses.into(),
-            ..approved_line(&waiting(Awaited::Recipient))
-        };
-        let hour = Duration::from_secs(3600);
-        let [late, ready] =
-            [SOON, SOON.plus(hour)].map(|lapses| entered(RequestState::Disclosed, lapses));
-        let approved = entered(RequestState::Approved, SOON);
-        let mut list = vec![late.clone(); MAX_LISTED_REQUESTS];
-        list.extend([approved.clone(), ready.clone()]);
-        assert!(!shorten(&mut list, SOON), "those are late");
-        assert_eq!(list[..3], [ready.clone(), approved, late]);
-        list.extend(vec![ready; MAX_LISTED_REQUESTS]);
-        assert!(shorten(&mut list, SOON), "another one waits");
-        assert_eq!(list.len(), MAX_LISTED_REQUESTS);
-        let emergency = EnteredRequest {
-            emergency: Some(true),
-            ..entered(RequestState::Delivered, SOON.plus(hour))
-        };
-        list.push(emergency.clone());
-        shorten(&mut list, SOON);
-        assert_eq!(list[0], emergency);
-    }
-
-    /// Vaults use separate code to choose the requests to list. This test fails if that code or the
-    /// desk's tasks change without the other.
-    #[test]
-    fn vaults_list_exactly_the_requests_that_have_a_task() {
-        let role = Role::Workflow;
-        let slot = Slot::new(1).expect("a slot");
-        for (awaited, kind) in [
-            (Awaited::Correction(SOON), Some(TaskKind::Signature)),
-            (Awaited::Notification, Some(TaskKind::Notification)),
-            (Awaited::EnforcingAuthority(SOON), Some(TaskKind::Clearance)),
-            (Awaited::Panel(2), Some(TaskKind::Panel)),
-            (Awaited::Validation(SOON), Some(TaskKind::Validation)),
-            (Awaited::Assessment(role, slot), None),
-            (Awaited::Approvals(role, 2), None),
-            (Awaited::Recipient, None),
-            (Awaited::AuthorityNotice, None),
-        ] {
-            let task = TaskKind::for_step(&progress(&waiting(awaited)).steps[0]);
-            assert_eq!(task.map(|(kind, _)| kind), kind, "{awaited:?}");
-            let has_own_deadline = matches!(
-                awaited,
-                Awaited::Correction(_) | Awaited::EnforcingAuthority(_) | Awaited::Validation(_)
-            );
-            let due = task.and_then(|(_, due)| due);
-            assert_eq!(due, has_own_deadline.then_some(SOON.into()), "{awaited:?}");
-            let is_listed = due_at_office(&awaited, SOON).is_some();
-            assert_eq!(is_listed, kind.is_some(), "{awaited:?}");
         }
     }
 }

@@ -56,6 +56,18 @@ impl Desk {
         parts
     }
 
+    /// Links each of `requests` to its case, if it was entered from one.
+    pub(super) fn arrivals_of(&self, reach: &Reach, requests: &[RequestDetail]) -> Vec<OrderPart> {
+        requests
+            .iter()
+            .filter(|detail| reach.covers(detail.jurisdiction))
+            .filter_map(|detail| {
+                let cases = self.inbox.entered_from(detail.id);
+                Some(OrderPart::new(detail.id, *cases.first()?))
+            })
+            .collect()
+    }
+
     /// Returns the paragraphs about addresses for which a search found only users of other ports.
     pub(super) fn other_users(&self, search: OfRequest, language: Language) -> Vec<String> {
         (self.inbox.of_request(search.jurisdiction, search.request))

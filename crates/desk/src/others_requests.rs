@@ -19,7 +19,7 @@ use bailiwick_types::{Jurisdiction, RequestId, Timestamp};
 
 use super::Desk;
 use super::inbox::Inbox;
-use super::office::approved_line;
+use super::todo::by_request::approved_line;
 
 /// The number of requests fetched at a time while scanning all requests of a jurisdiction.
 const PAGE: u32 = 500;

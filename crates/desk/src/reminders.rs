@@ -286,7 +286,7 @@ async fn read_due_reminders(
             for entry in &page.entries {
                 reminders.extend(due_reminders(
                     entry,
-                    desk.due_since_arrival(entry.jurisdiction, entry.id, entry.due.0),
+                    desk.queued_request(entry).standing.deadline,
                     section,
                     now,
                 ));

@@ -9,7 +9,7 @@ use super::Desk;
 use super::{
     accounts, arrivals, assignments, authorities, call_backs, cases, erasures, holds, mail,
     objections, office, order_case, orders, own_register, pending, reports, requests, signers,
-    user_notice, yearly_report,
+    todo, user_notice, yearly_report,
 };
 
 /// Returns all of the desk's routes.
@@ -307,7 +307,25 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "/v1/tasks",
             "listTasks",
             "List the most urgent of what people have to do: calls, letters, notifications, the rights panel.",
-            office::tasks,
+            todo::by_request::list,
+        ),
+        get(
+            "/v1/todo",
+            "listOpenCases",
+            "List the open cases with their tasks, by urgency and then by deadline.",
+            todo::list,
+        ),
+        get(
+            "/v1/arrivals/{arrival}/tasks",
+            "readCaseTasks",
+            "List what remains to be done in a case, with the next step first.",
+            todo::of_arrival,
+        ),
+        get(
+            "/v1/requests/{jurisdiction}/{request}/tasks",
+            "readRequestTasks",
+            "List the same for the case to which a request belongs.",
+            todo::of_request,
         ),
         get(
             "/v1/signers/{jurisdiction}",

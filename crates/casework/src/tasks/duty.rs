@@ -39,6 +39,8 @@ listed! {
         Enter,
         /// A clerk enters an order that asks only to preserve records.
         Preserve,
+        /// A clerk tells the authority which records have been preserved.
+        ConfirmHolds,
         /// A clerk opens the records.
         Open,
         /// A clerk has the search run, and enters the order for the subjects found.

@@ -33,6 +33,8 @@ pub struct CaseStanding {
     pub mail_failed_at: Option<Timestamp>,
     /// Whether the case was restored from a backup, and no clerk has checked it since.
     pub is_unchecked: bool,
+    /// The time by which a preservation must be confirmed to its authority, until it has been.
+    pub confirm_holds_by: Option<Timestamp>,
     /// How far the notice to the users has come, and when it is due, if one is owed.
     pub notice: Option<(NoticeStage, Timestamp)>,
 }
@@ -98,6 +100,9 @@ pub fn case_tasks(case: &CaseStanding, now: Timestamp) -> Vec<CaseTask> {
     let entry = case
         .unentered
         .map(|order| CaseTask::new(order.duty, order.urgency, Some(order.due)));
+    let confirmation = case
+        .confirm_holds_by
+        .map(|by| CaseTask::new(Duty::ConfirmHolds, urgency, Some(by)));
     let of_requests = case
         .requests
         .iter()
@@ -109,6 +114,7 @@ pub fn case_tasks(case: &CaseStanding, now: Timestamp) -> Vec<CaseTask> {
         .chain(check)
         .chain(failure)
         .chain(entry)
+        .chain(confirmation)
         .chain(of_requests)
         .chain(notice)
         .collect();

@@ -16,9 +16,8 @@ use axum::http::StatusCode;
 use bailiwick_answer::Language;
 use bailiwick_answer::user_notice::NoticeLetter;
 use bailiwick_api::desk::{
-    CancelExtension, ConfirmNotice, ExtendSecrecy, Nothing, NoticeCase, NoticeDelivery,
-    NoticeStage, NoticeTask, NoticeText, OfArrival, OfRequest, OfUserNotice, RequestDetail,
-    UserNotice, UserNotices,
+    CancelExtension, ConfirmNotice, ExtendSecrecy, Nothing, NoticeCase, NoticeDelivery, NoticeText,
+    OfArrival, OfRequest, OfUserNotice, RequestDetail, UserNotice, UserNotices,
 };
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::intake_notes::send_note;
@@ -35,7 +34,6 @@ use bailiwick_types::{Category, Digest, Identity, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::Desk;
-use super::access::Reach;
 use super::accounts::unusable_list;
 use super::arrivals::no_such_arrival;
 use super::case::Case;
@@ -47,9 +45,6 @@ use record::{conflict, secret};
 use same_case::NOTICES_AT_ONCE;
 
 pub(super) use record::NoticeRecord;
-
-/// The maximum number of notices on the clerks' to-do list.
-const MAX_TASKS: usize = 200;
 
 fn count(number: usize) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
@@ -266,33 +261,6 @@ impl Desk {
         });
         steps.push(Awaited::Secrecy(until).into());
         detail.set_steps(&steps);
-    }
-
-    /// Lists the notices that need a clerk, the most urgent first. One that waits for the backend
-    /// does so once it is overdue.
-    pub(super) fn notice_tasks(&self, reach: &Reach) -> Vec<NoticeTask> {
-        let now = clock::now();
-        let mut tasks = self.inbox.collect(|id, arrival| {
-            let due = arrival.notice_due(self.config.notice_time(), now)?;
-            let stage = arrival.notice_stage(now);
-            let needs_clerk = match stage {
-                NoticeStage::Secret => false,
-                NoticeStage::Confirmed => due <= now,
-                _ => true,
-            };
-            if !needs_clerk || !covers(reach, arrival) {
-                return None;
-            }
-            let order = arrival.findings()?.disclosed.clone()?;
-            let place = arrival.entries.first()?.jurisdiction;
-            let mut task = NoticeTask::new(id, place, order.authority, order.reference, due.into());
-            task.stage = stage;
-            task.assignee.clone_from(&arrival.assignee);
-            Some(task)
-        });
-        tasks.sort_by_key(|task| task.due);
-        tasks.truncate(MAX_TASKS);
-        tasks
     }
 
     fn notice_texts(&self, order: &Disclosure, kinds: &[Category]) -> Vec<NoticeText> {

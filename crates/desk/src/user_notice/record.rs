@@ -126,7 +126,7 @@ impl Case {
 
     /// Returns when the users should have been told: `allowed` after the approval, or after the
     /// end of the secrecy if that is later.
-    pub(super) fn notice_due(&self, allowed: Duration, now: Timestamp) -> Option<Timestamp> {
+    pub(crate) fn notice_due(&self, allowed: Duration, now: Timestamp) -> Option<Timestamp> {
         use NoticeStage::{Confirmed, Due, Reported, Secret};
         let approved_at = self.findings()?.disclosed.as_ref()?.approved_at;
         let start = approved_at.max(self.secret_until().unwrap_or_default());

@@ -123,8 +123,8 @@ impl YearlySheet {
     fn context(&self, reservations: &[String]) -> [String; 3] {
         let mut number = vec![
             "Orders of member states' authorities for users' IP addresses or phone numbers, \
-             including emergencies and orders that were refused or withdrawn. Each order counts \
-             once. Orders only to preserve data are not included."
+             including emergencies and orders that were refused, or withdrawn after their entry. \
+             Each order counts once. Orders only to preserve data are not included."
                 .to_owned(),
         ];
         let unknown = self.orders_without_case_type();

@@ -53,6 +53,9 @@ table! {
     "GET /v1/access", SignedIn, Always;
     "GET /v1/office", Program | Clerk | Panel, Jurisdiction;
     "GET /v1/tasks", Program | Clerk | Panel, Jurisdiction;
+    "GET /v1/todo", Program | Clerk | Panel, Jurisdiction;
+    "GET /v1/arrivals/{arrival}/tasks", Program | Clerk, Jurisdiction;
+    "GET /v1/requests/{jurisdiction}/{request}/tasks", Program | Clerk | Panel, Jurisdiction;
     "GET /v1/queue", Program, Always;
     "GET /v1/cases", Program | Clerk, Jurisdiction;
     "POST /v1/cases/read", Program | Clerk | Panel, Jurisdiction;

@@ -1,0 +1,84 @@
+//! Adds what only the desk knows to what the vaults say about a request.
+
+use bailiwick_api::desk::RequestDetail;
+use bailiwick_api::moment::Moment;
+use bailiwick_api::queue::QueueEntry;
+use bailiwick_api::request::RequestView;
+use bailiwick_casework::review::views;
+use bailiwick_casework::tasks::RequestStanding;
+use bailiwick_client::CallFailure;
+use bailiwick_client::office_queue::{Office, office_queue};
+use bailiwick_types::{Jurisdiction, Name};
+
+use crate::Desk;
+use crate::case::RequestKey;
+
+/// The maximum number of one jurisdiction's queued requests that appear in the clerks' to-do list,
+/// most urgent first. The rights panel has a separate limit of the same size.
+const MAX_TASKS: u32 = 200;
+
+/// A request that may have tasks.
+pub(crate) struct OpenRequest {
+    pub(crate) standing: RequestStanding,
+    pub(super) forum: Jurisdiction,
+    pub(super) authority: Name,
+    pub(super) reference: String,
+    pub(super) received_at: Moment,
+    /// The authority's contact in the desk's register.
+    pub(super) contact: Option<String>,
+    /// The whole request, if it has been read.
+    pub(super) detail: Option<RequestDetail>,
+}
+
+impl OpenRequest {
+    pub(super) fn key(&self) -> RequestKey {
+        (self.standing.of.jurisdiction, self.standing.of.request)
+    }
+}
+
+impl Desk {
+    /// Reads the queued requests that need the desk's staff, or that the desk has entered.
+    pub(crate) async fn office_queue(&self) -> Result<Office, CallFailure> {
+        let own = self.last_views.still_open(&self.inbox);
+        office_queue(&self.cluster, MAX_TASKS, &own).await
+    }
+
+    /// Returns that queue, and the requests beyond it whose reply is due.
+    pub(super) async fn office_requests(&self) -> Result<(Office, Vec<RequestView>), CallFailure> {
+        let queue = self.office_queue().await?;
+        let beyond = self
+            .last_views
+            .beyond(&self.cluster, &self.inbox, &queue.waiting)
+            .await;
+        Ok((queue, beyond))
+    }
+
+    pub(crate) fn queued_request(&self, entry: &QueueEntry) -> OpenRequest {
+        OpenRequest {
+            standing: RequestStanding {
+                deadline: self.due_since_arrival(entry.jurisdiction, entry.id, entry.due.0),
+                ..RequestStanding::from(entry)
+            },
+            forum: entry.forum,
+            authority: entry.authority.clone(),
+            reference: entry.reference.clone(),
+            received_at: entry.received_at,
+            contact: self.contact(entry.forum, &entry.authority),
+            detail: None,
+        }
+    }
+
+    pub(crate) fn open_request(&self, view: &RequestView) -> OpenRequest {
+        let mut detail = views::unsignable(view);
+        self.add_own_facts(&mut detail);
+        OpenRequest {
+            standing: RequestStanding::from(&detail),
+            forum: detail.forum,
+            authority: detail.authority.clone(),
+            reference: detail.reference.clone(),
+            received_at: detail.received_at,
+            contact: self.contact_to_call(view),
+            detail: Some(detail),
+        }
+    }
+}

@@ -1,0 +1,270 @@
+//! Gathers the facts about cases from the inbox, as far as a caller may see them. A list passes over
+//! the inbox twice, however many cases it has.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use bailiwick_casework::tasks::{
+    Actor, CaseStanding, CaseTasks, Duty, UnenteredOrder, UnreadMessage, Urgency,
+};
+use bailiwick_policy::Policy;
+use bailiwick_service::access::Post;
+use bailiwick_service::http::Problem;
+use bailiwick_types::{Digest, Identity, Jurisdiction, Name, Timestamp};
+use serde::Deserialize;
+
+use super::OpenRequest;
+use crate::Desk;
+use crate::access::Reach;
+use crate::arrivals::due_of;
+use crate::case::Case;
+use crate::inbox::Inbox;
+use crate::order_case::covers;
+
+/// The caller for whom tasks are listed.
+pub(crate) struct Viewer {
+    pub(super) as_clerk: Reach,
+    pub(super) on_panel: Reach,
+}
+
+impl Viewer {
+    /// The desk itself, which sees every case.
+    pub(crate) const DESK: Self = Self::clerk(Reach::EVERYWHERE);
+
+    pub(crate) const fn clerk(as_clerk: Reach) -> Self {
+        Self {
+            as_clerk,
+            on_panel: Reach::NOWHERE,
+        }
+    }
+
+    pub(super) fn is_clerk_in(&self, jurisdiction: Jurisdiction) -> bool {
+        self.as_clerk.covers(jurisdiction)
+    }
+
+    /// Any clerk may see a case until it is entered.
+    fn may_see(&self, case: &Case) -> bool {
+        let mut places = case.entries.iter().map(|entry| entry.jurisdiction);
+        (case.entries.is_empty() && !self.as_clerk.is_empty())
+            || places.any(|place| self.is_clerk_in(place))
+    }
+}
+
+impl Desk {
+    pub(super) fn viewer(&self, caller: &Identity) -> Result<Viewer, Problem> {
+        Ok(Viewer {
+            as_clerk: self.reach(caller, Post::Clerk)?,
+            on_panel: self.reach(caller, Post::Panel)?,
+        })
+    }
+}
+
+/// The cases to list.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Scope {
+    /// All that have a task, or whose authority waits.
+    Open,
+    /// This one, to which all given requests belong.
+    Case(Digest),
+}
+
+/// The fields by which an order names its case.
+#[derive(Deserialize)]
+struct CaseName {
+    authority: Name,
+    #[serde(default)]
+    reference: String,
+}
+
+/// Everything that listing cases needs, apart from their requests.
+pub(super) struct Listing<'a> {
+    pub(super) inbox: &'a Inbox,
+    pub(super) policies: Vec<&'a Policy>,
+    /// The time allowed for telling users.
+    pub(super) notice_time: Duration,
+    pub(super) viewer: &'a Viewer,
+    pub(super) now: Timestamp,
+}
+
+/// Returns how urgent an e-mail is by its own word.
+fn urgency_of(message: &Case) -> Urgency {
+    if message.mail.is_emergency() {
+        Urgency::Emergency
+    } else if message.mail.is_urgent {
+        Urgency::Claimed
+    } else {
+        Urgency::Routine
+    }
+}
+
+impl Listing<'_> {
+    /// Lists cases with their tasks, in no particular order.
+    pub(super) fn cases<'r>(
+        &self,
+        requests: impl IntoIterator<Item = &'r OpenRequest>,
+        scope: Scope,
+    ) -> Vec<CaseTasks> {
+        let mut cases = Vec::new();
+        let mut parts: BTreeMap<Digest, Vec<&OpenRequest>> = BTreeMap::new();
+        for request in requests {
+            let (jurisdiction, id) = request.key();
+            let arrival = match scope {
+                Scope::Case(case) => Some(case),
+                Scope::Open => self.inbox.entered_from(id).into_iter().next(),
+            };
+            match arrival.filter(|_| self.viewer.is_clerk_in(jurisdiction)) {
+                Some(case) => parts.entry(case).or_default().push(request),
+                None => cases.push(self.lone_case(request)),
+            }
+        }
+        let unread = self.unread_messages();
+        // The hold on a restored case also covers the other arrivals of its order.
+        let is_held = matches!(scope, Scope::Case(id) if self.inbox.unchecked_since(id).is_some());
+        cases.extend(self.inbox.collect(|id, case| {
+            let is_wanted = scope == Scope::Open || scope == Scope::Case(id);
+            if !is_wanted || !self.viewer.may_see(case) {
+                return None;
+            }
+            let parts = parts.get(&id).map_or(&[][..], Vec::as_slice);
+            let mut standing = self.standing(case, parts);
+            standing.unread = unread.get(&id).cloned().unwrap_or_default();
+            standing.is_unchecked |= is_held;
+            let mut listed = self.listed(&standing, parts, case.received_at);
+            (scope != Scope::Open || is_open(&listed)).then(|| {
+                name(&mut listed, id, case);
+                listed
+            })
+        }));
+        cases.retain(|case| scope != Scope::Open || is_open(case));
+        cases
+    }
+
+    /// Builds the case of a request that was entered without the inbox, or that the viewer sees only
+    /// as a member of the rights panel.
+    pub(super) fn lone_case(&self, request: &OpenRequest) -> CaseTasks {
+        let (jurisdiction, id) = request.key();
+        let standing = CaseStanding {
+            requests: vec![request.standing.clone()],
+            ..CaseStanding::default()
+        };
+        let mut listed = self.listed(&standing, &[request], request.received_at.0);
+        listed.number = Digest(id.0).short();
+        if !self.viewer.is_clerk_in(jurisdiction) {
+            let is_on_panel = self.viewer.on_panel.covers(jurisdiction);
+            listed
+                .tasks
+                .retain(|task| is_on_panel && task.duty.actor() == Actor::Panel);
+            listed.due = listed.due.filter(|_| !listed.tasks.is_empty());
+        }
+        listed
+    }
+
+    /// Returns the unread messages of each case.
+    fn unread_messages(&self) -> BTreeMap<Digest, Vec<UnreadMessage>> {
+        let messages = self.inbox.collect(|id, message| {
+            let unread = UnreadMessage {
+                id,
+                received_at: message.received_at,
+                urgency: urgency_of(message),
+            };
+            Some((unread, unread_in(message))).filter(|(_, cases)| !cases.is_empty())
+        });
+        let mut unread: BTreeMap<Digest, Vec<UnreadMessage>> = BTreeMap::new();
+        for (message, cases) in messages {
+            for case in cases {
+                unread.entry(case).or_default().push(message);
+            }
+        }
+        for messages in unread.values_mut() {
+            messages.sort_by_key(|message| message.received_at);
+        }
+        unread
+    }
+
+    fn standing(&self, case: &Case, parts: &[&OpenRequest]) -> CaseStanding {
+        let notice_due = case
+            .notice_due(self.notice_time, self.now)
+            .filter(|_| covers(&self.viewer.as_clerk, case));
+        let is_over = case.closed_at.is_some() && parts.is_empty();
+        CaseStanding {
+            unentered: self.unentered(case),
+            requests: parts.iter().map(|part| part.standing.clone()).collect(),
+            unread: Vec::new(),
+            mail_failed_at: case.open_failures().map(|mail| mail.changed_at).max(),
+            is_unchecked: case.restored_from.is_some() && !case.entries.is_empty() && !is_over,
+            confirm_holds_by: case.confirm_holds_by,
+            notice: notice_due.map(|due| (case.notice_stage(self.now), due)),
+        }
+    }
+
+    /// An unread message is a task of the case that it is about, and not a case of its own.
+    fn unentered(&self, case: &Case) -> Option<UnenteredOrder> {
+        let duty = if case.is_waiting() && case.notes.preservation {
+            Duty::Preserve
+        } else if case.is_waiting() {
+            Duty::Enter
+        } else if case.is_unsorted() && unread_in(case).is_empty() {
+            Duty::SortMail
+        } else {
+            return None;
+        };
+        // Once a clerk has typed the order, its e-mail's word no longer counts.
+        let urgency = match urgency_of(case) {
+            _ if case.notes.emergency => Urgency::Emergency,
+            Urgency::Claimed if case.notes.typed.is_empty() => Urgency::Claimed,
+            _ => Urgency::Routine,
+        };
+        let due = due_of(case, self.policies.iter().copied());
+        Some(UnenteredOrder { duty, urgency, due })
+    }
+
+    fn listed(&self, standing: &CaseStanding, parts: &[&OpenRequest], at: Timestamp) -> CaseTasks {
+        let mut listed = CaseTasks::new(at.into());
+        listed.set_tasks(standing, self.now);
+        for task in &mut listed.tasks {
+            let part = parts
+                .iter()
+                .find(|part| task.request == Some(part.standing.of));
+            task.contact = part
+                .filter(|_| task.duty.needs_contact())
+                .and_then(|part| part.contact.clone());
+        }
+        if let Some(latest) = parts.iter().max_by_key(|part| part.received_at) {
+            listed.authority = Some(latest.authority.clone());
+            listed.reference.clone_from(&latest.reference);
+        }
+        listed.requests = parts
+            .iter()
+            .filter_map(|part| part.detail.clone())
+            .collect();
+        listed
+    }
+}
+
+/// Returns the cases in which a message waits to be read.
+fn unread_in(message: &Case) -> Vec<Digest> {
+    let cases = message.mail.reply_to.into_iter();
+    cases
+        .filter(|case| message.is_unread_reply(*case))
+        .collect()
+}
+
+/// The vaults' wait for a notice can last for years, and does not keep a case on the list.
+fn is_open(case: &CaseTasks) -> bool {
+    case.due.is_some() || case.tasks.iter().any(|task| task.duty != Duty::Notice)
+}
+
+/// Adds what people know the case `id` by.
+fn name(listed: &mut CaseTasks, id: Digest, case: &Case) {
+    listed.arrival = Some(id);
+    listed.number = id.short();
+    listed.title.clone_from(&case.title);
+    listed.assignee.clone_from(&case.assignee);
+    if listed.authority.is_none()
+        && let Some(entry) = case.entries.last()
+        && let Ok(order) = serde_json::from_str::<CaseName>(&entry.order)
+    {
+        listed.authority = Some(order.authority);
+        listed.reference = order.reference;
+    }
+}
