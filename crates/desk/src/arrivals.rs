@@ -82,7 +82,7 @@ fn time_allowed<'a>(policies: impl Iterator<Item = &'a Policy>, notes: &ArrivalN
 
 /// Returns a case's legal deadline, counted from its arrival.
 pub(super) fn due_of<'a>(case: &Case, policies: impl Iterator<Item = &'a Policy>) -> Timestamp {
-    case.received_at.plus(time_allowed(policies, &case.notes))
+    case.deadline(time_allowed(policies, &case.notes))
 }
 
 /// Returns when the reply to a request is due, counted from its entry.
@@ -146,7 +146,7 @@ impl Desk {
         .await?
     }
 
-    fn due(&self, arrival: &Case) -> Timestamp {
+    pub(super) fn due(&self, arrival: &Case) -> Timestamp {
         due_of(arrival, self.policies.values().map(|file| &file.policy))
     }
 
@@ -186,20 +186,20 @@ impl Desk {
         let due = self.due(&arrival).into();
         let mut detail = ArrivalDetail::new(
             id,
-            arrival.title,
-            arrival.received_at.into(),
+            arrival.title.clone(),
+            arrival.version_received_at().into(),
             due,
-            arrival.files,
+            arrival.order_files().to_vec(),
         );
-        detail.notes = arrival.notes;
-        detail.assignee = arrival.assignee;
-        detail.sender = arrival.mail.sender;
         // Earlier releases, which kept no findings, built another order from the same typed fields.
         detail.entered_order = arrival
-            .entries
-            .last()
+            .current_entries()
+            .next_back()
             .filter(|entry| entry.findings.is_some())
             .map(|entry| sha256(entry.order.as_bytes()));
+        detail.sender = arrival.mail.sole_sender();
+        detail.notes = arrival.notes;
+        detail.assignee = arrival.assignee;
         detail
     }
 
@@ -323,7 +323,7 @@ pub(super) async fn correct_time(
         ));
     }
     desk.try_update(asked.arrival, move |arrival| {
-        if !arrival.entries.is_empty() {
+        if arrival.current_entries().next().is_some() {
             let reason = "the order has been entered, so its time of arrival is fixed";
             return Err(Problem::new(
                 StatusCode::CONFLICT,
@@ -332,7 +332,7 @@ pub(super) async fn correct_time(
                 reason,
             ));
         }
-        arrival.received_at = received_at;
+        arrival.set_received_at(received_at);
         Ok(())
     })
     .await?;
@@ -349,6 +349,7 @@ pub(super) async fn close(
         // An arrival that has requests is closed automatically when they are finished.
         if arrival.is_waiting() {
             arrival.closed_at = Some(now);
+            arrival.mail.versions.end_wait();
         }
     };
     desk.in_inbox(move |inbox| inbox.update(asked.arrival, close))
@@ -359,7 +360,8 @@ pub(super) async fn close(
 
 pub(super) async fn file(desk: Call<Desk>, asked: OfArrivalFile) -> Result<OrderFile, Problem> {
     let arrival = desk.inbox.get(asked.arrival).ok_or_else(no_such_arrival)?;
-    desk.file(asked.arrival, &arrival.files, asked.file).await
+    desk.file(asked.arrival, arrival.order_files(), asked.file)
+        .await
 }
 
 pub(super) async fn order(desk: Call<Desk>, asked: OfRequest) -> Result<KeptOrder, Problem> {

@@ -39,7 +39,8 @@ impl Desk {
         let Some((_, arrival, own)) = self.inbox.of_request(of.jurisdiction, of.request) else {
             return Vec::new();
         };
-        (arrival.entries.iter())
+        arrival
+            .current_entries()
             .filter(|entry| entry.request != own.request && entry.order == own.order)
             .map(|entry| (entry.jurisdiction, entry.request))
             .collect()

@@ -100,9 +100,10 @@ impl Case {
         self.closed_at = self.entries.is_empty().then_some(now);
     }
 
-    /// Returns whether a clerk still has to enter the arrival.
+    /// Returns whether a clerk still has to enter the order, or its corrected version.
     pub(super) fn is_waiting(&self) -> bool {
-        self.entries.is_empty() && self.closed_at.is_none() && !self.mail.is_aside
+        self.mail.versions.awaits_entry()
+            || (self.entries.is_empty() && self.closed_at.is_none() && !self.mail.is_aside)
     }
 
     /// Returns whether the arrival has been closed for the time `kept`. Earlier releases closed a
@@ -110,6 +111,7 @@ impl Case {
     pub(super) fn has_expired(&self, kept: Duration, now: Timestamp) -> bool {
         self.closed_at.is_some_and(|at| at.plus(kept) <= now)
             && self.confirm_holds_by.is_none()
+            && !self.is_waiting()
             && (self.entries.is_empty() || self.is_notice_over(now))
     }
 

@@ -306,6 +306,7 @@ impl Desk {
     fn start_tasks(self: &Arc<Self>) -> JoinSet<()> {
         let mut tasks = JoinSet::new();
         tasks.spawn(arrivals::tidy(self.clone()));
+        tasks.spawn(mail::vaults::keep_informed(self.clone()));
         tasks.spawn(order_book::keep_book(self.clone()));
         // Only the console needs to find requests that were entered elsewhere for this desk's
         // recipients. A case management system keeps track of its own requests.

@@ -72,12 +72,19 @@ impl Desk {
         let Some((id, arrival, entry)) = self.inbox.of_request(of.jurisdiction, of.request) else {
             return Ok(OrderSaid::default());
         };
+        let is_mailed = arrival.is_mailed() || arrival.mail.versions.count() > 0;
         let mut said = self
             .in_inbox(move |inbox| {
-                let files = arrival.files.iter();
+                let is_replaced = arrival.mail.versions.is_replaced(entry.request);
+                let files = if is_replaced {
+                    entry.files.as_slice()
+                } else {
+                    arrival.order_files()
+                };
+                let files = files.iter();
                 let files = files.filter_map(|digest| inbox.file(id, digest).ok());
                 // The mail service has extracted the attachments, so the desk need not parse e-mails.
-                let files = files.filter(|file| !(arrival.is_mailed() && is_mail(file)));
+                let files = files.filter(|file| !(is_mailed && is_mail(file)));
                 Ok(OrderSaid::of_kept(&entry.order, files))
             })
             .await?;
@@ -102,7 +109,9 @@ impl Desk {
             received_at: self
                 .inbox
                 .of_request(view.request.jurisdiction, view.id)
-                .map_or(view.logged_at, |(_, arrival, _)| arrival.received_at),
+                .map_or(view.logged_at, |(_, arrival, _)| {
+                    arrival.version_received_at()
+                }),
             written_at: clock::now(),
         }
     }

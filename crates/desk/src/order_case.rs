@@ -82,7 +82,10 @@ impl Desk {
     /// if the search was not entered from that arrival.
     pub(super) async fn note_search(&self, id: Digest, file: &FoundFile) -> Result<(), Problem> {
         let arrival = self.inbox.get(id).ok_or_else(no_case)?;
-        let Some(entry) = arrival.entries.iter().find(|it| it.request == file.request) else {
+        let Some(entry) = arrival
+            .current_entries()
+            .find(|it| it.request == file.request)
+        else {
             return Ok(());
         };
         let key = &self.custody(entry.jurisdiction)?.pseudonyms;
@@ -124,7 +127,7 @@ pub(super) async fn note_search(
 
 pub(super) async fn read(desk: Call<Desk>, asked: OfOrderCase) -> Result<OrderCase, Problem> {
     let arrival = desk.inbox.get(asked.arrival).ok_or_else(no_case)?;
-    let latest = arrival.entries.last().ok_or_else(no_case)?;
+    let latest = arrival.current_entries().next_back().ok_or_else(no_case)?;
     if !covers(&desk.reach(&desk.caller, Post::Clerk)?, &arrival) {
         return Err(forbidden(
             "the order has a request in a jurisdiction in which you are not a clerk",
@@ -132,7 +135,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfOrderCase) -> Result<OrderCa
     }
     let mut case = OrderCase::default();
     let mut requests = Vec::new();
-    for entry in &arrival.entries {
+    for entry in arrival.current_entries() {
         let view = read_request(&desk.cluster, entry.jurisdiction, entry.request).await?;
         let (view, is_unread) = wait_for_reading(&desk.cluster, view).await;
         let mut detail = views::unsignable(&view);

@@ -288,6 +288,12 @@ impl Desk {
             .recipients
             .get(&ask.recipient)
             .ok_or(missing("recipient", "the desk has no card of it"))?;
+        // A correction can have the same text as the version before, whose request has been stopped.
+        let case = place.arrival.and_then(|id| self.inbox.get(id));
+        let salts = match case.map_or(0, |case| case.mail.versions.count()) {
+            0 => salts(custody, caller, asked)?,
+            corrections => salts(custody, caller, &(asked, corrections))?,
+        };
         let entry = Entry {
             custody: own,
             forum,
@@ -295,7 +301,7 @@ impl Desk {
             entered_by: caller.id.clone(),
             recipient: recipient.clone(),
             now: clock::now(),
-            salts: salts(custody, caller, asked)?,
+            salts,
             sends_files: place.arrival.is_some(),
         };
         Ok(make(entry)?)
@@ -323,8 +329,19 @@ impl Desk {
         ask: &EnterRequest,
         arrival: Option<Digest>,
     ) -> Result<EntryReply, Problem> {
+        let corrections = arrival
+            .and_then(|id| self.inbox.get(id))
+            .map_or(0, |case| case.mail.versions.count());
+        if let Some(id) = arrival {
+            self.check_version(id, &ask.attachments).await?;
+        }
         let kept = arrival.and_then(|id| self.inbox.get(id));
-        let arrived_at = kept.as_ref().map(|kept| kept.received_at);
+        let arrived_at = kept.as_ref().map(|kept| kept.version_received_at());
+        // The answered request of an earlier version must not stand in for the corrected one.
+        let is_again = ask.again == Some(true)
+            || kept
+                .iter()
+                .any(|kept| kept.mail.versions.has_answered_request);
         let entered = add_arrival(&self.cluster, entered, arrived_at).await?;
         let jurisdiction = entered.request.jurisdiction;
         let names_accounts = entered.request.purpose != Purpose::Search && entered.found.is_none();
@@ -347,7 +364,7 @@ impl Desk {
             forum_policy: forum.map(|file| &file.policy),
             files: &files,
             received_at: arrived_at,
-            duplicates: Duplicates::from_again(ask.again == Some(true)),
+            duplicates: Duplicates::from_again(is_again),
             namesake_check: Some(NamesakeCheck {
                 keys: self.pseudonym_keys(),
                 case: &case,
@@ -396,6 +413,8 @@ impl Desk {
                     if arrival.entries.is_empty() && arrival.assignee.is_none() {
                         arrival.assignee = clerk;
                     }
+                    let request = entry.as_ref().map(|entry| (jurisdiction, entry.request));
+                    arrival.mail.versions.note_entry(corrections, request);
                     arrival.note_entry(entry, clock::now());
                 })
             })

@@ -154,6 +154,18 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             user_notice::report,
         ),
         get(
+            "/v1/arrivals/{arrival}/messages",
+            "readMessages",
+            "Read an arrival's messages, with its corrections and its withdrawal.",
+            mail::messages::read,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/filing",
+            "fileMessage",
+            "Mark a message as read, move or discard it, or record that it corrects or withdraws an order.",
+            mail::messages::file,
+        ),
+        get(
             "/v1/mail",
             "listMail",
             "List the e-mails that a clerk has yet to sort.",

@@ -126,7 +126,7 @@ pub enum FilingAction {
     Move,
     /// Give it a case of its own.
     NewOrder,
-    /// Discard an unsorted one.
+    /// Set it aside, until the desk deletes it.
     Discard,
     /// Undo a discard.
     Restore,

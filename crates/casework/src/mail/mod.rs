@@ -147,6 +147,9 @@ pub enum ItemKind {
 pub struct Mailbox {
     /// The e-mails, oldest first.
     pub items: Vec<MailItem>,
+    /// The e-mails that a clerk has discarded and can still restore, the latest first.
+    #[serde(default)]
+    pub discarded: Vec<MailItem>,
     /// The present faults of the mail service.
     pub faults: Vec<String>,
 }

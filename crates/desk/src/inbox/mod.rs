@@ -118,9 +118,14 @@ impl Inbox {
         let _adding = self.adding.lock().unwrap_or_else(PoisonError::into_inner);
         let files: Vec<Digest> = contents.iter().map(|file| sha256(file)).collect();
         if let Some((id, _)) = self.select(|known| known.has_files(&files)).pop() {
+            // The files of a correction lead to the case that they have corrected.
+            if let Some((case, _)) = self.select(|case| case.mail.versions.rests_on(id)).pop() {
+                return Ok(Some(case));
+            }
             self.update(id, |arrival| {
                 arrival.closed_at = None;
                 arrival.mail.is_aside = false;
+                arrival.mail.reply_to = None;
                 if arrival.entries.is_empty() {
                     arrival.received_at = arrival.received_at.min(received_at);
                 }
@@ -279,8 +284,12 @@ impl Inbox {
         self.store(&mut contents, id, changed)
     }
 
-    /// Reads the arrival's file that has this SHA-256.
+    /// Reads the file that has this SHA-256, from any version of the arrival's order.
     pub(super) fn file(&self, id: Digest, digest: &Digest) -> io::Result<Vec<u8>> {
+        let corrected = self
+            .get(id)
+            .and_then(|case| case.mail.versions.message_with(digest));
+        let id = corrected.unwrap_or(id);
         let number = self
             .get(id)
             .and_then(|arrival| arrival.files.iter().position(|file| file == digest))
@@ -288,11 +297,14 @@ impl Inbox {
         self.read(id, &number.to_string())
     }
 
-    /// Deletes the arrivals that have been closed for the time `kept`. A reply is kept as long as its case.
+    /// Deletes the arrivals that have been closed for the time `kept`. A reply is kept as long as its
+    /// case, and a case until its replies have been read.
     pub(super) fn forget_closed(&self, kept: Duration, now: Timestamp) -> io::Result<()> {
         for (id, arrival) in self.select(|arrival| arrival.has_expired(kept, now)) {
-            let case = arrival.mail.reply_to.filter(|_| arrival.mail.is_aside);
-            if !case.is_some_and(|case| self.lock().cases().contains_key(&case)) {
+            let mut cases = arrival.cases().filter_map(|case| self.get(case));
+            let (unread, _) = self.measure(|reply| reply.is_unread_reply(id));
+            let is_awaited = unread > 0 && !arrival.mail.is_aside;
+            if !is_awaited && cases.all(|case| case.mail.is_aside && case.has_expired(kept, now)) {
                 self.remove(id)?;
             }
         }

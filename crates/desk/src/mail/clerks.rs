@@ -12,6 +12,7 @@ use axum::http::StatusCode;
 use bailiwick_answer::Language;
 use bailiwick_api::cases::CaseSearch;
 use bailiwick_api::desk::{Nothing, OfArrival, OfRequest};
+use bailiwick_casework::mail::messages::OrderChange;
 use bailiwick_casework::mail::{
     CaseMail, Delivery, MAILED_FILE_BYTES, MailKind, Mailbox, NewMail, SentMail, Sorting, addresses,
 };
@@ -26,7 +27,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::Dispatch;
 use super::logged_entry::{LoggedEntry, not_logged};
-use super::outgoing::subject;
+use super::outgoing::{NotPosted, subject};
 use crate::Desk;
 use crate::case::Case;
 use crate::office::Completion;
@@ -41,7 +42,7 @@ const MAX_REFERENCE_CHARS: usize = 200;
 /// Returns the register's entry for the authority of an arrival's order. There is none if the
 /// authority is not active, or if the arrival's requests name different ones.
 pub(super) fn addressee<'a>(register: &'a Register, arrival: &Case) -> Option<&'a AuthorityEntry> {
-    let mut named = arrival.entries.iter().map(|entry| {
+    let mut named = arrival.current_entries().map(|entry| {
         let order = Order::parse(&entry.order).ok()?;
         Some((order.forum, order.authority))
     });
@@ -53,24 +54,28 @@ pub(super) fn addressee<'a>(register: &'a Register, arrival: &Case) -> Option<&'
 }
 
 impl Desk {
-    /// Returns the number by which letters name a request's case. For an order that came by e-mail,
-    /// it begins with the number in the acknowledgement.
+    /// Returns the number by which letters name a request's case. It is the one in the acknowledgement,
+    /// and the request's own only if the inbox lacks its order.
     pub(crate) fn case_number(&self, jurisdiction: Jurisdiction, request: RequestId) -> String {
-        let own = Digest(request.0).short();
-        match self.inbox.of_request(jurisdiction, request) {
-            Some((id, arrival, _)) if arrival.is_mailed() => format!("{}/{own}", id.short()),
-            _ => own,
-        }
+        let case = self.inbox.of_request(jurisdiction, request);
+        case.map_or(Digest(request.0), |(id, ..)| id).short()
     }
 
-    /// Makes a search for the case number of an e-mailed order find the order's latest request.
+    /// Makes a search for a case's number find the case's latest request. Letters of earlier releases
+    /// have a request's number after a slash.
     pub(crate) fn resolve_case_number(&self, mut asked: CaseSearch) -> CaseSearch {
         let words = asked.q.as_deref().unwrap_or_default().trim();
-        let number = words.split('/').next().unwrap_or_default();
-        let prefix = format!("[{}] ", number.to_ascii_lowercase());
-        let mailed = (self.inbox).select(|it| it.is_mailed() && it.title.starts_with(&prefix));
-        if let Some(entry) = mailed.iter().find_map(|(_, it)| it.entries.last()) {
-            asked.q = Some(entry.request.to_string());
+        let number = words
+            .split('/')
+            .next()
+            .unwrap_or_default()
+            .to_ascii_lowercase();
+        let latest = self.inbox.collect(|id, case| {
+            let latest = case.entries.last()?;
+            (id.short() == number).then_some(latest.request)
+        });
+        if let Some(request) = latest.first() {
+            asked.q = Some(request.to_string());
         }
         asked
     }
@@ -85,8 +90,7 @@ pub(super) fn check_connected(desk: &Desk) -> Result<(), Problem> {
 /// entered, and none of those jurisdictions has another.
 async fn is_logged(desk: &Desk, entry: &AuthorityEntry, arrival: &Case) -> Result<bool, Problem> {
     let places = arrival
-        .entries
-        .iter()
+        .current_entries()
         .map(|entered| entered.jurisdiction)
         .chain([entry.forum])
         .collect();
@@ -110,6 +114,7 @@ pub(crate) async fn mailbox(desk: Call<Desk>, _: Nothing) -> Result<Mailbox, Pro
     check_connected(&desk)?;
     Ok(Mailbox {
         items: desk.mailroom.unsorted(),
+        discarded: desk.mailroom.discarded(),
         faults: desk.mailroom.service_faults(Instant::now()),
     })
 }
@@ -120,8 +125,13 @@ pub(crate) async fn sort(
     sorting: Sorting,
 ) -> Result<Nothing, Problem> {
     let mailroom = desk.mailroom.clone();
-    desk.in_inbox(move |_| mailroom.sort(asked.arrival, sorting.is_order, clock::now()))
-        .await?;
+    let change = OrderChange {
+        message: asked.arrival,
+        by: desk.caller.id.clone(),
+        at: clock::now(),
+    };
+    desk.in_inbox(move |_| mailroom.sort(change, sorting.is_order))
+        .await??;
     Ok(Nothing {})
 }
 
@@ -155,6 +165,10 @@ pub(crate) async fn send(
 ) -> Result<Nothing, Problem> {
     let conflict = |field, code, reason| Problem::new(StatusCode::CONFLICT, field, code, reason);
     let (id, arrival) = case_of(&desk, of)?;
+    let mut answered = new.requests.iter().chain([&of.request]);
+    if answered.any(|request| arrival.mail.versions.is_replaced(*request)) {
+        return Err(NotPosted::OrderChanged.into());
+    }
     let register = desk.register.get();
     let (authority, to) = addressee(&register, &arrival)
         .and_then(|entry| Some((entry, addresses(&entry.callback_contact).next()?)))

@@ -5,12 +5,16 @@ use std::io;
 use std::time::Duration;
 
 use bailiwick_answer::Language;
+use bailiwick_casework::mail::messages::{FilingAction, OrderChange, SenderCheck};
 use bailiwick_casework::mail::service::{Incoming, thread_id};
 use bailiwick_casework::mail::{Delivery, ItemKind, MailItem, MailKind, SentMail, addresses};
-use bailiwick_policy::Register;
+use bailiwick_envelope::sha256;
 use bailiwick_policy::vocabulary::AuthorityStatus;
-use bailiwick_types::{Digest, Timestamp};
+use bailiwick_policy::{AuthorityEntry, Register};
+use bailiwick_types::{Digest, Name, Timestamp};
 
+use super::filing::{CaseLink, FilingError, UNVERIFIED};
+use super::messages::Decision;
 use super::{Dispatch, MailRecord, Mailroom, State, lock};
 use crate::case::Case;
 use crate::texts::arrival as text;
@@ -41,83 +45,147 @@ impl Mailroom {
         now: Timestamp,
     ) -> io::Result<Result<(), NoRoom>> {
         let mut state = lock(&self.state);
-        let fingerprint = Some(mail.fingerprint);
-        if self
-            .inbox
-            .measure(|it| it.mail.fingerprint == fingerprint)
-            .0
-            > 0
-        {
+        let find = |fingerprint: Digest| {
+            let is_same = |stored: &Case| stored.mail.fingerprint == Some(fingerprint);
+            self.inbox.select(is_same).pop()
+        };
+        let twin = mail.other_fingerprint.and_then(find);
+        if find(mail.fingerprint).is_some() || (mail.has_failed_lookup && twin.is_some()) {
             return Ok(Ok(()));
         }
-        let answered = self.join_case(mail, now)?;
-        let reply_to = answered.or_else(|| self.find_quoted_case(mail));
         let address = mail.address.as_deref().unwrap_or_default();
-        let authority = register.authorities().find(|entry| {
-            entry.status == AuthorityStatus::Active
-                && addresses(&entry.callback_contact).any(|it| it.eq_ignore_ascii_case(address))
-        });
-        let is_untrusted = authority.is_none() || !mail.is_authenticated;
-        if is_untrusted && !self.has_room_for_untrusted(files) {
+        let entries: Vec<&AuthorityEntry> = register
+            .authorities()
+            .filter(|entry| {
+                entry.status == AuthorityStatus::Active
+                    && addresses(&entry.callback_contact)
+                        .any(|own| own.eq_ignore_ascii_case(address))
+            })
+            .collect();
+        let authorities: Vec<Name> = entries.iter().map(|entry| entry.name.clone()).collect();
+        let is_registered = !authorities.is_empty();
+        let check = match (mail.is_authenticated, is_registered) {
+            (true, true) => SenderCheck::Verified,
+            (true, false) => SenderCheck::Unregistered,
+            (false, _) if mail.has_failed_lookup => SenderCheck::LookupFailed,
+            (false, _) => SenderCheck::Unverified,
+        };
+        let is_verified = check == SenderCheck::Verified;
+        let twin = twin.filter(|(_, twin)| mail.is_authenticated && twin.is_unchecked_copy(files));
+        if !is_verified && twin.is_none() && !self.make_room_for_untrusted(files)? {
             let reason = "too much mail from unknown or unverified senders waits: have it sorted";
             return Ok(Err(NoRoom(reason)));
         }
-        let sender = authority
-            .filter(|_| mail.is_authenticated)
-            .map(|entry| entry.name.clone());
+        let answered = self.join_case(mail, now)?;
+        let mut cases = self.find_cases(mail, answered);
+        let is_own = |case: &Digest| {
+            is_verified
+                && self
+                    .inbox
+                    .get(*case)
+                    .is_some_and(|case| case.is_of(&authorities))
+        };
+        cases.sort_by_cached_key(|case| !is_own(case));
         // Another sender gets the usual acknowledgement, and so cannot test whether a case exists.
-        let is_follow_up = answered.is_some()
-            || reply_to.is_some_and(|case| self.is_own_case(case, sender.as_ref()));
-        let id = Digest(bailiwick_random::bytes());
+        let is_follow_up = answered.is_some() || cases.iter().any(is_own);
+        let id = twin
+            .as_ref()
+            .map_or_else(|| Digest(bailiwick_random::bytes()), |(id, _)| *id);
         let received_at = mail.received_at.min(now);
-        let is_acknowledged = mail.is_authenticated
+        // Only a registered address is asked to confirm an e-mail, because any other may be a forger's victim.
+        let is_acknowledged = (mail.is_authenticated || (mail.has_failed_lookup && is_registered))
             && !mail.is_automatic
             && !address.is_empty()
             && !is_follow_up
-            && state.may_acknowledge(address, authority.is_some(), now);
-        let language = authority.map_or(Language::English, |it| Language::of_state(it.forum));
+            && twin
+                .as_ref()
+                .is_none_or(|(_, twin)| twin.mail.dispatches.is_empty())
+            && state.may_acknowledge(address, is_registered, now);
+        let language = entries
+            .first()
+            .map_or(Language::English, |entry| Language::of_state(entry.forum));
         let record = MailRecord {
-            fingerprint,
-            is_aside: authority.is_none() || reply_to.is_some(),
-            is_untrusted,
+            fingerprint: Some(mail.fingerprint),
+            is_aside: !is_registered || !cases.is_empty(),
+            is_untrusted: !is_verified,
             is_bounce: mail.is_bounce && answered.is_some(),
             confirms_receipt: mail.receipts.iter().any(|code| {
                 self.find_dispatch(|sent| sent.receipt == Some(*code))
                     .is_some()
             }),
             thread_id: mail.message_id.as_deref().map(thread_id),
-            sender,
-            is_urgent: mail.is_urgent && authority.is_some(),
-            reply_to,
+            sender: authorities.first().filter(|_| is_verified).cloned(),
+            authorities,
+            address: mail.address.clone(),
+            check: Some(check),
+            is_urgent: mail.is_urgent && is_registered,
+            reply_to: cases.first().copied(),
+            other_cases: cases
+                .iter()
+                .skip(1)
+                .map(|case| CaseLink {
+                    case: *case,
+                    is_read: false,
+                })
+                .collect(),
             dispatches: Vec::from_iter(
                 is_acknowledged.then(|| acknowledgement(mail, id, received_at, language, now)),
             ),
+            ..MailRecord::default()
         };
-        if let Some(case) = reply_to.filter(|_| !record.is_bounce && !record.confirms_receipt) {
-            self.stop_answers(case, now)?;
-        }
         let warning = if mail.is_authenticated {
             ""
         } else {
-            "(unverified) "
+            UNVERIFIED
         };
         let title = format!("[{}] {warning}{}", id.short(), mail.title);
-        if !self.inbox.add_mail(id, title, received_at, files, record)? {
-            return Ok(Err(NoRoom("the inbox is full: raise inbox_gib")));
+        if twin.is_some() {
+            self.inbox
+                .update(id, |twin| twin.adopt_check(title, record))?;
+        } else {
+            for case in cases
+                .iter()
+                .filter(|_| !record.is_bounce && !record.confirms_receipt)
+            {
+                self.stop_answers(*case, now)?;
+            }
+            if !self.inbox.add_mail(id, title, received_at, files, record)? {
+                return Ok(Err(NoRoom("the inbox is full: raise inbox_gib")));
+            }
         }
         if is_acknowledged {
-            let counted = (now, address.to_owned(), authority.is_some());
-            state.acknowledged.push(counted);
+            state
+                .acknowledged
+                .push((now, address.to_owned(), is_registered));
         }
         Ok(Ok(()))
     }
 
-    fn has_room_for_untrusted(&self, files: &[Vec<u8>]) -> bool {
-        let (count, bytes) = self
-            .inbox
-            .measure(|it| it.mail.is_untrusted && (it.is_waiting() || it.is_unsorted()));
+    /// Returns whether an e-mail that anybody could have sent fits. It deletes discarded ones to make
+    /// room, the oldest first.
+    fn make_room_for_untrusted(&self, files: &[Vec<u8>]) -> io::Result<bool> {
         let needed: usize = files.iter().map(Vec::len).sum();
-        count < MAX_UNTRUSTED && bytes + needed as u64 <= self.inbox.max_bytes / UNTRUSTED_SHARE
+        let fits = |bytes: u64| bytes + needed as u64 <= self.inbox.max_bytes / UNTRUSTED_SHARE;
+        let is_open =
+            |mail: &Case| mail.mail.is_untrusted && (mail.is_waiting() || mail.is_unsorted());
+        let is_spare = |mail: &Case| {
+            mail.mail.is_untrusted && mail.is_discarded() && mail.cases().next().is_none()
+        };
+        let (count, open_bytes) = self.inbox.measure(is_open);
+        if count >= MAX_UNTRUSTED || !fits(open_bytes) {
+            return Ok(false);
+        }
+        let mut spare = self
+            .inbox
+            .collect(|id, mail| is_spare(mail).then_some((mail.closed_at, id)));
+        spare.sort_unstable();
+        for (_, id) in spare {
+            if fits(open_bytes + self.inbox.measure(is_spare).1) {
+                break;
+            }
+            self.inbox.remove(id)?;
+        }
+        Ok(true)
     }
 
     /// Returns the e-mails that a clerk has yet to sort, and the failures, oldest first.
@@ -134,6 +202,13 @@ impl Mailroom {
             }));
         }
         items.sort_by_key(|item| item.at);
+        items
+    }
+
+    /// Returns the discarded e-mails that the desk still has, the latest first.
+    pub(super) fn discarded(&self) -> Vec<MailItem> {
+        let mut items = self.items(Case::is_discarded);
+        items.sort_by_key(|item| std::cmp::Reverse(item.at));
         items
     }
 
@@ -155,26 +230,58 @@ impl Mailroom {
     }
 
     /// Takes an e-mail as a new order, or takes it or the arrival's failures off the list. A reply
-    /// stays with its case, and the e-mail of an unknown sender is deleted to make room.
-    pub(super) fn sort(&self, id: Digest, is_order: bool, now: Timestamp) -> io::Result<()> {
-        let _state = lock(&self.state);
-        let arrival = self.inbox.get(id).ok_or(io::ErrorKind::NotFound)?;
-        if !is_order && arrival.is_unsorted() && arrival.mail.reply_to.is_none() {
-            return self.inbox.remove(id);
-        }
-        self.inbox.update(id, |arrival| {
-            if is_order && arrival.mail.is_aside {
-                arrival.mail.is_aside = false;
-                arrival.mail.is_untrusted = false;
-                arrival.closed_at = None;
-            } else if arrival.is_unsorted() {
-                arrival.closed_at = Some(now);
-            } else if !is_order {
-                for dispatch in &mut arrival.mail.dispatches {
-                    dispatch.is_noted |= dispatch.is_open_failure();
-                }
+    /// then counts as read, and any other e-mail as discarded.
+    pub(super) fn sort(
+        &self,
+        change: OrderChange,
+        is_order: bool,
+    ) -> io::Result<Result<(), FilingError>> {
+        let stored = self
+            .inbox
+            .get(change.message)
+            .ok_or(io::ErrorKind::NotFound)?;
+        let case = stored.mail.reply_to;
+        let action = match case {
+            _ if is_order => FilingAction::NewOrder,
+            Some(_) if stored.is_unsorted() => FilingAction::Read,
+            None if stored.is_unsorted() => FilingAction::Discard,
+            _ => {
+                let note_failures = |stored: &mut Case| {
+                    for dispatch in &mut stored.mail.dispatches {
+                        dispatch.is_noted |= dispatch.is_open_failure();
+                    }
+                };
+                return self.inbox.update(change.message, note_failures).map(Ok);
             }
+        };
+        self.file(Decision {
+            action,
+            change,
+            case,
+            due: None,
         })
+    }
+}
+
+impl Case {
+    /// Returns whether the sender of this e-mail could not be checked, and `files` have the same
+    /// attachments. The last file is the e-mail itself, whose headers differ with each delivery.
+    fn is_unchecked_copy(&self, files: &[Vec<u8>]) -> bool {
+        let attachments = files.iter().rev().skip(1).map(|file| sha256(file));
+        self.mail.check == Some(SenderCheck::LookupFailed)
+            && attachments.eq(self.files.iter().rev().skip(1).copied())
+    }
+
+    /// Takes over what the mail server has found out about a later delivery of this e-mail.
+    fn adopt_check(&mut self, title: String, later: MailRecord) {
+        self.title = title;
+        self.notes.emergency |= later.is_emergency() && self.notes.typed.is_empty();
+        self.mail.fingerprint = later.fingerprint;
+        self.mail.is_untrusted &= later.is_untrusted;
+        self.mail.sender = later.sender;
+        self.mail.authorities = later.authorities;
+        self.mail.check = later.check;
+        self.mail.dispatches.extend(later.dispatches);
     }
 }
 
@@ -191,7 +298,8 @@ impl State {
     }
 }
 
-/// Writes the acknowledgement of the arrival `id`. It quotes nothing that the sender wrote.
+/// Writes the acknowledgement of the arrival `id`. It quotes nothing that the sender wrote. If the
+/// sender could not be checked, it asks for a reply, which the mail server checks again.
 fn acknowledgement(
     mail: &Incoming,
     id: Digest,
@@ -212,7 +320,11 @@ fn acknowledgement(
             changed_at: now,
         },
         subject: super::outgoing::subject(language, &number),
-        text: text::acknowledgement(language, &time, &number),
+        text: if mail.is_authenticated {
+            text::acknowledgement(language, &time, &number)
+        } else {
+            text::unchecked(language, &time, &number)
+        },
         in_reply_to: mail.message_id.clone(),
         receipt: None,
         completes: Vec::new(),

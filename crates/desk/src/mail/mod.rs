@@ -4,27 +4,36 @@
 //! ```text
 //! incoming       a new order, a reply to a case, or an e-mail of an unknown sender
 //! threads        the case to which an e-mail belongs
+//! filing         where a message stands, and what a clerk's decision does to it
+//! versions       the corrections and the withdrawal of an order
+//! vaults         what the vaults and the reviewers are told of both
 //! outgoing       the e-mails that wait to be sent, and what becomes of them
 //! logged_entry   whether two people have vouched for an authority's address
 //! socket         the calls of the mail service
 //! clerks         the calls of the console
+//! messages       its calls that read and file a case's messages
 //! interim        its calls for a letter about an order that cannot be entered yet
 //! ```
 
 pub(super) mod clerks;
+mod filing;
 mod incoming;
 pub(super) mod interim;
 mod logged_entry;
+pub(super) mod messages;
 mod outgoing;
 pub(super) mod socket;
 #[cfg(test)]
 mod tests;
 mod threads;
+pub(super) mod vaults;
+mod versions;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use bailiwick_casework::mail::messages::SenderCheck;
 use bailiwick_casework::mail::service::Outgoing;
 use bailiwick_casework::mail::{Delivery, MailKind, SentMail};
 use bailiwick_types::{Digest, Name, Timestamp};
@@ -32,6 +41,8 @@ use serde::{Deserialize, Serialize};
 
 use super::case::{Case, RequestKey};
 use super::inbox::Inbox;
+use filing::CaseLink;
+use versions::Versions;
 
 /// How long the mail service may be silent. It calls every few seconds, unless `sendmail` keeps it
 /// waiting for up to a minute.
@@ -53,11 +64,21 @@ pub(super) struct MailRecord {
     /// The id by which replies to the e-mail are recognised.
     thread_id: Option<Digest>,
     /// The registered authority that has sent the e-mail, if the mail server vouches for that.
-    pub(super) sender: Option<Name>,
+    sender: Option<Name>,
+    /// The registered authorities that have the sender's address, which may be forged.
+    authorities: Vec<Name>,
+    address: Option<String>,
+    /// What was known about the sender on arrival. Earlier releases did not record it.
+    check: Option<SenderCheck>,
     /// Whether a registered authority calls the e-mail urgent.
     pub(super) is_urgent: bool,
     /// The arrival to whose case the e-mail belongs.
     pub(super) reply_to: Option<Digest>,
+    /// Whether a clerk has moved the message into that case.
+    is_moved: bool,
+    /// The further cases and messages that the e-mail names.
+    other_cases: Vec<CaseLink>,
+    pub(super) versions: Versions,
     /// The e-mails to the authority.
     dispatches: Vec<Dispatch>,
 }
@@ -87,6 +108,11 @@ impl Dispatch {
 }
 
 impl MailRecord {
+    /// Returns the verified sender, unless several authorities share its address.
+    pub(super) fn sole_sender(&self) -> Option<Name> {
+        self.sender.clone().filter(|_| self.authorities.len() <= 1)
+    }
+
     /// Returns whether a registered authority calls the e-mail urgent, and has really sent it.
     pub(super) fn is_emergency(&self) -> bool {
         self.is_urgent && self.sender.is_some()
@@ -94,17 +120,6 @@ impl MailRecord {
 }
 
 impl Case {
-    /// Returns whether the arrival is an e-mail about `case` that may correct or withdraw its order,
-    /// and that no clerk has read.
-    pub(super) fn is_unread_reply(&self, case: Digest) -> bool {
-        self.mail.reply_to == Some(case) && !self.mail.is_bounce && self.is_unsorted()
-    }
-
-    /// Returns whether the arrival is an e-mail that a clerk has yet to sort.
-    pub(super) fn is_unsorted(&self) -> bool {
-        self.mail.is_aside && self.entries.is_empty() && self.closed_at.is_none()
-    }
-
     /// Returns whether the arrival came from the mail service, which gives it a case number.
     pub(super) fn is_mailed(&self) -> bool {
         self.mail.fingerprint.is_some()

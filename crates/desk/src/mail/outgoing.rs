@@ -31,6 +31,8 @@ pub(super) enum NotPosted {
     Repeated,
     /// The e-mail has records, and no clerk has read a reply about its case.
     UnreadReply,
+    /// The authority has corrected or withdrawn the order that the e-mail answers.
+    OrderChanged,
     /// The case was restored from a backup, and no clerk has checked it.
     Unchecked,
 }
@@ -43,6 +45,11 @@ impl From<NotPosted> for Problem {
                 "id",
                 "mailed_before",
                 "this form has been sent before: see the case's page",
+            ),
+            NotPosted::OrderChanged => (
+                "file",
+                "order_changed",
+                "the authority has corrected or withdrawn the order: see the case's page",
             ),
             NotPosted::UnreadReply => (
                 "file",
@@ -131,6 +138,13 @@ impl Mailroom {
         let case = self.inbox.get(arrival).ok_or(io::ErrorKind::NotFound)?;
         if !case.entries.is_empty() && self.inbox.unchecked_since(arrival).is_some() {
             return Ok(Err(NotPosted::Unchecked));
+        }
+        let versions = &case.mail.versions;
+        let mut answered = dispatch.completes.iter();
+        if (dispatch.has_records() && (versions.is_withdrawn() || versions.awaits_entry()))
+            || answered.any(|((_, request), _)| versions.is_replaced(*request))
+        {
+            return Ok(Err(NotPosted::OrderChanged));
         }
         if self.is_held_back(arrival, &dispatch) {
             return Ok(Err(NotPosted::UnreadReply));

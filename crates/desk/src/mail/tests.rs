@@ -1,8 +1,11 @@
 //! Tests where the desk puts e-mails, and what it records about those that it sends.
 
+mod conversation;
+
 use std::io;
 
 use bailiwick_casework::mail::ItemKind;
+use bailiwick_casework::mail::messages::OrderChange;
 use bailiwick_casework::mail::service::{Incoming, Outcome, Report, thread_id};
 use bailiwick_envelope::sha256;
 use bailiwick_policy::Register;
@@ -50,6 +53,14 @@ fn deliver(room: &Mailroom, mail: &Incoming) -> Digest {
     let found = (room.inbox).select(|it| it.mail.fingerprint == Some(mail.fingerprint));
     assert_eq!(found.len(), 1);
     found[0].0
+}
+
+fn change(message: Digest) -> OrderChange {
+    OrderChange {
+        message,
+        by: "mila".parse().expect("a name"),
+        at: MONDAY,
+    }
 }
 
 fn exchange(
@@ -192,14 +203,17 @@ fn unknown_senders_are_listed_apart_and_cannot_fill_the_inbox() -> io::Result<()
     assert_eq!(kinds(&room), [ItemKind::Unknown; 2]);
     assert_eq!(room.inbox.measure(Case::is_waiting).0, 1);
 
-    room.sort(first_order, true, MONDAY)?;
-    room.sort(first_order, false, MONDAY)?;
+    assert_eq!(room.sort(change(first_order), true)?, Ok(()));
+    assert_eq!(room.sort(change(first_order), false)?, Ok(()));
     assert!(
         room.inbox
             .get(first_order)
             .is_some_and(|it| it.is_waiting())
     );
-    room.sort(room.unsorted()[0].arrival, false, MONDAY)?;
+    assert_eq!(
+        room.sort(change(room.unsorted()[0].arrival), false)?,
+        Ok(())
+    );
     assert!(kinds(&open(&data)).is_empty() && store("junk@example.org", 2));
     Ok(())
 }
@@ -229,7 +243,7 @@ fn a_request_is_answered_only_while_its_e_mail_is_delivered() -> io::Result<()> 
     assert!(delivery(&room, 1) == Delivery::Bounced && !is_answered(&room));
     assert_eq!([true, false].map(first_sent), [Some(MONDAY), None]);
     assert_eq!(kinds(&room), [ItemKind::Bounce]);
-    room.sort(bounce, false, MONDAY)?;
+    assert_eq!(room.sort(change(bounce), false)?, Ok(()));
 
     // A reply shows that the answer was opened only if it has the code.
     post_answer(&room, arrival, 2)?;
@@ -290,7 +304,7 @@ fn no_answer_leaves_while_a_follow_up_is_unread() -> io::Result<()> {
             "it was still waiting"
         );
         assert!(!post_answer(&open(&data), arrival, 100)?);
-        room.sort(reply, false, MONDAY)?;
+        assert_eq!(room.sort(change(reply), false)?, Ok(()));
     }
     assert_eq!(room.inbox.measure(Case::is_waiting).0, 1, "only the order");
     let [to_stranger] = &send_all(&room)[..] else {
@@ -331,7 +345,7 @@ fn an_answer_that_waits_too_long_is_not_sent_and_shows_in_the_health() -> io::Re
     assert_eq!(kinds(&room), [ItemKind::Failure]);
     let fault = "mail: cases with an e-mail that was not sent: 1";
     assert_eq!(room.faults(Instant::now()), [fault]);
-    room.sort(arrival, false, MONDAY)?;
+    assert_eq!(room.sort(change(arrival), false)?, Ok(()));
     assert!(room.faults(Instant::now()).is_empty());
 
     let faults = vec!["no sendmail".to_owned()];

@@ -1,32 +1,21 @@
 //! Finds the case to which an e-mail belongs, and keeps that case's records from going out until a
 //! clerk has read the e-mail.
 
+use std::cmp::Reverse;
 use std::io;
 
 use bailiwick_casework::mail::service::Incoming;
 use bailiwick_casework::mail::{Delivery, MailKind};
-use bailiwick_policy::Order;
-use bailiwick_types::{Digest, Name, Timestamp};
+use bailiwick_types::{Digest, Timestamp};
 
 use super::{Dispatch, Mailroom};
-use crate::case::Case;
 
 impl Dispatch {
-    fn has_records(&self) -> bool {
+    pub(super) fn has_records(&self) -> bool {
         matches!(
             self.mail.kind,
             MailKind::AnswerForCertificate | MailKind::AnswerWithPassphrase
         )
-    }
-}
-
-impl Case {
-    /// Returns whether this authority has sent the arrival, or has issued its order.
-    fn is_from(&self, authority: &Name) -> bool {
-        self.mail.sender.as_ref() == Some(authority)
-            || self.entries.iter().any(|entry| {
-                Order::parse(&entry.order).is_ok_and(|order| order.authority == *authority)
-            })
     }
 }
 
@@ -49,35 +38,38 @@ impl Mailroom {
         Ok(case.or(referred.map(|(arrival, _)| arrival)))
     }
 
-    /// Returns the case whose number `mail` quotes, or else the one whose e-mail it answers.
-    pub(super) fn find_quoted_case(&self, mail: &Incoming) -> Option<Digest> {
-        let is_quoted = |id: Digest| mail.case_numbers.contains(&id.short());
-        let matches = self.inbox.collect(|id, arrival| {
-            let has_number = is_quoted(id)
-                || arrival
-                    .entries
-                    .iter()
-                    .any(|entry| is_quoted(Digest(entry.request.0)));
-            let is_answered = arrival
-                .mail
-                .thread_id
-                .is_some_and(|own| mail.thread.contains(&own));
-            let case = if arrival.mail.is_aside {
-                arrival.mail.reply_to?
-            } else {
-                id
-            };
-            (has_number || is_answered).then_some(((has_number, arrival.received_at), case))
+    /// Returns the cases that `mail` is about, the most likely first: that of the desk's `answered`
+    /// e-mail, those whose numbers it quotes, and those of its thread. A message that it refers to
+    /// follows its case, because a clerk may yet make that message an order.
+    pub(super) fn find_cases(&self, mail: &Incoming, answered: Option<Digest>) -> Vec<Digest> {
+        let mut matches = self.inbox.collect(|id, stored| {
+            let mut numbers = mail.case_numbers.iter();
+            let signs = [
+                answered == Some(id),
+                numbers.any(|number| stored.has_number(id, number)),
+                stored
+                    .mail
+                    .thread_id
+                    .is_some_and(|own| mail.thread.contains(&own)),
+            ];
+            let case = stored.mail.reply_to.filter(|_| stored.mail.is_aside);
+            (signs.contains(&true) && !stored.is_discarded()).then_some((
+                Reverse((signs, stored.received_at)),
+                case,
+                id,
+            ))
         });
-        matches.into_iter().max().map(|(_, case)| case)
-    }
-
-    /// Returns whether `case` is that of the authority which has verifiably sent an e-mail.
-    pub(super) fn is_own_case(&self, case: Digest, sender: Option<&Name>) -> bool {
-        self.inbox
-            .get(case)
-            .zip(sender)
-            .is_some_and(|(case, sender)| case.is_from(sender))
+        matches.sort_unstable();
+        let mut cases = Vec::new();
+        for case in matches
+            .into_iter()
+            .flat_map(|(_, case, id)| case.into_iter().chain([id]))
+        {
+            if !cases.contains(&case) {
+                cases.push(case);
+            }
+        }
+        cases
     }
 
     /// Takes back a case's answers that the mail system has not taken yet.

@@ -84,7 +84,9 @@ impl Desk {
     async fn whole_case(&self, viewer: &Viewer, id: Digest) -> Result<Option<CaseTasks>, Problem> {
         let case = self.inbox.get(id).ok_or_else(no_such_arrival)?;
         let mut keys = case.request_keys();
-        keys.retain(|request| viewer.is_clerk_in(request.0));
+        keys.retain(|(place, request)| {
+            viewer.is_clerk_in(*place) && !case.mail.versions.is_replaced(*request)
+        });
         let mut requests = Vec::new();
         for (_, request) in self.read_in_full(&keys).await {
             requests.push(request?);

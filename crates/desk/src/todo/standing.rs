@@ -127,7 +127,10 @@ impl Listing<'_> {
             }
             let parts = parts.get(&id).map_or(&[][..], Vec::as_slice);
             let mut standing = self.standing(case, parts);
-            standing.unread = unread.get(&id).cloned().unwrap_or_default();
+            // The follow-ups of a message in a case are tasks of that case.
+            if !case.mail.is_aside || case.mail.reply_to.is_none() {
+                standing.unread = unread.get(&id).cloned().unwrap_or_default();
+            }
             standing.is_unchecked |= is_held;
             let mut listed = self.listed(&standing, parts, case.received_at);
             (scope != Scope::Open || is_open(&listed)).then(|| {
@@ -203,7 +206,8 @@ impl Listing<'_> {
             Duty::Preserve
         } else if case.is_waiting() {
             Duty::Enter
-        } else if case.is_unsorted() && unread_in(case).is_empty() {
+        } else if case.is_unsorted() && (case.mail.reply_to.is_none() || unread_in(case).is_empty())
+        {
             Duty::SortMail
         } else {
             return None;
@@ -243,8 +247,8 @@ impl Listing<'_> {
 
 /// Returns the cases in which a message waits to be read.
 fn unread_in(message: &Case) -> Vec<Digest> {
-    let cases = message.mail.reply_to.into_iter();
-    cases
+    message
+        .cases()
         .filter(|case| message.is_unread_reply(*case))
         .collect()
 }

@@ -73,9 +73,7 @@ impl Inbox {
     /// Returns whether an unsorted e-mail replies to any arrival of the case.
     pub(super) fn has_unread_reply(&self, id: Digest) -> bool {
         let case = self.whole_case(id);
-        let (replies, _) = self.measure(|it| {
-            it.is_unsorted() && it.mail.reply_to.is_some_and(|to| case.contains(&to))
-        });
+        let (replies, _) = self.measure(|it| case.iter().any(|id| it.is_unread_reply(*id)));
         replies > 0
     }
 

@@ -7,6 +7,10 @@ arrival-acknowledgement =
     Ihre Nachricht ist am { $time } bei uns eingegangen.
     Unser Zeichen lautet { $number }.
     Diese automatische Antwort bestätigt nur den Eingang.
+arrival-unchecked =
+    Wir haben am { $time } eine Nachricht von Ihrer Adresse erhalten und ihr das Zeichen { $number } gegeben.
+    Ihren Absender konnten wir nicht prüfen, weil eine DNS-Abfrage fehlschlug.
+    Bitte antworten Sie auf diese E-Mail und teilen Sie uns mit, ob sie von Ihnen stammt.
 
 ## cover: The e-mails that accompany a letter or an answer.
 

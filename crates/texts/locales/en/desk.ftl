@@ -9,6 +9,12 @@ arrival-acknowledgement =
     Its case number is { $number }.
     This automatic reply confirms only the receipt.
 
+# Values: $time, $number
+arrival-unchecked =
+    We received a message from your address at { $time }, and gave it the number { $number }.
+    We could not verify its sender, because a DNS look-up failed.
+    Please reply to this e-mail, and tell us whether you sent it.
+
 ## cover: The e-mails that accompany a letter or an answer.
 
 cover-reference = Your reference:

@@ -7,6 +7,10 @@ arrival-acknowledgement =
     Nous avons reçu votre message le { $time }.
     Son numéro de dossier est { $number }.
     Cette réponse automatique confirme uniquement la réception.
+arrival-unchecked =
+    Nous avons reçu un message de votre adresse le { $time } et lui avons attribué le numéro { $number }.
+    Nous n'avons pas pu vérifier son expéditeur, car une requête DNS a échoué.
+    Veuillez répondre à ce courriel et nous indiquer si vous l'avez envoyé.
 
 ## cover: The e-mails that accompany a letter or an answer.
 

@@ -70,8 +70,12 @@ fn open_answer(folder: &Path, mail: &str, order: &MailedOrder) -> anyhow::Result
     let records = String::from_utf8_lossy(&records);
     ensure!(records.contains("records.csv") && !records.contains("answer.pdf"));
     let number = case_number(mail)?;
-    let (arrival, _) = number.split_once('/').context("a case number")?;
-    for text in [arrival, &order.reference, RECORDS[0].0, RECORDS[1].1] {
+    for text in [
+        number.as_str(),
+        &order.reference,
+        RECORDS[0].0,
+        RECORDS[1].1,
+    ] {
         ensure!(answer.contains(text), "{text}: {answer}");
     }
     Ok(String::from_utf8(run(

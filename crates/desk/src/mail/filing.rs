@@ -1,0 +1,242 @@
+//! The rules for filing a message: where it stands, who has sent it, and what a clerk's decision does to
+//! it. They read no clock and no disk. The module `messages` stores their results.
+//!
+//! Every message is stored as a [`Case`] with its own id and files. It has a case of its own only while
+//! it is an order.
+
+use bailiwick_casework::mail::messages::{Message, MessageState, SenderCheck};
+use bailiwick_types::{Digest, Name, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use super::versions::Versions;
+use crate::case::Case;
+
+/// The mark in the title of an e-mail for whose sender the mail server does not vouch.
+pub(super) const UNVERIFIED: &str = "(unverified) ";
+
+/// A further case that a message names. Each case needs its own decision.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct CaseLink {
+    pub(super) case: Digest,
+    pub(super) is_read: bool,
+}
+
+/// The reason that a message cannot be filed as a clerk has asked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum FilingError {
+    /// The target is missing, or is itself a message.
+    NoCase,
+    /// The message is not in the case.
+    NotInCase,
+    /// A message cannot be moved into itself.
+    OwnCase,
+    /// The message has been entered as an order, and its requests keep it in its own case.
+    Entered,
+    /// A correction or a withdrawal rests on the message, so it stays in its case.
+    InUse,
+}
+
+/// The field by which an order names its authority.
+#[derive(Deserialize)]
+struct Issuer {
+    authority: Name,
+}
+
+impl Case {
+    /// Iterates over the cases that this message belongs to or matches.
+    pub(crate) fn cases(&self) -> impl Iterator<Item = Digest> {
+        let first = self.mail.reply_to.filter(|_| self.mail.is_aside);
+        let others = self.mail.other_cases.iter().map(|link| link.case);
+        first.into_iter().chain(others)
+    }
+
+    /// Returns whether `number` is that of this case, whose id is `id`, or of one of its requests.
+    pub(super) fn has_number(&self, id: Digest, number: &str) -> bool {
+        let requests = self.entries.iter().map(|entry| Digest(entry.request.0));
+        requests.chain([id]).any(|id| id.short() == number)
+    }
+
+    pub(super) fn is_in(&self, case: Digest) -> bool {
+        self.cases().any(|own| own == case)
+    }
+
+    /// Returns whether this message may correct or withdraw the order of `case`, and no clerk has read it.
+    pub(crate) fn is_unread_reply(&self, case: Digest) -> bool {
+        !self.mail.is_bounce && self.is_unread_in(case)
+    }
+
+    fn is_unread_in(&self, case: Digest) -> bool {
+        let mut others = self.mail.other_cases.iter();
+        (self.mail.reply_to == Some(case) && self.is_unsorted())
+            || others.any(|link| link.case == case && !link.is_read)
+    }
+
+    /// Returns whether this is a message that a clerk has yet to sort.
+    pub(crate) fn is_unsorted(&self) -> bool {
+        self.mail.is_aside && self.entries.is_empty() && self.closed_at.is_none()
+    }
+
+    pub(super) fn is_discarded(&self) -> bool {
+        self.mail.is_aside && self.mail.reply_to.is_none() && self.closed_at.is_some()
+    }
+
+    /// Returns the authority of the present order, as it was entered or typed.
+    fn authority(&self) -> Option<Name> {
+        let entered = self.current_entries().next_back();
+        entered
+            .and_then(|entry| serde_json::from_str::<Issuer>(&entry.order).ok())
+            .map(|issuer| issuer.authority)
+            .or_else(|| {
+                let mut typed = self.notes.typed.iter();
+                typed
+                    .find(|field| field.name == "authority")?
+                    .value
+                    .parse()
+                    .ok()
+            })
+    }
+
+    /// Iterates over the registered authorities that have the sender's address.
+    fn senders(&self) -> impl Iterator<Item = &Name> {
+        self.mail.sender.iter().chain(&self.mail.authorities)
+    }
+
+    /// Returns whether this case's order names one of `authorities`, or came in the name of one.
+    pub(super) fn is_of(&self, authorities: &[Name]) -> bool {
+        self.senders().any(|sender| authorities.contains(sender))
+            || self
+                .authority()
+                .is_some_and(|own| authorities.contains(&own))
+    }
+
+    /// Returns what is known about the sender of this message, which is about `case`.
+    pub(super) fn sender_check(&self, case: &Self) -> SenderCheck {
+        let is_other = |own: Name| self.senders().all(|sender| *sender != own);
+        match self.mail.check {
+            _ if !self.is_mailed() => SenderCheck::Uploaded,
+            _ if self.mail.sender.is_some() && case.authority().is_some_and(is_other) => {
+                SenderCheck::OtherAuthority
+            }
+            _ if self.mail.sender.is_some() => SenderCheck::Verified,
+            Some(check) => check,
+            // Earlier releases recorded the mail server's result only in the title.
+            None if self.subject().starts_with(UNVERIFIED) => SenderCheck::Unverified,
+            None => SenderCheck::Unregistered,
+        }
+    }
+
+    /// Returns the title without the number that the desk has put before that of an e-mail.
+    fn subject(&self) -> &str {
+        let parts = self.title.split_once("] ").filter(|_| self.is_mailed());
+        parts.map_or(&self.title, |(_, subject)| subject)
+    }
+
+    /// Returns where this message stands in `case`, whose id is `id`.
+    pub(super) fn state_in(&self, id: Digest, case: &Self) -> MessageState {
+        let is_moved = self.mail.is_moved && self.mail.reply_to == Some(id);
+        let senders: Vec<Name> = self.senders().cloned().collect();
+        if !self.is_unread_in(id) {
+            MessageState::Read
+        } else if is_moved
+            || self.mail.is_bounce
+            || (self.mail.sender.is_some() && case.is_of(&senders))
+        {
+            MessageState::Unread
+        } else {
+            MessageState::Suggested
+        }
+    }
+
+    /// Describes this message, whose id is `id`, as part of a case or on its own.
+    pub(super) fn describe(&self, id: Digest, case: Option<(Digest, &Self)>) -> Message {
+        let is_closed = self.closed_at.is_some() && self.entries.is_empty();
+        Message {
+            id,
+            title: self.subject().to_owned(),
+            at: self.received_at,
+            state: match case {
+                Some((case_id, case)) => self.state_in(case_id, case),
+                None if is_closed && !self.mail.versions.is_withdrawn() => MessageState::Discarded,
+                None if self.mail.is_aside => MessageState::Unsorted,
+                None => MessageState::Order,
+            },
+            sender: self.sender_check(case.map_or(self, |(_, case)| case)),
+            address: self.mail.address.clone(),
+            authority: self.mail.sender.clone(),
+            case: case.map(|(id, _)| id),
+            is_emergency: self.mail.is_emergency(),
+            is_bounce: self.mail.is_bounce,
+        }
+    }
+
+    /// Records that a clerk has read this message for `case`.
+    pub(super) fn mark_read(&mut self, case: Digest, now: Timestamp) {
+        if self.mail.reply_to == Some(case) && self.is_unsorted() {
+            self.closed_at = Some(now);
+        }
+        for link in &mut self.mail.other_cases {
+            link.is_read |= link.case == case;
+        }
+    }
+
+    /// Takes this message out of `case`. It is then unsorted, because it may be an order of its own.
+    pub(super) fn take_out(&mut self, case: Digest) {
+        self.mail.other_cases.retain(|link| link.case != case);
+        if self.mail.is_aside && self.mail.reply_to == Some(case) {
+            self.mail.reply_to = None;
+            self.closed_at = None;
+        }
+    }
+
+    /// Puts this message into `case`. It is unread there, so that a clerk must say what it means for that order.
+    pub(super) fn move_into(&mut self, case: Digest) {
+        self.take_out(case);
+        self.mail.reply_to = Some(case);
+        self.mail.is_aside = true;
+        self.mail.is_moved = true;
+        self.mail.versions = Versions::default();
+        self.closed_at = None;
+    }
+
+    /// Makes this message follow the one that it is about, which has moved from `old` into `new`.
+    pub(super) fn follow(&mut self, old: Digest, new: Digest) {
+        if self.mail.is_aside && self.mail.reply_to == Some(old) {
+            self.mail.other_cases.retain(|link| link.case != new);
+            self.mail.reply_to = Some(new);
+            // It keeps its link to the moved message, which may become an order again.
+            self.mail.other_cases.push(CaseLink {
+                case: old,
+                is_read: self.closed_at.is_some(),
+            });
+        } else if !self.is_in(new) {
+            self.mail.other_cases.push(CaseLink {
+                case: new,
+                is_read: !self.is_unread_in(old),
+            });
+        }
+    }
+
+    /// Gives this message a case of its own. Its deadline counts from its arrival.
+    pub(super) fn make_order(&mut self) {
+        if self.mail.is_aside {
+            self.mail.is_aside = false;
+            self.mail.is_untrusted = false;
+            self.mail.reply_to = None;
+            self.closed_at = None;
+        }
+    }
+
+    pub(super) fn discard(&mut self, now: Timestamp) {
+        self.mail.is_aside = true;
+        self.mail.reply_to = None;
+        self.mail.versions = Versions::default();
+        self.closed_at = Some(now);
+    }
+
+    /// Undoes a discard, or the closing of an order without a request.
+    pub(super) fn restore(&mut self) {
+        if self.entries.is_empty() && !self.mail.versions.is_withdrawn() {
+            self.closed_at = None;
+        }
+    }
+}

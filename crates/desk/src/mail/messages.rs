@@ -1,0 +1,256 @@
+//! The desk's HTTP handlers with which a clerk reads a case's messages and files them. The modules
+//! `filing` and `versions` have the rules.
+
+use std::io;
+
+use axum::http::StatusCode;
+use bailiwick_api::desk::OfArrival;
+use bailiwick_casework::mail::messages::{
+    Conversation, Filing, FilingAction, FilingResult, OrderChange,
+};
+use bailiwick_service::access::{Post, forbidden};
+use bailiwick_service::clock;
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_types::{Digest, Timestamp};
+
+use super::filing::FilingError;
+use super::{Mailroom, lock};
+use crate::Desk;
+use crate::arrivals::no_such_arrival;
+use crate::case::Case;
+use crate::inbox::Inbox;
+use crate::order_case::covers;
+
+/// A clerk's decision about a message, with what the desk adds to it.
+pub(super) struct Decision {
+    pub(super) action: FilingAction,
+    /// The message, the clerk and the time.
+    pub(super) change: OrderChange,
+    pub(super) case: Option<Digest>,
+    /// That case's deadline, unless it has been answered.
+    pub(super) due: Option<Timestamp>,
+}
+
+impl From<FilingError> for Problem {
+    fn from(error: FilingError) -> Self {
+        let (field, code, reason) = match error {
+            FilingError::NoCase => (
+                "case",
+                "no_case",
+                "it is not the number of exactly one case",
+            ),
+            FilingError::OwnCase => ("case", "no_case", "it is the message's own number"),
+            FilingError::NotInCase => ("case", "not_in_case", "the message is not in this case"),
+            FilingError::Entered => (
+                "arrival",
+                "message_in_use",
+                "requests have been entered from the message",
+            ),
+            FilingError::InUse => (
+                "arrival",
+                "message_in_use",
+                "a correction or a withdrawal rests on the message",
+            ),
+        };
+        Self::new(StatusCode::CONFLICT, field, code, reason)
+    }
+}
+
+impl Inbox {
+    /// Returns the one case that has this id or number. A request's number, and that of a message in a
+    /// case, also stand for the case.
+    fn find_case(&self, number: &str) -> Result<Digest, FilingError> {
+        let number = number.split('/').next().unwrap_or_default();
+        let number = number.trim().to_ascii_lowercase();
+        let mut found = self.collect(|id, stored| {
+            let is_named = id.to_string() == number || stored.has_number(id, &number);
+            is_named.then(|| {
+                stored
+                    .mail
+                    .reply_to
+                    .filter(|_| stored.mail.is_aside)
+                    .unwrap_or(id)
+            })
+        });
+        found.sort_unstable();
+        found.dedup();
+        match found[..] {
+            [case] => Ok(case),
+            _ => Err(FilingError::NoCase),
+        }
+    }
+
+    pub(super) fn conversation(&self, id: Digest) -> Option<Conversation> {
+        let stored = self.get(id)?;
+        let home = stored.mail.reply_to.filter(|_| stored.mail.is_aside);
+        let home = home.and_then(|home| Some((home, self.get(home)?)));
+        let mut messages = self.collect(|other, message| {
+            message
+                .is_in(id)
+                .then(|| message.describe(other, Some((id, &stored))))
+        });
+        messages.sort_by_key(|message| message.at);
+        let versions = &stored.mail.versions;
+        Some(Conversation {
+            own: stored.describe(id, home.as_ref().map(|(id, case)| (*id, case))),
+            messages,
+            sent: stored
+                .mail
+                .dispatches
+                .iter()
+                .map(|sent| sent.mail.clone())
+                .collect(),
+            corrections: versions
+                .corrections
+                .iter()
+                .map(|version| version.change.clone())
+                .collect(),
+            withdrawal: versions.withdrawal.clone(),
+            replaced: versions.replaced.iter().copied().collect(),
+            awaits_entry: versions.awaits_entry(),
+            is_withdrawing: !versions.to_stop.is_empty(),
+            is_entered: !stored.entries.is_empty(),
+        })
+    }
+}
+
+impl Mailroom {
+    /// Carries out a decision. A case is changed before its message counts as read, so a crash in
+    /// between keeps the records back.
+    pub(super) fn file(&self, decision: Decision) -> io::Result<Result<(), FilingError>> {
+        let _state = lock(&self.state);
+        let (id, now) = (decision.change.message, decision.change.at);
+        let message = self.inbox.get(id).ok_or(io::ErrorKind::NotFound)?;
+        if let Err(error) = self.check(&decision, &message) {
+            return Ok(Err(error));
+        }
+        let case = decision.case.unwrap_or(id);
+        match decision.action {
+            FilingAction::Correct | FilingAction::Withdraw => {
+                self.stop_answers(case, now)?;
+                self.inbox.update(case, |stored| match decision.action {
+                    FilingAction::Correct => {
+                        stored.correct(case, &message, decision.change, decision.due);
+                    }
+                    _ => stored.withdraw(decision.change),
+                })?;
+            }
+            FilingAction::Move => {
+                self.stop_answers(case, now)?;
+                for (other, _) in self.inbox.select(|other| other.is_in(id)) {
+                    self.inbox.update(other, |stored| {
+                        if other == case {
+                            stored.take_out(id);
+                        } else {
+                            stored.follow(id, case);
+                        }
+                    })?;
+                }
+            }
+            _ => {}
+        }
+        self.inbox.update(id, |message| match decision.action {
+            FilingAction::Read | FilingAction::Correct | FilingAction::Withdraw => {
+                message.mark_read(case, now);
+            }
+            FilingAction::Dismiss => message.take_out(case),
+            FilingAction::Move => message.move_into(case),
+            FilingAction::NewOrder => message.make_order(),
+            FilingAction::Discard => message.discard(now),
+            FilingAction::Restore => message.restore(),
+        })?;
+        Ok(Ok(()))
+    }
+
+    fn check(&self, decision: &Decision, message: &Case) -> Result<(), FilingError> {
+        let id = decision.change.message;
+        let case = decision.case.unwrap_or(id);
+        let is_order = self.inbox.get(case).is_some_and(|case| !case.mail.is_aside);
+        let users = self.inbox.collect(|other, stored| {
+            (other != id && stored.mail.versions.rests_on(id)).then_some(other)
+        });
+        let error = match decision.action {
+            FilingAction::Read | FilingAction::Dismiss if !message.is_in(case) => {
+                FilingError::NotInCase
+            }
+            FilingAction::Correct | FilingAction::Withdraw | FilingAction::Move if !is_order => {
+                FilingError::NoCase
+            }
+            FilingAction::Correct | FilingAction::Withdraw
+                if case != id && !message.is_in(case) =>
+            {
+                FilingError::NotInCase
+            }
+            FilingAction::Move if case == id => FilingError::OwnCase,
+            FilingAction::Move | FilingAction::Discard if !message.entries.is_empty() => {
+                FilingError::Entered
+            }
+            FilingAction::Dismiss if users.contains(&case) => FilingError::InUse,
+            FilingAction::Move | FilingAction::NewOrder | FilingAction::Discard
+                if !users.is_empty() =>
+            {
+                FilingError::InUse
+            }
+            _ => return Ok(()),
+        };
+        Err(error)
+    }
+}
+
+/// Refuses a clerk who does not work in every jurisdiction in which one of `cases` has a request.
+fn check_reach(desk: &Call<Desk>, cases: impl IntoIterator<Item = Digest>) -> Result<(), Problem> {
+    let reach = desk.reach(&desk.caller, Post::Clerk)?;
+    let mut cases = cases.into_iter().filter_map(|id| desk.inbox.get(id));
+    if cases.all(|case| covers(&reach, &case)) {
+        return Ok(());
+    }
+    Err(forbidden(
+        "the order has a request in a jurisdiction in which you are not a clerk",
+    ))
+}
+
+pub(crate) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<Conversation, Problem> {
+    desk.inbox
+        .conversation(asked.arrival)
+        .ok_or_else(no_such_arrival)
+}
+
+pub(crate) async fn file(
+    desk: Call<Desk>,
+    asked: OfArrival,
+    filing: Filing,
+) -> Result<FilingResult, Problem> {
+    let id = asked.arrival;
+    let message = desk.inbox.get(id).ok_or_else(no_such_arrival)?;
+    let home = message.mail.reply_to.filter(|_| message.mail.is_aside);
+    let case = match filing.case.as_deref().filter(|number| !number.is_empty()) {
+        Some(number) => Some(desk.inbox.find_case(number)?),
+        None => home,
+    };
+    let is_leaving = matches!(
+        filing.action,
+        FilingAction::Move | FilingAction::NewOrder | FilingAction::Discard
+    );
+    let left = home.filter(|_| is_leaving);
+    check_reach(&desk, [id].into_iter().chain(case).chain(left))?;
+    let stored = desk.inbox.get(case.unwrap_or(id));
+    let decision = Decision {
+        action: filing.action,
+        change: OrderChange {
+            message: id,
+            by: desk.caller.id.clone(),
+            at: clock::now(),
+        },
+        case,
+        due: stored
+            .filter(|case| case.is_waiting() || case.due_requests().next().is_some())
+            .map(|case| desk.due(&case)),
+    };
+    let mailroom = desk.mailroom.clone();
+    desk.in_inbox(move |_| mailroom.file(decision)).await??;
+    // The decision is stored. If the vaults do not answer, the desk keeps trying and the page says so.
+    if desk.stop_requests(case.unwrap_or(id)).await.is_err() {
+        tracing::warn!("the requests of a changed order have not been stopped yet");
+    }
+    Ok(FilingResult { case })
+}

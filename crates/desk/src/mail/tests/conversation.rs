@@ -1,0 +1,309 @@
+//! Tests how messages join cases, and what a correction or a withdrawal does to a case.
+
+use bailiwick_api::desk::TypedField;
+use bailiwick_casework::mail::messages::FilingAction::{
+    self, Correct, Discard, Dismiss, Move, NewOrder, Read, Restore, Withdraw,
+};
+use bailiwick_casework::mail::messages::MessageState::{self, Suggested, Unread, Unsorted};
+
+use super::*;
+use crate::mail::filing::FilingError;
+use crate::mail::messages::Decision;
+
+const STRANGER: &str = "stranger@example.org";
+const DAY: Duration = Duration::from_secs(24 * 3600);
+
+fn about(cases: &[Digest], address: &str) -> Incoming {
+    Incoming {
+        case_numbers: cases.iter().map(Digest::short).collect(),
+        ..from(address)
+    }
+}
+
+fn file(
+    room: &Mailroom,
+    action: FilingAction,
+    message: Digest,
+    case: Digest,
+) -> Result<(), FilingError> {
+    let decision = Decision {
+        action,
+        change: change(message),
+        case: Some(case),
+        due: Some(MONDAY.plus(DAY * 10)),
+    };
+    room.file(decision).expect("a disk")
+}
+
+fn stored(room: &Mailroom, id: Digest) -> Case {
+    room.inbox.get(id).expect("an arrival")
+}
+
+fn states(room: &Mailroom, case: Digest) -> Vec<MessageState> {
+    let conversation = room.inbox.conversation(case).expect("a case");
+    conversation
+        .messages
+        .iter()
+        .map(|message| message.state)
+        .collect()
+}
+
+fn own_state(room: &Mailroom, id: Digest) -> MessageState {
+    room.inbox.conversation(id).expect("an arrival").own.state
+}
+
+/// Enters `request` for `authority` from the version of `case` that had `corrections` corrections.
+fn enter(room: &Mailroom, case: Digest, corrections: usize, request: RequestKey, authority: &str) {
+    let entry = EnteredOrder {
+        jurisdiction: request.0,
+        request: request.1,
+        order: format!(r#"{{"authority": "{authority}"}}"#),
+        typed_subjects: String::new(),
+        findings: None,
+        files: Vec::new(),
+    };
+    let entered = room.inbox.update(case, |case| {
+        case.mail.versions.note_entry(corrections, Some(request));
+        case.note_entry(Some(entry), MONDAY);
+    });
+    entered
+        .and_then(|()| room.inbox.note_due(request))
+        .expect("a disk");
+}
+
+fn entered_case(room: &Mailroom) -> Digest {
+    let case = deliver(room, &from(COURT));
+    send_all(room);
+    enter(room, case, 0, request(), "tribunal-paris");
+    case
+}
+
+fn to_stop(case: &Case) -> Vec<RequestKey> {
+    case.mail
+        .versions
+        .to_stop
+        .iter()
+        .map(|(request, _)| *request)
+        .collect()
+}
+
+#[test]
+fn only_verified_mail_of_the_cases_authority_joins_it() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let case = entered_case(&room);
+    let (foreign, _) = crate::inbox::testing::enter(&room.inbox, 9, false)?;
+    let forged = Incoming {
+        is_authenticated: false,
+        ..about(&[case], COURT)
+    };
+    for (mail, case, state, acknowledgements) in [
+        (about(&[case], COURT), case, Unread, 0),
+        (forged, case, Suggested, 0),
+        (about(&[case], STRANGER), case, Suggested, 1),
+        (about(&[foreign], COURT), foreign, Suggested, 1),
+    ] {
+        let message = deliver(&room, &mail);
+        assert_eq!(states(&open(&data), case), [state]);
+        let sent = send_all(&room);
+        assert_eq!(sent.len(), acknowledgements);
+        assert!(
+            sent.iter()
+                .all(|sent| sent.subject.ends_with(message.short().as_str()))
+        );
+        let is_told = room.inbox.mail_notes().values().any(|note| note.has_unread);
+        assert_eq!(is_told, state == Unread);
+        assert!(!post_answer(&room, case, 1)?);
+        assert_eq!(file(&room, Dismiss, message, case), Ok(()));
+        assert_eq!(
+            (states(&room, case), own_state(&room, message)),
+            (vec![], Unsorted)
+        );
+        assert_eq!(
+            file(&room, Read, message, case),
+            Err(FilingError::NotInCase)
+        );
+    }
+    assert!(post_answer(&room, case, 1)?);
+    Ok(())
+}
+
+#[test]
+fn an_e_mail_about_two_cases_is_read_for_each() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let cases = [(); 2].map(|()| deliver(&room, &from(COURT)));
+    let message = deliver(&room, &about(&cases, COURT));
+    for (number, case) in (1..).zip(cases) {
+        assert!(!post_answer(&room, case, number)?);
+        assert_eq!(file(&room, Read, message, case), Ok(()));
+        assert!(post_answer(&room, case, number)?);
+    }
+    Ok(())
+}
+
+#[test]
+fn a_follow_up_stays_with_the_message_that_it_is_about() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let case = entered_case(&room);
+    // The court sends a new order in the old thread, and then corrects that order.
+    let second_order = deliver(&room, &about(&[case], COURT));
+    let correction = deliver(&room, &about(&[second_order], COURT));
+    assert_eq!(states(&room, case), [Unread; 2]);
+    assert_eq!(file(&room, NewOrder, second_order, case), Ok(()));
+    assert!(stored(&room, second_order).is_waiting());
+    assert!(stored(&room, correction).is_unread_reply(second_order));
+
+    let third_order = deliver(&room, &from(COURT));
+    assert_eq!(file(&room, Move, second_order, third_order), Ok(()));
+    assert_eq!(states(&room, third_order), [Unread; 2]);
+    for (message, target, error) in [
+        (case, third_order, FilingError::Entered),
+        (third_order, third_order, FilingError::OwnCase),
+        (third_order, second_order, FilingError::NoCase),
+    ] {
+        assert_eq!(file(&room, Move, message, target), Err(error));
+    }
+    Ok(())
+}
+
+#[test]
+fn a_discard_can_be_undone() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let message = deliver(&room, &from(STRANGER));
+    assert_eq!(file(&room, Discard, message, message), Ok(()));
+    assert_eq!((room.unsorted().len(), room.discarded().len()), (0, 1));
+    assert_eq!(file(&open(&data), Restore, message, message), Ok(()));
+    assert_eq!(own_state(&open(&data), message), Unsorted);
+    let case = entered_case(&room);
+    assert_eq!(file(&room, Discard, case, case), Err(FilingError::Entered));
+    Ok(())
+}
+
+#[test]
+fn a_correction_replaces_the_order_in_its_case() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let case = entered_case(&room);
+    let field = |name: &str| TypedField::new(name.to_owned(), "a".to_owned());
+    room.inbox.update(case, |case| {
+        case.notes.typed = vec![field("scope.subjects"), field("reference")];
+    })?;
+    let message = deliver(&room, &about(&[case], COURT));
+    room.inbox
+        .update(message, |message| message.received_at = MONDAY.plus(DAY))?;
+    assert_eq!(
+        stored(&room, case).current_entries().count(),
+        1,
+        "only a clerk applies it"
+    );
+    for _ in 0..2 {
+        assert_eq!(file(&room, Correct, message, case), Ok(()));
+    }
+
+    let room = open(&data);
+    let corrected = stored(&room, case);
+    assert!(corrected.is_waiting() && corrected.current_entries().next().is_none());
+    assert!(corrected.notes.typed == [field("reference")]);
+    assert_eq!(to_stop(&corrected), [request()]);
+    let files = stored(&room, message).files;
+    assert_eq!(corrected.order_files(), files);
+    let original = room.inbox.file(case, &files[0])?;
+    assert_eq!(
+        room.inbox.add(String::new(), MONDAY, &[original])?,
+        Some(case)
+    );
+    assert_eq!(
+        corrected.deadline(DAY * 10),
+        MONDAY.plus(DAY * 10),
+        "no extension"
+    );
+    assert_eq!(
+        corrected.deadline(DAY),
+        MONDAY.plus(DAY * 2),
+        "an emergency"
+    );
+    assert_eq!(room.inbox.measure(Case::is_waiting).0, 1);
+    assert_eq!(file(&room, Dismiss, message, case), Err(FilingError::InUse));
+
+    // A colleague was still entering the old version.
+    let [late, new] = [8, 9].map(|number| (request().0, RequestId([number; 32])));
+    enter(&room, case, 0, late, "tribunal-paris");
+    assert!(stored(&room, case).is_waiting());
+    enter(&room, case, 1, new, "tribunal-lyon");
+    let entered = stored(&room, case);
+    assert!(!entered.is_waiting() && entered.entries.len() == 3);
+    assert_eq!(to_stop(&entered), [request(), late]);
+    assert!(!post_answer(&room, case, 1)?, "it answers the old version");
+    let notes = Vec::from_iter(room.inbox.mail_notes());
+    assert!(matches!(notes[..], [(key, note)]
+        if key == new && note.is_corrected && note.sender == SenderCheck::OtherAuthority));
+    Ok(())
+}
+
+#[test]
+fn a_withdrawal_stops_a_case_until_a_clerk_corrects_it() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let case = entered_case(&room);
+    assert!(post_answer(&room, case, 1)?);
+    assert_eq!(file(&room, Withdraw, case, case), Ok(()));
+    assert_eq!(delivery(&room, 1), Delivery::Failed);
+    assert!(!post_answer(&room, case, 2)?);
+    assert_eq!(to_stop(&stored(&room, case)), [request()]);
+
+    let waiting = deliver(&room, &from(COURT));
+    assert_eq!(file(&room, Withdraw, waiting, waiting), Ok(()));
+    assert_eq!(file(&room, Restore, waiting, waiting), Ok(()));
+    assert!(!stored(&room, waiting).is_waiting());
+    assert_eq!(file(&room, Correct, waiting, waiting), Ok(()));
+    assert!(stored(&room, waiting).is_waiting());
+    Ok(())
+}
+
+#[test]
+fn a_failed_lookup_is_retried_and_any_other_result_stays() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let sender = |case| room.inbox.conversation(case).expect("a case").own.sender;
+    let unchecked = |address| Incoming {
+        is_authenticated: false,
+        has_failed_lookup: true,
+        is_urgent: true,
+        ..from(address)
+    };
+    let first = unchecked(COURT);
+    let case = deliver(&room, &first);
+    deliver(&room, &unchecked(STRANGER));
+    let sent = send_all(&room);
+    assert!(sent.len() == 1 && sent[0].to == COURT && sent[0].text.contains("DNS"));
+    assert_eq!(sender(case), SenderCheck::LookupFailed);
+    deliver(&room, &about(&[case], COURT));
+    assert_eq!(states(&room, case), [Unread], "the court's confirmation");
+    let again = |first: &Incoming| Incoming {
+        other_fingerprint: Some(first.fingerprint),
+        is_urgent: true,
+        ..from(COURT)
+    };
+    assert_eq!(deliver(&room, &again(&first)), case);
+    assert!(sender(case) == SenderCheck::Verified && stored(&room, case).notes.emergency);
+    assert!(send_all(&room).is_empty());
+
+    let forged = Incoming {
+        is_authenticated: false,
+        ..from(COURT)
+    };
+    let case = deliver(&room, &forged);
+    enter(&room, case, 0, request(), "tribunal-paris");
+    assert_ne!(deliver(&room, &again(&forged)), case);
+    assert_eq!(
+        room.inbox.mail_notes()[&request()].sender,
+        SenderCheck::Unverified
+    );
+    // Earlier releases have only the title.
+    room.inbox.update(case, |case| case.mail.check = None)?;
+    assert_eq!(sender(case), SenderCheck::Unverified);
+    Ok(())
+}

@@ -1,0 +1,168 @@
+//! Tells the vaults what follows from a case's messages. It stops the requests of a corrected or
+//! withdrawn order, and keeps the note to each open request's reviewers up to date. Both are repeated until
+//! the vaults have answered, also after a restart.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::http::StatusCode;
+use bailiwick_api::request::RequestState;
+use bailiwick_casework::mail::messages::MessageState;
+use bailiwick_casework::mail::note::MailNote;
+use bailiwick_client::CallFailure;
+use bailiwick_client::intake::{Intake, find_request};
+use bailiwick_service::http::Problem;
+use bailiwick_types::Digest;
+
+use crate::Desk;
+use crate::access::attributed;
+use crate::arrivals::no_such_arrival;
+use crate::case::{Case, RequestKey};
+use crate::inbox::Inbox;
+
+/// The pause between two passes, and the longer one after a pass in which the vaults have failed.
+const PAUSE: Duration = Duration::from_secs(1);
+const PAUSE_AFTER_FAILURE: Duration = Duration::from_secs(10);
+
+impl Inbox {
+    /// Returns the note for each request that still needs its reply.
+    pub(super) fn mail_notes(&self) -> BTreeMap<RequestKey, MailNote> {
+        let open = self.collect(|id, case| {
+            let requests: Vec<RequestKey> = case.due_requests().collect();
+            (!requests.is_empty()).then_some((id, requests))
+        });
+        let unread: Vec<(Digest, Case)> =
+            self.select(|message| message.cases().any(|case| message.is_unread_reply(case)));
+        let mut notes = BTreeMap::new();
+        for (id, requests) in open {
+            let Some(case) = self.get(id) else {
+                continue;
+            };
+            let latest = case.mail.versions.corrections.last();
+            let order = latest.and_then(|latest| self.get(latest.change.message));
+            let note = MailNote {
+                sender: order.as_ref().unwrap_or(&case).sender_check(&case),
+                has_unread: unread.iter().any(|(_, message)| {
+                    message.is_unread_reply(id)
+                        && message.state_in(id, &case) == MessageState::Unread
+                }),
+                is_corrected: latest.is_some(),
+                is_unknown: false,
+            };
+            notes.extend(requests.into_iter().map(|request| (request, note)));
+        }
+        notes
+    }
+}
+
+impl Desk {
+    /// Stops the requests that a correction or a withdrawal of the case `id` has left without an order.
+    pub(super) async fn stop_requests(&self, id: Digest) -> Result<(), Problem> {
+        let case = self.inbox.get(id).ok_or_else(no_such_arrival)?;
+        let mut outcome = Ok(());
+        for (request, change) in &case.mail.versions.to_stop {
+            let reason = if case.mail.versions.is_replaced(request.1) {
+                "the authority has corrected the order"
+            } else {
+                "the authority has withdrawn the order"
+            };
+            let reason = attributed(reason, &change.by);
+            outcome = outcome.and(self.stop_request(id, *request, &reason).await);
+        }
+        outcome
+    }
+
+    async fn stop_request(&self, id: Digest, key: RequestKey, reason: &str) -> Result<(), Problem> {
+        let (jurisdiction, request) = key;
+        let view = find_request(&self.cluster, jurisdiction, request).await?;
+        let state = view.map(|view| view.state).filter(|state| !state.is_end());
+        // Records that the authority already has cannot be taken back.
+        let is_answered = matches!(state, Some(RequestState::Delivered | RequestState::Closed))
+            && !self.inbox.is_due(key);
+        if state.is_some() && !is_answered {
+            let intake = Intake::new(self.cluster.clone());
+            intake.recall(jurisdiction, request, reason).await?;
+        }
+        self.in_inbox(move |inbox| {
+            inbox.settle(key)?;
+            inbox.update(id, |case| {
+                let versions = &mut case.mail.versions;
+                versions.to_stop.retain(|(other, _)| *other != key);
+                versions.has_answered_request |= is_answered;
+            })
+        })
+        .await
+    }
+
+    /// Refuses to enter `files` from the arrival `id`, unless they are the present version of its order
+    /// and the requests for earlier ones have been stopped. Those could otherwise be reused with their approvals.
+    pub(crate) async fn check_version(&self, id: Digest, files: &[Digest]) -> Result<(), Problem> {
+        self.stop_requests(id).await?;
+        let case = self.inbox.get(id).ok_or_else(no_such_arrival)?;
+        let is_outdated = case.mail.versions.count() > 0
+            && !files.iter().all(|file| case.order_files().contains(file));
+        let reason = if case.mail.versions.is_withdrawn() {
+            "the authority has withdrawn the order"
+        } else if is_outdated {
+            "the order has been corrected, and these are the files of an earlier version"
+        } else if case.mail.is_aside && case.mail.reply_to.is_some() {
+            "it is a message in another case: use it as that case's order, or make it a new order"
+        } else {
+            return Ok(());
+        };
+        Err(Problem::new(
+            StatusCode::CONFLICT,
+            "arrival",
+            "order_changed",
+            reason,
+        ))
+    }
+
+    /// Sends a note, unless the request is no longer open. A refusal is final, because it comes from
+    /// vaults that are too old for notes, or from a request that has just ended.
+    async fn send_mail_note(&self, key: RequestKey, note: MailNote) -> Result<(), CallFailure> {
+        let view = find_request(&self.cluster, key.0, key.1).await?;
+        if !view.is_some_and(|view| view.state.is_open()) {
+            return Ok(());
+        }
+        match note.send(&self.cluster, key.0, key.1).await {
+            Err(CallFailure::Refused(_)) => Ok(()),
+            outcome => outcome,
+        }
+    }
+}
+
+/// Runs for as long as the desk does.
+pub(crate) async fn keep_informed(desk: Arc<Desk>) {
+    // The note that the vaults have for each request, or `None` if that is not known. A new request has an empty one.
+    let mut sent: BTreeMap<RequestKey, Option<MailNote>> = BTreeMap::new();
+    if desk.config.mail.is_some() {
+        sent.extend(desk.inbox.mail_notes().into_keys().map(|key| (key, None)));
+    }
+    loop {
+        let notes = desk.inbox.mail_notes();
+        sent.retain(|key, _| notes.contains_key(key));
+        let mut silent = BTreeSet::new();
+        for (key, note) in notes {
+            let known = sent.entry(key).or_insert(Some(MailNote::default()));
+            if *known != Some(note) && !silent.contains(&key.0) {
+                *known = desk.send_mail_note(key, note).await.ok().map(|()| note);
+                silent.extend(known.is_none().then_some(key.0));
+            }
+        }
+        let mut has_failed = !silent.is_empty();
+        let changed = desk
+            .inbox
+            .collect(|id, case| (!case.mail.versions.to_stop.is_empty()).then_some(id));
+        for id in changed {
+            has_failed |= desk.stop_requests(id).await.is_err();
+        }
+        tokio::time::sleep(if has_failed {
+            PAUSE_AFTER_FAILURE
+        } else {
+            PAUSE
+        })
+        .await;
+    }
+}

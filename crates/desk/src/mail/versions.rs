@@ -1,0 +1,205 @@
+//! The versions of a case's order: its corrections, and its withdrawal. These rules read no clock and no
+//! disk. The module `vaults` stops the requests that they leave without an order.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use bailiwick_casework::mail::messages::OrderChange;
+use bailiwick_types::{Digest, RequestId, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use crate::case::{Case, EnteredOrder, RequestKey};
+
+/// The typed fields that a clerk must read from a corrected order again. The others keep their values.
+const RETYPED: [&str; 2] = ["scope.subjects", "issued_at"];
+
+/// The changes that an authority has made to its order.
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Versions {
+    /// The versions after the first, oldest first.
+    pub(super) corrections: Vec<Correction>,
+    pub(super) withdrawal: Option<OrderChange>,
+    /// The requests for earlier versions. They stay among the case's entries, because the yearly sheet
+    /// and the notices to users need them.
+    pub(super) replaced: BTreeSet<RequestId>,
+    /// The requests that the vaults have yet to stop, each with the clerk's decision.
+    pub(super) to_stop: Vec<(RequestKey, OrderChange)>,
+    /// Whether a replaced request was already answered, and was therefore not stopped.
+    pub(crate) has_answered_request: bool,
+    /// Whether the latest correction has yet to be entered.
+    awaits_entry: bool,
+}
+
+/// A later version of an order. Its files stay with its message.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Correction {
+    pub(super) change: OrderChange,
+    files: Vec<Digest>,
+    received_at: Timestamp,
+    /// The deadline of the version before, unless that had been answered.
+    earlier_due: Option<Timestamp>,
+}
+
+impl Versions {
+    /// Returns the number of corrections, which identifies the present version.
+    pub(crate) fn count(&self) -> usize {
+        self.corrections.len()
+    }
+
+    pub(crate) fn awaits_entry(&self) -> bool {
+        self.awaits_entry
+    }
+
+    pub(crate) fn is_withdrawn(&self) -> bool {
+        self.withdrawal.is_some()
+    }
+
+    /// Returns whether a request is for an earlier version.
+    pub(crate) fn is_replaced(&self, request: RequestId) -> bool {
+        self.replaced.contains(&request)
+    }
+
+    /// Returns whether a correction or the withdrawal rests on a message.
+    pub(crate) fn rests_on(&self, message: Digest) -> bool {
+        self.corrections
+            .iter()
+            .map(|correction| &correction.change)
+            .chain(&self.withdrawal)
+            .any(|change| change.message == message)
+    }
+
+    /// Returns the message of a corrected version that has this file.
+    pub(crate) fn message_with(&self, file: &Digest) -> Option<Digest> {
+        self.corrections
+            .iter()
+            .find(|correction| correction.files.contains(file))
+            .map(|correction| correction.change.message)
+    }
+
+    /// Records that the present version needs no entry, or no further one.
+    pub(crate) fn end_wait(&mut self) {
+        self.awaits_entry = false;
+    }
+
+    /// Records that a request was entered from the version that had `count` corrections. The request
+    /// must be stopped if a colleague has changed the order in the meantime.
+    pub(crate) fn note_entry(&mut self, count: usize, request: Option<RequestKey>) {
+        let newer = self.corrections.get(count);
+        match newer {
+            Some(_) => self.replaced.extend(request.map(|(_, id)| id)),
+            None => self.awaits_entry = false,
+        }
+        let change = newer
+            .map(|newer| &newer.change)
+            .or(self.withdrawal.as_ref());
+        self.to_stop.extend(request.zip(change.cloned()));
+    }
+}
+
+impl Case {
+    /// Iterates over the entries of the order's present version.
+    pub(crate) fn current_entries(&self) -> impl DoubleEndedIterator<Item = &EnteredOrder> {
+        self.entries
+            .iter()
+            .filter(|entry| !self.mail.versions.is_replaced(entry.request))
+    }
+
+    /// Iterates over the present version's requests that still need their reply.
+    pub(super) fn due_requests(&self) -> impl Iterator<Item = RequestKey> {
+        self.current_entries()
+            .filter(|entry| {
+                self.parts
+                    .get(&entry.request)
+                    .is_some_and(|part| part.is_due)
+            })
+            .map(|entry| (entry.jurisdiction, entry.request))
+    }
+
+    /// Returns the SHA-256 of each file of the present version.
+    pub(crate) fn order_files(&self) -> &[Digest] {
+        let latest = self.mail.versions.corrections.last();
+        latest.map_or(&self.files, |latest| &latest.files)
+    }
+
+    /// Returns the time at which the present version arrived.
+    pub(crate) fn version_received_at(&self) -> Timestamp {
+        let latest = self.mail.versions.corrections.last();
+        latest.map_or(self.received_at, |latest| latest.received_at)
+    }
+
+    /// Corrects the time at which the present version arrived.
+    pub(crate) fn set_received_at(&mut self, at: Timestamp) {
+        match self.mail.versions.corrections.last_mut() {
+            Some(latest) => latest.received_at = at,
+            None => self.received_at = at,
+        }
+    }
+
+    /// Returns the deadline of an order that allows this much time. A correction can bring the deadline
+    /// of an unanswered order forward, but never extends it.
+    pub(crate) fn deadline(&self, allowed: Duration) -> Timestamp {
+        let own = self.version_received_at().plus(allowed);
+        let latest = self.mail.versions.corrections.last();
+        latest
+            .and_then(|latest| latest.earlier_due)
+            .map_or(own, |earlier| earlier.min(own))
+    }
+
+    /// Makes `message` the order of this case, whose id is `id`. `earlier_due` is the case's deadline,
+    /// unless it has been answered. Repeating the call has no further effect.
+    pub(super) fn correct(
+        &mut self,
+        id: Digest,
+        message: &Self,
+        change: OrderChange,
+        earlier_due: Option<Timestamp>,
+    ) {
+        let latest = self.mail.versions.corrections.last();
+        let present = latest.map_or(id, |latest| latest.change.message);
+        if present == change.message && !self.mail.versions.is_withdrawn() {
+            return;
+        }
+        self.stop_requests(&change);
+        let versions = &mut self.mail.versions;
+        versions
+            .replaced
+            .extend(self.entries.iter().map(|entry| entry.request));
+        versions.withdrawal = None;
+        versions.awaits_entry = true;
+        versions.corrections.push(Correction {
+            change,
+            files: message.files.clone(),
+            received_at: message.received_at,
+            earlier_due,
+        });
+        self.notes
+            .typed
+            .retain(|field| !RETYPED.contains(&field.name.as_str()));
+        self.notes.emergency |= message.mail.is_emergency();
+        self.searches.clear();
+        self.closed_at = None;
+    }
+
+    /// Records that the authority has withdrawn the order. Repeating the call has no further effect.
+    pub(super) fn withdraw(&mut self, change: OrderChange) {
+        if self.mail.versions.is_withdrawn() {
+            return;
+        }
+        self.stop_requests(&change);
+        // A case with requests is closed once its users need no notice.
+        if self.entries.is_empty() {
+            self.closed_at = Some(change.at);
+        }
+        self.mail.versions.awaits_entry = false;
+        self.mail.versions.withdrawal = Some(change);
+    }
+
+    fn stop_requests(&mut self, change: &OrderChange) {
+        let requests: Vec<_> = self
+            .current_entries()
+            .map(|entry| ((entry.jurisdiction, entry.request), change.clone()))
+            .collect();
+        self.mail.versions.to_stop.extend(requests);
+    }
+}
