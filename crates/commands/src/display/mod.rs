@@ -2,11 +2,11 @@
 
 pub(crate) mod case;
 
-use bailiwick_answer::reply::is_wrongly_entered;
-use bailiwick_answer::{Language, Reply};
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::custody::{self, Custodies};
 use bailiwick_casework::losses::Inquiry;
+use bailiwick_casework::review::views;
+use bailiwick_casework::tasks::{Duty, RequestStanding, request_tasks};
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_envelope::approval::{Approval, Decision};
@@ -167,20 +167,23 @@ fn describe_next_step(view: &RequestView) -> String {
 fn after_the_end(view: &RequestView) -> String {
     let state = view.state;
     let request = &view.id.to_string()[..8];
-    if is_wrongly_entered(view) {
+    let standing = RequestStanding {
+        unsent: Some(true),
+        ..RequestStanding::from(&views::detail(view))
+    };
+    let tasks = request_tasks(&standing, bailiwick_client::now());
+    let has = |duty| tasks.iter().any(|task| task.duty == duty);
+    if has(Duty::EnterAgain) {
         return "the clerk must enter the order again: members refused the way it was entered"
             .to_owned();
     }
     // No letter is suggested for a search, which may still find a subject in another jurisdiction.
-    let is_search = view.request.purpose == Purpose::Search;
-    match Reply::about(view, Language::English) {
-        Some(_) if !is_search => {
-            format!(
-                "write to the authority, unless that was done: bailiwick request letter {request}"
-            )
-        }
-        _ => format!("nothing: the request is {state}"),
+    if has(Duty::Letter) && view.request.purpose != Purpose::Search {
+        return format!(
+            "write to the authority, unless that was done: bailiwick request letter {request}"
+        );
     }
+    format!("nothing: the request is {state}")
 }
 
 /// Returns display fields for a request and its history. `trust` supplies the names of reviewers
