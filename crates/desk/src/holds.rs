@@ -332,6 +332,8 @@ async fn place_with(
             .iter()
             .any(|hold| preserves(hold, &origin, &order.scope))
         {
+            // The console places the corrected hold next, under another digest.
+            desk.note_hold(&origin).await?;
             let reason =
                 "the order has a hold already, which has ended or covers other accounts or kinds";
             let code = RejectionCode::HoldReplayed;
@@ -343,7 +345,9 @@ async fn place_with(
             ));
         }
     }
-    Ok(hold(&placed?))
+    let placed = placed?;
+    desk.note_hold(&origin).await?;
+    Ok(hold(&placed))
 }
 
 /// Returns whether `earlier` is an open hold for the same order, with every subject and kind of `scope`.

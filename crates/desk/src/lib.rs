@@ -33,6 +33,7 @@ mod others_requests;
 mod own_register;
 mod part;
 mod pending;
+mod preservations;
 mod reload;
 pub mod reminders;
 mod reports;

@@ -17,6 +17,7 @@ use bailiwick_casework::comparison::{NOT_COMPARED, awaits_comparison};
 use bailiwick_casework::confirmations::ConfirmationLookup;
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::correspondence::coverage::Coverage;
+use bailiwick_casework::holds::coverage::Preserved;
 use bailiwick_casework::letter::Draft;
 use bailiwick_casework::lookup::{LookupReply, Spellings};
 use bailiwick_casework::losses::Inquiry;
@@ -24,6 +25,7 @@ use bailiwick_casework::mail::is_mail;
 use bailiwick_casework::reading::{NOT_READ, wait_for_reading};
 use bailiwick_casework::review::views;
 use bailiwick_client::holdings::AskedAccounts;
+use bailiwick_client::holds::read_holds;
 use bailiwick_client::intake::{Intake, read_request, scope_line};
 use bailiwick_client::search::search_gaps;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
@@ -205,7 +207,9 @@ async fn write_letter(
         LetterKind::Letter => draft.letter_with(&other_users),
         LetterKind::AnnexIii => {
             let explanation = (!other_users.is_empty()).then(|| other_users.join(" "));
-            draft.form(certificate(&view)?, explanation.as_deref(), false)
+            let holds = read_holds(&desk.cluster, asked.jurisdiction).await?;
+            let preserved = Preserved::of(&view.request, &holds, clock::now());
+            draft.form_with(certificate(&view)?, explanation.as_deref(), preserved)
         }
     })
 }

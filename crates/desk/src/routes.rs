@@ -201,6 +201,18 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "Send such a letter to the authority's address in the register.",
             mail::interim::send,
         ),
+        post(
+            "/v1/arrivals/{arrival}/coverage",
+            "readHoldCoverage",
+            "Say which subjects of an order to preserve records are protected by its holds.",
+            super::preservations::coverage,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/confirmation",
+            "confirmHolds",
+            "Record that the authority has been told what is preserved.",
+            super::preservations::confirm,
+        ),
         get(
             "/v1/register",
             "listRegister",

@@ -24,10 +24,9 @@ pub(crate) fn name_place(jurisdiction: Jurisdiction, language: Language) -> Stri
     format!("{introduction} {jurisdiction}.")
 }
 
-/// Names the kinds of record and the period that a request asked for.
-pub(crate) fn name_period(line: &ScopeLine, language: Language) -> String {
-    let kinds: Vec<&str> = line
-        .categories
+/// Lists kinds of record.
+pub(crate) fn name_kinds(kinds: &[Category], language: Language) -> String {
+    let kinds: Vec<&str> = kinds
         .iter()
         .map(|kind| match kind {
             Category::Phone => text::PHONE,
@@ -35,7 +34,12 @@ pub(crate) fn name_period(line: &ScopeLine, language: Language) -> String {
         })
         .map(|names| language.of(names))
         .collect();
-    let kinds = kinds.join(", ");
+    kinds.join(", ")
+}
+
+/// Names the kinds of record and the period that a request asked for.
+pub(crate) fn name_period(line: &ScopeLine, language: Language) -> String {
+    let kinds = name_kinds(&line.categories, language);
     let (from, to) = (line.from, line.to);
     text::period_checked(language, &from.to_string(), &to.to_string(), &kinds)
 }

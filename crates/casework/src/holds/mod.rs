@@ -3,6 +3,8 @@
 //! The intake desk and the command line make their holds here. A hold discloses nothing.
 
 pub mod cases;
+pub mod confirmation;
+pub mod coverage;
 pub mod found;
 pub mod named;
 

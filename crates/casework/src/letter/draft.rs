@@ -21,6 +21,8 @@ use bailiwick_types::Category;
 use crate::answer_limits::retention_of;
 use crate::correspondence::coverage::Coverage;
 use crate::correspondence::{OrderSaid, scope_words};
+use crate::holds::confirmation::preserved_until;
+use crate::holds::coverage::Preserved;
 use crate::limits::RequestPolicies;
 
 /// The content of a reply to an authority, before it is written as a letter or as the form.
@@ -259,10 +261,43 @@ impl Draft<'_> {
 
     /// Writes the reply as the form of Annex III. `is_preserved` says that a hold is known to protect the data.
     pub fn form(
-        mut self,
+        self,
         certificate: Certificate,
         explanation: Option<&str>,
         is_preserved: bool,
+    ) -> LetterText {
+        self.write_form(certificate, explanation, is_preserved.then_some(true))
+    }
+
+    /// Works like [`Self::form`], and fills in Section G from what the holds show.
+    pub fn form_with(
+        self,
+        certificate: Certificate,
+        explanation: Option<&str>,
+        preserved: Preserved,
+    ) -> LetterText {
+        let is_refused = self.view.is_some_and(|view| {
+            view.state == RequestState::Refused && view.request.purpose != Purpose::Search
+        });
+        match preserved {
+            Preserved::Until(until) if is_refused => {
+                let until = preserved_until(until, self.language);
+                let sentences: Vec<&str> = explanation.into_iter().chain([&*until]).collect();
+                self.write_form(certificate, Some(&sentences.join(" ")), Some(true))
+            }
+            // Another part of the order may be preserved.
+            Preserved::No if is_refused && !self.is_part() => {
+                self.write_form(certificate, explanation, Some(false))
+            }
+            _ => self.write_form(certificate, explanation, None),
+        }
+    }
+
+    fn write_form(
+        mut self,
+        certificate: Certificate,
+        explanation: Option<&str>,
+        is_preserved: Option<bool>,
     ) -> LetterText {
         let is_part = self.is_part();
         let mut scope = self.scope_sentences();
@@ -289,7 +324,7 @@ impl Draft<'_> {
             code: self.reply.code,
             grounds: self.grounds(),
             explanation: explanation.join(" "),
-            is_preserved: is_preserved.then_some(true).or(self.is_preserved()),
+            is_preserved: is_preserved.or(self.is_preserved()),
             questions: self.reply.questions,
         };
         let text = form.write(&self.heading, self.language);

@@ -107,6 +107,13 @@ impl SearchSummary {
         })
     }
 
+    /// Returns the people whom the order can mean by a number or an address. Returns `None` if the
+    /// search did not cover it completely.
+    pub fn people_of(&self, target: &str) -> Option<Vec<SubjectPseudonym>> {
+        let (people, _) = self.people.get(&number_or_address(target)?.1)?;
+        self.is_whole.then(|| people.clone())
+    }
+
     /// Returns a paragraph for each address that was used only with other ports or at other times than
     /// the order names.
     pub fn other_users(&self, language: Language) -> Vec<String> {

@@ -1,4 +1,5 @@
-//! The desk's HTTP handlers for a letter about an order whose authority waits to be registered.
+//! The desk's HTTP handlers for a letter about an order whose authority waits to be registered, and
+//! for the confirmation of a preservation.
 //!
 //! # Security
 //! As for every letter, the address comes from the desk's own register. Until that has the
@@ -47,10 +48,10 @@ async fn is_logged(desk: &Desk, entry: &AuthorityEntry) -> Result<bool, Problem>
     Ok(matches!(logged, LoggedEntry::Waiting | LoggedEntry::Equal))
 }
 
-/// Returns an arrival that has no request. The letters of any other belong to its requests.
+/// Returns an arrival that has no request, or is a preservation. The letters of any other belong to its requests.
 fn unentered(desk: &Desk, id: Digest) -> Result<Case, Problem> {
     let arrival = desk.inbox.get(id).ok_or_else(no_such_arrival)?;
-    if arrival.entries.is_empty() {
+    if arrival.entries.is_empty() || arrival.notes.preservation {
         return Ok(arrival);
     }
     Err(conflict(

@@ -84,6 +84,8 @@ table! {
     "POST /v1/user-notices/{notice}/delivery", Program | Backend, Always, "report-notice";
     "GET /v1/arrivals/{arrival}/letter", Clerk, Always;
     "POST /v1/arrivals/{arrival}/letter", Clerk, Always, "send-mail";
+    "POST /v1/arrivals/{arrival}/coverage", Clerk, Jurisdiction, "read-hold";
+    "POST /v1/arrivals/{arrival}/confirmation", Clerk, Always, "mark-sent";
     "GET /v1/requests/{jurisdiction}/{request}/call", Clerk, Jurisdiction;
     "GET /v1/arrivals/{arrival}/messages", Clerk, Always;
     "POST /v1/arrivals/{arrival}/filing", Clerk, Jurisdiction, "file-message";
@@ -227,6 +229,9 @@ table! {
     "GET /orders/{order}/waiting", Clerk, Always;
     "POST /orders/{order}/waiting", Clerk, Always;
     "POST /orders/{order}/waiting/mail", Clerk, Always;
+    "GET /orders/{order}/confirmation", Clerk, Jurisdiction;
+    "POST /orders/{order}/confirmation", Clerk, Always;
+    "POST /orders/{order}/confirmation/mail", Clerk, Always;
     "GET /mail", Clerk, Always;
     "POST /mail", Clerk, Always;
     "GET /requests/{jurisdiction}/{request}", Clerk | Panel, Jurisdiction;

@@ -15,3 +15,12 @@ scope-covers-only-records-keep = Sie umfasst nur die Daten, die wir in folgendem
 scope-phone = Telefonnummern
 scope-ip = IP-Adressen
 scope-period-checked = Geprüft haben wir die Zeit von { $from } bis vor { $to } ({ $kinds }).
+
+## confirmation: The letter that confirms a preservation.
+
+confirmation-subject = Ihre Anordnung zur Sicherung von Daten
+confirmation-preserved = Wir sichern etwaige Datensätze ({ $kinds }), die wir bis zum { $stored } gespeichert hatten und noch besitzen, zu den folgenden Kennungen: { $subjects }. Die Sicherung dauert bis zum { $until }. Wenn Sie sie länger benötigen, teilen Sie uns das bitte vorher mit.
+confirmation-by-search = Bei einer Telefonnummer oder einer IP-Adresse umfasst sie die Konten, die unsere Suche dazu gefunden hat.
+confirmation-unprotected = Wir konnten zu den folgenden Kennungen keine Datensätze sichern oder können nicht bestätigen, dass alle gesichert sind: { $subjects }. Solche Datensätze können gelöscht werden.
+confirmation-no-disclosure = Dieses Schreiben gibt keine Daten heraus und bestätigt nicht, dass es welche gibt. Für die Herausgabe ist eine eigene Anordnung nötig.
+confirmation-until = Unsere Sicherung der Daten dauert bis zum { $until }, sofern sie nicht verlängert wird.

@@ -1891,3 +1891,11 @@ waiting-letter-wait = Wir haben eine Anordnung im Namen Ihrer Behörde erhalten.
 waiting-letter-preserved = Wir haben von uns aus unser Verfahren eingeleitet, um etwaige Daten zu den in der Anordnung genannten Konten zu sichern. Das besagt nicht, ob solche Konten oder Daten bestehen.
 waiting-letter-others = Bis dahin können wir nicht nach den in der Anordnung genannten Telefonnummern oder IP-Adressen suchen und daher die Daten ihrer Nutzer nicht sichern.
 waiting-letter-next = Sie brauchen die Anordnung nicht erneut zu senden. Falls sie nicht von Ihnen stammt, teilen Sie uns das bitte sofort mit.
+
+## confirmation: The page on which a clerk confirms a preservation to its authority.
+
+confirmation-title = Die Sicherung bestätigen
+confirmation-waiting = Eine Sicherung wartet noch auf ein Ausschussmitglied und schützt noch nichts. Sie können die Bestätigung nach seiner Entscheidung senden.
+confirmation-intro = Das Schreiben sagt, was in diesem Moment gesichert ist. Senden Sie es erneut, wenn die Sicherung verlängert oder berichtigt wird.
+confirmation-sent = Ich habe das Schreiben auf anderem Weg gesendet
+confirmation-unprotected = Nicht alle Datensätze sind gesichert für: { $subjects }. Das Schreiben sagt das.

@@ -2213,3 +2213,13 @@ waiting-letter-wait = We have received an order in the name of your authority. W
 waiting-letter-preserved = On our own initiative, we have started our procedure for preserving any records that we hold about the accounts that the order names. This does not say whether such accounts or records exist.
 waiting-letter-others = Until then, we cannot search for the phone numbers or IP addresses that the order names, and so cannot preserve their users' records.
 waiting-letter-next = You need not send the order again. If it did not come from you, please tell us at once.
+
+## confirmation: The page on which a clerk confirms a preservation to its authority.
+
+confirmation-title = Confirm the preservation
+confirmation-waiting = A hold still waits for reviewers, and protects nothing yet. You can send the confirmation once they have decided.
+confirmation-intro = The letter says what the holds protect at this moment. Send it again if they are extended or corrected.
+confirmation-sent = I have sent the letter in another way
+
+# Values: $subjects
+confirmation-unprotected = Not all records are preserved for: { $subjects }. The letter says so.

@@ -1887,3 +1887,11 @@ waiting-letter-wait = Nous avons reçu une injonction au nom de votre autorité.
 waiting-letter-preserved = De notre propre initiative, nous avons engagé notre procédure de conservation des données que nous détiendrions sur les comptes désignés dans l'injonction. Cela n'indique pas si de tels comptes ou données existent.
 waiting-letter-others = D'ici là, nous ne pouvons pas rechercher les numéros de téléphone ou adresses IP désignés dans l'injonction, ni donc conserver les données de leurs utilisateurs.
 waiting-letter-next = Il n'est pas nécessaire de renvoyer l'injonction. Si elle n'émane pas de vous, veuillez nous en informer sans délai.
+
+## confirmation: The page on which a clerk confirms a preservation to its authority.
+
+confirmation-title = Confirmer la conservation
+confirmation-waiting = Une conservation attend encore l'accord d'un membre d'un comité et ne protège rien pour l'instant. Vous pourrez envoyer la confirmation après sa décision.
+confirmation-intro = La lettre indique ce qui est conservé en ce moment. Envoyez-la de nouveau si la conservation est prolongée ou corrigée.
+confirmation-sent = J'ai envoyé la lettre par un autre moyen
+confirmation-unprotected = Toutes les données ne sont pas conservées pour : { $subjects }. La lettre le précise.

@@ -10,6 +10,7 @@ use bailiwick_api::desk::{
     AskedFound, AskedHoldings, HoldDetail, OfficeDetail, OrderSummary, PlaceHold,
 };
 use bailiwick_api::edge::FieldError;
+use bailiwick_casework::holds::coverage::HOLDS_OF_ORDER;
 use bailiwick_casework::holds::found::HoldFound;
 use bailiwick_casework::plan::{Action, Demand, Lookups, Options, Plan, Warning, plan};
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
@@ -45,8 +46,6 @@ pub(super) const FIELDS: [&str; 7] = [
 /// The instrument under which the transparency report lists an order to preserve records, if the
 /// order names none.
 const INSTRUMENT: &str = "preservation-request";
-/// The number of holds that one order can get in a jurisdiction, including those that were corrected.
-const HOLDS_OF_ORDER: usize = 16;
 /// The states of a hold that had records to protect, and has ended.
 pub(super) const ENDED: [&str; 4] = ["cancelled", "rejected", "released", "expired"];
 

@@ -7,6 +7,7 @@
 //! /orders/<id>/case             all requests of an order; /orders/<id>/answer is the one letter that answers it
 //! /orders/<id>/notice           the notice to the users, and extensions of the order's secrecy
 //! /orders/<id>/waiting          a hold and a letter, while an order's authority waits to be registered
+//! /orders/<id>/confirmation     the letter that tells an authority what is preserved
 //! /mail                         replies, and the e-mails of unknown senders
 //! /report                       the quarterly transparency report, and the yearly sheet
 //! /requests/<state>/<id>/search the result of an approved search
@@ -16,6 +17,7 @@
 mod accounts;
 mod authority_form;
 pub(super) mod case_mail;
+mod confirmation;
 mod erasure;
 pub(super) mod holds;
 pub(super) mod mailbox;
@@ -97,6 +99,14 @@ pub(super) fn routes() -> Router<Arc<Console>> {
             get(waiting::show).post(waiting::preserve),
         )
         .route("/orders/{order}/waiting/mail", post(waiting::send))
+        .route(
+            "/orders/{order}/confirmation",
+            get(confirmation::show).post(confirmation::mark_sent),
+        )
+        .route(
+            "/orders/{order}/confirmation/mail",
+            post(confirmation::send),
+        )
         .route("/mail", get(mailbox::show).post(mailbox::sort))
         .route(
             "/requests/{jurisdiction}/{request}/mail",

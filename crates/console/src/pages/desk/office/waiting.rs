@@ -131,19 +131,18 @@ impl OwnCase {
     }
 }
 
-fn letter_path(id: Digest, stand: &DraftStatus) -> String {
+pub(super) fn letter_path(id: Digest, stand: &DraftStatus) -> String {
     let authority = stand.authority().unwrap_or(NOT_LISTED);
     format!("/v1/arrivals/{id}/letter?authority={authority}")
 }
 
-/// Drafts the letter. It is the same whether or not the accounts exist, because nobody has confirmed
-/// yet that the order is genuine.
-fn letter(
+/// Drafts a letter about an order that has no request. `body` returns its paragraphs in a language.
+pub(super) fn letter(
     visit: &Visit,
-    id: Digest,
-    draft: &OrderDraft,
+    (id, draft): (Digest, &OrderDraft),
     stationery: &Stationery,
-    body: &[Text],
+    subject: Text,
+    body: impl FnOnce(Language) -> Vec<String>,
 ) -> Editor {
     let stand = draft.stand();
     let language = stand.forum().map_or(Language::English, Language::of_state);
@@ -161,8 +160,8 @@ fn letter(
         addressee: &addressee,
         written_at: clock::now(),
         references: &Vec::from_iter(theirs.into_iter().chain([ours])),
-        subject: language.of(w::SUBJECT),
-        body: &Vec::from_iter(body.iter().map(|text| language.of(*text).to_owned())),
+        subject: language.of(subject),
+        body: &body(language),
         signatory: &stationery.signatory,
     }
     .write(language);
@@ -229,6 +228,8 @@ pub(super) async fn show(
     if stationery.address.is_none() {
         sheet.note(visit.say(w::NO_ADDRESS));
     }
+    // The letter is the same whether or not the accounts exist, because nobody has confirmed yet that the
+    // order is genuine.
     let body: Vec<Text> = [
         Some(w::LETTER_WAIT),
         (!placed.is_empty()).then_some(w::LETTER_PRESERVED),
@@ -238,7 +239,13 @@ pub(super) async fn show(
     .into_iter()
     .flatten()
     .collect();
-    sheet.add(Part::Letter(letter(&visit, id, &draft, &stationery, &body)));
+    let say = |language: Language| {
+        body.iter()
+            .map(|text| language.of(*text).to_owned())
+            .collect()
+    };
+    let editor = letter(&visit, (id, &draft), &stationery, w::SUBJECT, say);
+    sheet.add(Part::Letter(editor));
     Ok(sheet.show())
 }
 

@@ -1,0 +1,171 @@
+//! Writes the letter that tells an authority which records are preserved, and until when.
+//!
+//! The letter does not say whether records exist or where they are. Nobody has approved a disclosure.
+
+use std::collections::BTreeMap;
+
+use bailiwick_answer::Language;
+use bailiwick_client::holdings::Holdings;
+use bailiwick_types::account::number_or_address;
+use bailiwick_types::{Category, Jurisdiction, Timestamp};
+
+use super::coverage::{Cover, HoldCoverage};
+use crate::correspondence::scope_words::name_kinds;
+use crate::texts::confirmation as text;
+
+pub use crate::texts::confirmation::SUBJECT;
+
+/// The outcome of a preservation order. It has no `Debug`, because it names people.
+#[derive(Default)]
+pub struct Confirmation {
+    /// The subjects all of whose records are protected, by the time up to which the stored records
+    /// are covered and the time at which that ends.
+    pub preserved: BTreeMap<(Timestamp, Timestamp), Vec<String>>,
+    /// The subjects that have, or may have, unprotected records.
+    pub unprotected: Vec<String>,
+    /// Whether a hold still waits for reviewers, so that the letter cannot be written yet.
+    pub is_waiting: bool,
+}
+
+impl Confirmation {
+    /// Combines the holds with the lookup. `holdings` is about the accounts among `subjects`.
+    pub fn new(subjects: &[String], coverage: &HoldCoverage, holdings: &Holdings) -> Self {
+        let mut confirmation = Self::default();
+        let mut accounts = 0..;
+        for (position, subject) in subjects.iter().enumerate() {
+            let is_account = number_or_address(subject).is_none();
+            let account = is_account.then(|| accounts.next()).flatten();
+            let has_no_records = |place: &Jurisdiction| {
+                let looked = holdings.looked.get(place).zip(account);
+                looked.is_some_and(|(found, account)| !found.contains(&account))
+            };
+            let mut terms: Option<(Timestamp, Timestamp)> = None;
+            let mut is_whole = true;
+            for (place, cover) in coverage.subjects.get(position).into_iter().flatten() {
+                match *cover {
+                    // Only the earliest times are true of the records in all jurisdictions.
+                    Cover::Held { stored_by, until } => {
+                        let (earliest, end) = terms.unwrap_or((stored_by, until));
+                        terms = Some((earliest.min(stored_by), end.min(until)));
+                    }
+                    Cover::Waiting => confirmation.is_waiting = true,
+                    Cover::Nobody => {}
+                    Cover::Open => is_whole &= has_no_records(place),
+                }
+            }
+            let list = match terms.filter(|_| is_whole) {
+                Some(terms) => confirmation.preserved.entry(terms).or_default(),
+                None => &mut confirmation.unprotected,
+            };
+            list.push(subject.clone());
+        }
+        confirmation
+    }
+
+    /// Returns the letter's paragraphs, for an order about these `kinds` of record.
+    pub fn paragraphs(&self, kinds: &[Category], language: Language) -> Vec<String> {
+        let kinds = name_kinds(kinds, language);
+        let mut paragraphs = Vec::new();
+        for ((stored_by, until), subjects) in &self.preserved {
+            let [stored_by, until] = [stored_by, until].map(|at| minute(*at, language));
+            let subjects = subjects.join(", ");
+            paragraphs.push(text::preserved(
+                language, &kinds, &stored_by, &subjects, &until,
+            ));
+        }
+        let mut subjects = self.preserved.values().flatten();
+        if subjects.any(|subject| number_or_address(subject).is_some()) {
+            paragraphs.push(language.of(text::BY_SEARCH).to_owned());
+        }
+        if !self.unprotected.is_empty() {
+            paragraphs.push(text::unprotected(language, &self.unprotected.join(", ")));
+        }
+        paragraphs.push(language.of(text::NO_DISCLOSURE).to_owned());
+        paragraphs
+    }
+}
+
+/// Returns the sentence with which Annex III says for how long the data are preserved.
+pub fn preserved_until(until: Timestamp, language: Language) -> String {
+    text::until(language, &minute(until, language))
+}
+
+/// Formats a time for a letter. It is rounded down, so a hold covers at least what the letter says.
+fn minute(at: Timestamp, language: Language) -> String {
+    let written = at.to_string();
+    let time = written.get(11..16).unwrap_or_default();
+    format!("{}, {time} UTC", language.date(at))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NUMBER: &str = "+33612345678";
+
+    fn held(day: u64) -> Cover {
+        Cover::Held {
+            stored_by: Timestamp::from_seconds(3_630),
+            until: Timestamp::from_seconds(day * 86_400),
+        }
+    }
+
+    /// Describes an order about a number and an account, with the same covers for both in DE and FR.
+    fn confirmation(covers: [Cover; 2], has_records_in_france: Option<bool>) -> Confirmation {
+        let places: [Jurisdiction; 2] = ["DE", "FR"].map(|code| code.parse().expect("a state"));
+        let coverage = HoldCoverage {
+            subjects: vec![places.into_iter().zip(covers).collect(); 2],
+        };
+        let mut holdings = Holdings::default();
+        let found =
+            has_records_in_france.map(|has| (places[1], has.then_some(0).into_iter().collect()));
+        holdings.looked.extend(found);
+        Confirmation::new(&[NUMBER, "ada"].map(str::to_owned), &coverage, &holdings)
+    }
+
+    #[test]
+    fn a_subject_counts_as_preserved_only_if_no_record_can_be_unprotected() {
+        for (covers, in_france, unprotected) in [
+            ([held(9), held(4)], None, &[][..]),
+            ([held(9), Cover::Nobody], None, &[]),
+            ([held(9), Cover::Open], Some(false), &[NUMBER]),
+            ([held(9), Cover::Open], Some(true), &[NUMBER, "ada"]),
+            ([held(9), Cover::Open], None, &[NUMBER, "ada"]),
+            ([Cover::Nobody, Cover::Open], Some(false), &[NUMBER, "ada"]),
+        ] {
+            let confirmation = confirmation(covers, in_france);
+            assert_eq!(confirmation.unprotected, unprotected, "{covers:?}");
+            assert!(!confirmation.is_waiting);
+        }
+        assert!(confirmation([held(9), Cover::Waiting], None).is_waiting);
+    }
+
+    #[test]
+    fn the_letter_has_the_earliest_end_and_names_no_jurisdiction() {
+        let letter = |covers| {
+            confirmation(covers, Some(false))
+                .paragraphs(&[Category::Ip], Language::English)
+                .join(" ")
+        };
+        let whole = letter([held(9), held(4)]);
+        for part in [
+            "(IP addresses)",
+            "1 January 1970, 01:00 UTC",
+            "until 5 January 1970, 00:00 UTC",
+        ] {
+            assert!(whole.contains(part), "{part}: {whole}");
+        }
+        let partial = letter([held(9), Cover::Open]);
+        let (preserved, rest) = partial
+            .split_once("could not preserve")
+            .expect("both lists");
+        assert!(
+            preserved.contains("ada") && !preserved.contains(NUMBER),
+            "{partial}"
+        );
+        assert!(
+            rest.contains(NUMBER) && !partial.contains("FR"),
+            "{partial}"
+        );
+    }
+}

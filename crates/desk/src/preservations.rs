@@ -1,0 +1,84 @@
+//! The desk's HTTP handlers for the confirmation that an authority gets for its order to preserve records.
+
+use std::time::Duration;
+
+use bailiwick_api::desk::{Nothing, OfArrival};
+use bailiwick_casework::holds::coverage::{AskedCoverage, HoldCoverage, cover, is_of_order};
+use bailiwick_casework::whole_order::SearchSummary;
+use bailiwick_client::holds::read_holds;
+use bailiwick_envelope::preservation::HoldOrigin;
+use bailiwick_service::access::Post;
+use bailiwick_service::clock;
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_threshold::pseudonym;
+use bailiwick_types::account::plain;
+use bailiwick_types::limits::SCOPE_LINES;
+
+use super::Desk;
+use super::arrivals::no_such_arrival;
+use super::case::Case;
+
+/// The time for reviewers to agree to a hold, and for a clerk to confirm it.
+const CONFIRMATION_TIME: Duration = Duration::from_secs(24 * 3600);
+
+impl Desk {
+    /// Notes that a hold has to be confirmed, if its order is in the inbox.
+    pub(super) async fn note_hold(&self, origin: &HoldOrigin) -> Result<(), Problem> {
+        let id = match origin {
+            HoldOrigin::Authority(ticket) if self.inbox.get(ticket.order).is_some() => ticket.order,
+            _ => return Ok(()),
+        };
+        let due = clock::now().plus(CONFIRMATION_TIME);
+        let note =
+            move |case: &mut Case| case.confirm_holds_by = case.confirm_holds_by.or(Some(due));
+        self.in_inbox(move |inbox| inbox.update(id, note)).await
+    }
+}
+
+/// Says what the order's holds protect. A jurisdiction in which the caller is no clerk counts as unprotected.
+pub(super) async fn coverage(
+    desk: Call<Desk>,
+    of: OfArrival,
+    asked: AskedCoverage,
+) -> Result<HoldCoverage, Problem> {
+    if asked.subjects.len() > SCOPE_LINES {
+        return Err(Problem::input("subjects", "length", "more than 256"));
+    }
+    let case = desk.inbox.get(of.arrival).ok_or_else(no_such_arrival)?;
+    let places = desk.places(&desk.caller, Post::Clerk)?;
+    let mut subjects = vec![Vec::new(); asked.subjects.len()];
+    for (place, custody) in &desk.custodies {
+        let mut holds = Vec::new();
+        let mut searches: Vec<&SearchSummary> = Vec::new();
+        if places.contains(place) {
+            holds = read_holds(&desk.cluster, *place).await?;
+            holds.retain(|hold| is_of_order(hold, of.arrival, &asked.authority));
+            let requests = case.request_keys();
+            let of_case = case.searches.iter();
+            searches.extend(of_case.filter(|search| requests.contains(&(*place, search.request))));
+        }
+        let now = clock::now();
+        for (subject, covers) in asked.subjects.iter().zip(&mut subjects) {
+            let account = pseudonym(&custody.pseudonyms, plain(subject));
+            let people = searches
+                .iter()
+                .rev()
+                .find_map(|search| search.people_of(subject));
+            let state = cover(&holds, &people.unwrap_or(vec![account]), &asked.kinds, now);
+            covers.push((*place, state));
+        }
+    }
+    Ok(HoldCoverage { subjects })
+}
+
+/// Records that the authority has been sent the confirmation.
+pub(super) async fn confirm(
+    desk: Call<Desk>,
+    of: OfArrival,
+    _: Nothing,
+) -> Result<Nothing, Problem> {
+    let confirm = |case: &mut Case| case.confirm_holds_by = None;
+    desk.in_inbox(move |inbox| inbox.update(of.arrival, confirm))
+        .await?;
+    Ok(Nothing {})
+}
