@@ -26,6 +26,12 @@ impl Desk {
     /// Adds the facts that only the desk knows to a request: its deadline since the order arrived,
     /// whether its reply has been sent, and an extension of its secrecy.
     pub(super) fn add_own_facts(&self, detail: &mut RequestDetail) {
+        self.add_reply_facts(detail);
+        self.add_extension(detail);
+    }
+
+    /// Adds only the deadline, and whether the reply has been sent. This needs no search of the inbox.
+    pub(super) fn add_reply_facts(&self, detail: &mut RequestDetail) {
         let jurisdiction = detail.jurisdiction;
         let request = detail.id;
         let due = self.reply_due(detail).into();
@@ -33,7 +39,6 @@ impl Desk {
         if let Some(case) = &mut detail.case {
             case.due = case.due.map(|_| due);
         }
-        self.add_extension(detail);
         detail.unsent = if self.inbox.is_due((jurisdiction, request)) {
             Some(true)
         } else {

@@ -232,6 +232,10 @@ impl Inbox {
             })
     }
 
+    pub(super) fn has(&self, id: Digest) -> bool {
+        self.lock().cases().contains_key(&id)
+    }
+
     pub(super) fn get(&self, id: Digest) -> Option<Case> {
         self.lock().cases().get(&id).cloned()
     }

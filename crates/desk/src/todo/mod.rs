@@ -71,7 +71,7 @@ impl Desk {
                 .collect();
             for (request, view) in some.iter().zip(join_all(reads).await) {
                 match view {
-                    Ok(Some(view)) => read.push((*request, Ok(self.open_request(&view)))),
+                    Ok(Some(view)) => read.push((*request, Ok(self.whole_request(&view)))),
                     Ok(None) => {}
                     Err(failure) => read.push((*request, Err(failure.into()))),
                 }
@@ -127,9 +127,6 @@ pub(super) async fn list(desk: Call<Desk>, _: Nothing) -> Result<TodoList, Probl
             .filter(|request| viewer.is_clerk_in(request.0))
             .take(REQUESTS_AT_ONCE),
     );
-    for request in requests.values_mut() {
-        request.detail = None;
-    }
     let mut missing = BTreeSet::from_iter(queue.missing);
     for (key, read) in desk.read_in_full(&wanted).await {
         match read {
@@ -169,6 +166,6 @@ pub(super) async fn of_request(desk: Call<Desk>, of: OfRequest) -> Result<CaseTa
         return desk.whole_case(&viewer, id).await?.ok_or_else(not_yours);
     }
     let view = read_request(&desk.cluster, of.jurisdiction, of.request).await?;
-    let request = desk.open_request(&view);
+    let request = desk.whole_request(&view);
     Ok(desk.listing(&viewer, clock::now()).lone_case(&request))
 }

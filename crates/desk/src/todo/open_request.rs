@@ -68,17 +68,29 @@ impl Desk {
         }
     }
 
+    /// Takes from a request only what sorting its case needs.
     pub(crate) fn open_request(&self, view: &RequestView) -> OpenRequest {
+        let mut detail = views::unsignable(view);
+        self.add_reply_facts(&mut detail);
+        OpenRequest {
+            standing: RequestStanding::from(&detail),
+            forum: detail.forum,
+            authority: detail.authority,
+            reference: detail.reference,
+            received_at: detail.received_at,
+            contact: self.contact_to_call(view),
+            detail: None,
+        }
+    }
+
+    /// Keeps the whole request, for a page to show.
+    pub(super) fn whole_request(&self, view: &RequestView) -> OpenRequest {
         let mut detail = views::unsignable(view);
         self.add_own_facts(&mut detail);
         OpenRequest {
             standing: RequestStanding::from(&detail),
-            forum: detail.forum,
-            authority: detail.authority.clone(),
-            reference: detail.reference.clone(),
-            received_at: detail.received_at,
-            contact: self.contact_to_call(view),
             detail: Some(detail),
+            ..self.open_request(view)
         }
     }
 }

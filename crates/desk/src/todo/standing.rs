@@ -68,6 +68,9 @@ pub(super) enum Scope {
     Case(Digest),
 }
 
+/// The unread messages of each case, the oldest first.
+type Unread = BTreeMap<Digest, Vec<UnreadMessage>>;
+
 /// The fields by which an order names its case.
 #[derive(Deserialize)]
 struct CaseName {
@@ -126,7 +129,7 @@ impl Listing<'_> {
                 return None;
             }
             let parts = parts.get(&id).map_or(&[][..], Vec::as_slice);
-            let mut standing = self.standing(case, parts);
+            let mut standing = self.standing(case, parts, &unread);
             // The follow-ups of a message in a case are tasks of that case.
             if !case.mail.is_aside || case.mail.reply_to.is_none() {
                 standing.unread = unread.get(&id).cloned().unwrap_or_default();
@@ -162,8 +165,7 @@ impl Listing<'_> {
         listed
     }
 
-    /// Returns the unread messages of each case.
-    fn unread_messages(&self) -> BTreeMap<Digest, Vec<UnreadMessage>> {
+    fn unread_messages(&self) -> Unread {
         let messages = self.inbox.collect(|id, message| {
             let unread = UnreadMessage {
                 id,
@@ -172,26 +174,33 @@ impl Listing<'_> {
             };
             Some((unread, unread_in(message))).filter(|(_, cases)| !cases.is_empty())
         });
-        let mut unread: BTreeMap<Digest, Vec<UnreadMessage>> = BTreeMap::new();
+        let mut unread = Unread::new();
         for (message, cases) in messages {
             for case in cases {
                 unread.entry(case).or_default().push(message);
             }
         }
+        unread.retain(|case, _| self.inbox.has(*case));
         for messages in unread.values_mut() {
             messages.sort_by_key(|message| message.received_at);
         }
         unread
     }
 
-    fn standing(&self, case: &Case, parts: &[&OpenRequest]) -> CaseStanding {
+    fn standing(&self, case: &Case, parts: &[&OpenRequest], unread: &Unread) -> CaseStanding {
         let notice_due = case
             .notice_due(self.notice_time, self.now)
             .filter(|_| covers(&self.viewer.as_clerk, case));
         let is_over = case.closed_at.is_some() && parts.is_empty();
+        // The vaults may not have stopped the requests of a corrected or withdrawn order yet.
+        let versions = &case.mail.versions;
+        let requests = parts
+            .iter()
+            .filter(|part| !versions.is_withdrawn() && !versions.is_replaced(part.key().1))
+            .map(|part| part.standing.clone());
         CaseStanding {
-            unentered: self.unentered(case),
-            requests: parts.iter().map(|part| part.standing.clone()).collect(),
+            unentered: self.unentered(case, unread),
+            requests: requests.collect(),
             unread: Vec::new(),
             mail_failed_at: case.open_failures().map(|mail| mail.changed_at).max(),
             is_unchecked: case.restored_from.is_some() && !case.entries.is_empty() && !is_over,
@@ -200,14 +209,16 @@ impl Listing<'_> {
         }
     }
 
-    /// An unread message is a task of the case that it is about, and not a case of its own.
-    fn unentered(&self, case: &Case) -> Option<UnenteredOrder> {
+    /// An unread message is a task of the case that it is about, unless that case is missing.
+    fn unentered(&self, case: &Case, unread: &Unread) -> Option<UnenteredOrder> {
+        let is_in_case = || {
+            case.mail.reply_to.is_some() && unread_in(case).iter().any(|id| unread.contains_key(id))
+        };
         let duty = if case.is_waiting() && case.notes.preservation {
             Duty::Preserve
         } else if case.is_waiting() {
             Duty::Enter
-        } else if case.is_unsorted() && (case.mail.reply_to.is_none() || unread_in(case).is_empty())
-        {
+        } else if case.is_unsorted() && !is_in_case() {
             Duty::SortMail
         } else {
             return None;

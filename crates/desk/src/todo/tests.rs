@@ -82,6 +82,12 @@ fn each_open_case_is_one_row_for_those_who_may_see_it() -> io::Result<()> {
     let forged = receive(&inbox, 11, json!({ "is_urgent": true }))?;
     let urgent = receive(&inbox, 12, json!({ "is_urgent": true, "sender": "court" }))?;
     receive(&inbox, 13, json!({ "is_aside": true, "reply_to": case }))?;
+    let lost_case = Digest([7; 32]);
+    let orphan = receive(
+        &inbox,
+        14,
+        json!({ "is_aside": true, "reply_to": lost_case }),
+    )?;
     let elsewhere = (part.0, RequestId([9; 32]));
     let requests = [
         waiting_for(Awaited::Panel(2), part),
@@ -93,6 +99,7 @@ fn each_open_case_is_one_row_for_those_who_may_see_it() -> io::Result<()> {
         (None, vec![Duty::Notification]),
         (Some(case), vec![Duty::ReadMessage, Duty::Panel]),
         (Some(stranger), vec![Duty::SortMail]),
+        (Some(orphan), vec![Duty::SortMail]),
     ];
     assert_eq!(rows(&inbox, &Viewer::DESK, &requests), expected);
 
