@@ -10,6 +10,7 @@
 use std::fmt;
 use std::io;
 use std::ops::Deref;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
 use redb::backends::InMemoryBackend;
@@ -47,6 +48,7 @@ impl RedbFile {
             file,
             path: path.to_owned(),
             checksums: Mutex::default(),
+            has_failed: AtomicBool::new(false),
             damage: damage.clone(),
         });
         let database = Builder::new()
@@ -78,6 +80,12 @@ impl RedbFile {
             file: None,
             damage: FirstDamage::default(),
         })
+    }
+
+    /// Returns whether the disk has failed a call. redb then refuses all writes until it is opened again.
+    pub(crate) fn has_failed(&self) -> bool {
+        let file = self.file.as_ref();
+        file.is_some_and(|file| file.has_failed.load(Ordering::SeqCst))
     }
 
     /// Reads and verifies a part of the file from the page `first` on, bypassing all caches. Returns
@@ -131,6 +139,7 @@ struct CheckedFile {
     path: String,
     /// The checksum of each page. The lock is held while the file changes.
     checksums: Mutex<Vec<PageChecksum>>,
+    has_failed: AtomicBool,
     damage: FirstDamage,
 }
 
@@ -208,6 +217,12 @@ fn checksum_mut(checksums: &mut Vec<PageChecksum>, page: usize) -> &mut PageChec
 /// The adapter through which redb reads and writes a [`CheckedFile`].
 struct Backend(Arc<CheckedFile>);
 
+impl Backend {
+    fn note<T>(&self, result: io::Result<T>) -> io::Result<T> {
+        result.inspect_err(|_| self.0.has_failed.store(true, Ordering::SeqCst))
+    }
+}
+
 impl fmt::Debug for Backend {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(&self.0.path)
@@ -216,26 +231,26 @@ impl fmt::Debug for Backend {
 
 impl StorageBackend for Backend {
     fn len(&self) -> Result<u64, io::Error> {
-        self.0.file.length()
+        self.note(self.0.file.length())
     }
 
     fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), io::Error> {
         // Note the damage here, because redb reports only "previous I/O error" to later callers.
         let read = self.0.damage.note_total(self.0.read(offset, out));
-        read.map_err(io::Error::other)
+        self.note(read.map_err(io::Error::other))
     }
 
     fn set_len(&self, length: u64) -> Result<(), io::Error> {
         let mut checksums = lock_ignoring_poison(&self.0.checksums);
         checksums.truncate(usize::try_from(length).unwrap_or(usize::MAX) / PAGE_BYTES);
-        self.0.file.set_length(length)
+        self.note(self.0.file.set_length(length))
     }
 
     fn sync_data(&self) -> Result<(), io::Error> {
-        self.0.file.sync_data()
+        self.note(self.0.file.sync_data())
     }
 
     fn write(&self, offset: u64, data: &[u8]) -> Result<(), io::Error> {
-        self.0.write(offset, data)
+        self.note(self.0.write(offset, data))
     }
 }

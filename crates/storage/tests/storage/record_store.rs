@@ -646,3 +646,19 @@ fn unfinished_snapshot_leaves_the_old_one() {
         assert!([&b"old"[..], b"new"].contains(&reader.metadata()));
     }
 }
+
+/// The file has to grow before the commit begins, and redb then refuses all further writes.
+#[test]
+fn a_store_that_a_full_disk_has_stopped_says_so() {
+    let disk = SimulatedDisk::new(1);
+    let store = open(&disk);
+    for key in 0..64 {
+        put(&store, Table::new(1), &[key], &vec![key; 64 << 10]);
+    }
+    assert!(!store.has_failed_commit());
+    disk.set_capacity(Some(disk.bytes()));
+    assert!(store.checkpoint().is_err());
+    disk.set_capacity(None);
+    assert!(store.checkpoint().is_err());
+    assert!(store.has_failed_commit());
+}
