@@ -44,6 +44,7 @@ pub mod correspondence;
 pub mod cover_note;
 pub mod custody;
 pub mod disclose;
+pub mod display_name;
 pub mod entered_before;
 pub mod entry;
 pub mod erasure;

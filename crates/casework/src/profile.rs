@@ -232,21 +232,22 @@ impl Profile {
         read_policy(&path, jurisdiction)
     }
 
-    /// Looks up an authority's title for use in letters, given its id. Returns `named` unchanged if
-    /// the profile has no register, or the register has no such entry.
+    /// Returns an authority's display name for letters. A text that is not an id stays as it is.
     ///
     /// # Errors
     /// Returns a usage [`Failure`] if the profile's register cannot be read.
     pub fn authority(&self, named: String) -> Result<String, Failure> {
-        let Some(file) = &self.register else {
+        let Ok(id) = named.parse::<Name>() else {
             return Ok(named);
         };
-        let register = files::parse(file, Register::parse)?;
-        let title = named
-            .parse()
-            .ok()
-            .and_then(|id: Name| register.titles().get(&id).cloned());
-        Ok(title.unwrap_or(named))
+        let title = match &self.register {
+            Some(file) => files::parse(file, Register::parse)?
+                .titles()
+                .get(&id)
+                .cloned(),
+            None => None,
+        };
+        Ok(crate::display_name::display_name(&id, title.as_deref()))
     }
 
     /// Looks up the form of encryption that an authority needs. Without a register, it is the default.

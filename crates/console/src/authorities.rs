@@ -1,5 +1,5 @@
 //! Caches the display titles of authorities, which come from the register of the console's approver
-//! or intake desk. An authority without a title is shown by its id.
+//! or intake desk. An authority without a title is shown by its id in words.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use bailiwick_api::console::AuthorityTitles;
 use bailiwick_api::desk::AuthorityCard;
+use bailiwick_casework::display_name::{checked_name, display_name};
 use bailiwick_types::Name;
 
 use crate::page_error::PageError;
@@ -76,14 +77,16 @@ impl Console {
         self.authorities.lock_cache().titles.extend(titles);
     }
 
-    /// Returns an authority's title, or its id if it has none.
+    /// Returns an authority's name for pages.
     pub(crate) fn authority(&self, id: &Name) -> String {
         let known = self.authorities.lock_cache();
-        known
-            .titles
-            .get(id)
-            .cloned()
-            .unwrap_or_else(|| id.to_string())
+        checked_name(id, known.titles.get(id).map(String::as_str))
+    }
+
+    /// Returns an authority's name for letters.
+    pub(crate) fn addressee(&self, id: &Name) -> String {
+        let known = self.authorities.lock_cache();
+        display_name(id, known.titles.get(id).map(String::as_str))
     }
 }
 
@@ -98,13 +101,16 @@ mod tests {
         let world = World::new();
         let title = AuthorityTitle {
             authority: name("amtsgericht-berlin"),
-            title: "Amtsgericht Berlin".to_owned(),
+            title: "Landgericht Berlin".to_owned(),
         };
         *world.approver.titles.lock().expect("unpoisoned") = vec![title];
         let ada = world.cookie();
         for path in ["/", CASE] {
             let page = world.get(path, &ada).await.text;
-            assert!(page.contains("Amtsgericht Berlin, 2026/"), "{page}");
+            assert!(
+                page.contains("Landgericht Berlin [amtsgericht-berlin], 2026/"),
+                "{page}"
+            );
         }
     }
 }

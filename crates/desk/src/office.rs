@@ -18,6 +18,7 @@ use bailiwick_casework::confirmations::ConfirmationLookup;
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::correspondence::coverage::Coverage;
 use bailiwick_casework::holds::coverage::Preserved;
+use bailiwick_casework::display_name::display_name;
 use bailiwick_casework::letter::Draft;
 use bailiwick_casework::lookup::{LookupReply, Spellings};
 use bailiwick_casework::losses::Inquiry;
@@ -119,13 +120,10 @@ impl Desk {
     }
 }
 
-/// Returns an authority's display name, or its id if the register has no display name for it.
+/// Returns an authority's display name for letters.
 pub(super) fn title(register: &Register, authority: &Name) -> String {
-    register
-        .titles()
-        .get(authority)
-        .cloned()
-        .unwrap_or_else(|| authority.to_string())
+    let title = register.titles().get(authority).map(String::as_str);
+    display_name(authority, title)
 }
 
 pub(super) async fn letter(
@@ -360,7 +358,7 @@ mod tests {
         let register = Register::parse(sample).expect("the sample");
         for (id, name) in [
             ("tribunal-paris", "Tribunal judiciaire de Paris"),
-            ("amtsgericht-hamburg", "amtsgericht-hamburg"),
+            ("amtsgericht-hamburg", "Amtsgericht Hamburg"),
         ] {
             let id = id.parse().expect("a name");
             assert_eq!(title(&register, &id), name);

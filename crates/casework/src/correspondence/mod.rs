@@ -336,7 +336,7 @@ issuing = { kind = "court", date = 2026-12-21, address = "Rue Exemple 1, Liège"
         let profile = Profile::parse(text, folder.path()).unwrap();
         for (said, written) in [
             ("tribunal-paris", "Tribunal judiciaire de Paris"),
-            ("amtsgericht-hamburg", "amtsgericht-hamburg"),
+            ("amtsgericht-hamburg", "Amtsgericht Hamburg"),
             ("Tribunal de Liège", "Tribunal de Liège"),
         ] {
             let order = OrderSaid {

@@ -198,7 +198,7 @@ mod tests {
         let show = |byte| case.lock().expect("unpoisoned").request.id.0 = [byte; 32];
         show(3);
         let page = world.get(&third, &ada).await.text;
-        let back = format!("<a href=\"{CASE}\" rel=\"prev\">amtsgericht-berlin, 2026/4711</a>");
+        let back = format!("<a href=\"{CASE}\" rel=\"prev\">Amtsgericht Berlin, 2026/4711</a>");
         assert!(
             page.contains(&back) && !page.contains(" checked>"),
             "{page}"
@@ -425,7 +425,7 @@ mod tests {
         assert!(page.text.contains(&format!("action=\"{action}\"")));
         let page = world.post(&action, &[], &ada).await;
         let sentence =
-            "You take back your decision on the request from amtsgericht-berlin (2026/4711).";
+            "You take back your decision on the request from Amtsgericht Berlin (2026/4711).";
         assert!(page.text.contains(sentence), "{}", page.text);
         *world.approver.silent.lock().expect("unpoisoned") = 1;
         assert_eq!(sign(&world, &page, &ada).await.location(), CASE);

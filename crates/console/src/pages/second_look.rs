@@ -19,6 +19,7 @@ use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
 use bailiwick_answer::Language;
 use bailiwick_api::request::RequestView;
+use bailiwick_casework::display_name::display_name;
 use bailiwick_envelope::approval::{Approval, Decision};
 use bailiwick_envelope::second_look::LookAction;
 use bailiwick_service::clock;
@@ -251,7 +252,7 @@ fn sentence(language: Language, decision: Decision, view: Option<&RequestView>) 
     let addresses = selection.count.saturating_sub(selection.phones);
     let records = case::records_of(language, addresses, selection.phones);
     let asked = DecisionSummary {
-        authority: request.authority.as_str(),
+        authority: &display_name(&request.authority, None),
         reference: &request.reference,
         recipient: request.recipient.name.as_str(),
         records: &records,

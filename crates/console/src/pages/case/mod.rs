@@ -250,10 +250,10 @@ mod tests {
         let world = World::new();
         let page = world.get(CASE, &world.cookie()).await.text;
         for (question, answer) in [
-            ("who asks", "<dd>amtsgericht-berlin (DE)</dd>"),
+            ("who asks", "<dd>Amtsgericht Berlin (DE)</dd>"),
             (
                 "in words",
-                "amtsgericht-berlin asks for the IP addresses linked to account-4711. The period runs from 20 Nov 2026, 18:00 UTC",
+                "Amtsgericht Berlin asks for the IP addresses linked to account-4711. The period runs from 20 Nov 2026, 18:00 UTC",
             ),
             ("by which law", "<dd>Regulation (EU) 2023/1543</dd>"),
             ("by which order", "<dd>European Production Order</dd>"),

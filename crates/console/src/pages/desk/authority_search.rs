@@ -4,6 +4,7 @@
 use axum::Json;
 use axum::extract::Query;
 use bailiwick_api::desk::{AuthorityCard, AuthorityCards};
+use bailiwick_casework::display_name::checked_name;
 use serde::Deserialize;
 
 use crate::page_error::PageError;
@@ -29,7 +30,7 @@ pub(super) fn is_search(key: &str) -> bool {
 
 /// Returns the text of an authority's option.
 pub(super) fn label(card: &AuthorityCard) -> String {
-    let title = card.title.as_deref().unwrap_or(card.authority.as_str());
+    let title = checked_name(&card.authority, card.title.as_deref());
     format!("{title} ({})", card.forum)
 }
 

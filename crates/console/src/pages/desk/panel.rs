@@ -194,7 +194,7 @@ mod tests {
 
         let page = world.review(REQUEST, QUESTIONS.len(), CLEAR, &ada).await;
         for text in [
-            "you let the request from amtsgericht-berlin (2026/4711) go on to the reviewers.",
+            "you let the request from Amtsgericht Berlin (2026/4711) go on to the reviewers.",
             "No records are released in the first minutes",
         ] {
             assert!(page.text.contains(text), "{text}: {}", page.text);

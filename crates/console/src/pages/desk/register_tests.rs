@@ -35,7 +35,10 @@ async fn a_large_register_is_searched_and_never_listed() {
     let found = world
         .get(&format!("{order}/authorities?q=t%20%3C471"), &mila)
         .await;
-    assert_eq!(found.text, r#"[["ag-471","Amtsgericht <471> (DE)"]]"#);
+    assert_eq!(
+        found.text,
+        r#"[["ag-471","Amtsgericht <471> [ag-471] (DE)"]]"#
+    );
     world
         .post(&order, &[("authority_name", "gericht")], &mila)
         .await;

@@ -291,7 +291,7 @@ mod tests {
         let fields = [("contact", CONTACT), ("what", "confirmed")];
         let form = format!("{REQUEST}/state");
         let page = world.upload(&form, &fields, &[], &ada).await;
-        let sentence = "For the request from amtsgericht-berlin (2026/4711), you state: “The authority has confirmed the order by phone (+49 30 1234567).”";
+        let sentence = "For the request from Amtsgericht Berlin (2026/4711), you state: “The authority has confirmed the order by phone (+49 30 1234567).”";
         assert!(page.text.contains(sentence), "{}", page.text);
         assert_eq!(
             world.sign_here(REQUEST, &page, &ada).await.location(),

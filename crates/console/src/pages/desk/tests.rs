@@ -75,7 +75,7 @@ async fn a_clerk_enters_an_order_from_its_file() {
     assert_says(
         &page,
         &[
-            "<h1>amtsgericht-berlin (DE), 2026/4711</h1>",
+            "<h1>Amtsgericht Berlin (DE), 2026/4711</h1>",
             "This order can be entered",
             "There are records in DE.",
             "There are no records in FR.",

@@ -148,7 +148,7 @@ pub(super) fn letter(
     let language = stand.forum().map_or(Language::English, Language::of_state);
     let named = stand.authority().filter(|_| !stand.is_unregistered());
     let addressee = match named.and_then(|name| name.parse().ok()) {
-        Some(name) => visit.console.authority(&name),
+        Some(name) => visit.console.addressee(&name),
         None => (draft.typed_text(AUTHORITY_NAME).unwrap_or_default()).to_owned(),
     };
     let theirs = (stand.whole().map(|order| order.reference.as_str()))
