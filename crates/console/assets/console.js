@@ -109,6 +109,10 @@
       clearTimeout(timer);
       timer = setTimeout(keep, 700);
     });
+    form.querySelector("#all-yes")?.addEventListener("click", () => {
+      form.querySelectorAll("[value=yes]").forEach((yes) => (yes.checked = true));
+      keep();
+    });
     addEventListener("pagehide", () => timer && keep());
   }
 

@@ -15,7 +15,8 @@ use crate::site::Site;
 /// pages.
 pub const STYLE: &str = concat!(
     include_str!("../../../report/assets/base.css"),
-    include_str!("../../assets/console.css")
+    include_str!("../../assets/console.css"),
+    include_str!("../../assets/review.css")
 );
 
 /// A static file that the pages refer to.

@@ -117,6 +117,15 @@ arrival-subjects-with-records = Davon mit Datensätzen hier (eine UUID zählt je
 arrival-ask-about-threat = Dies ist ein Notfall. Lassen Sie sich von der Behörde die Konten und die Lebensgefahr bestätigen, nicht nur das Aktenzeichen.
 arrival-read-with-minute = Die Zeit wurde als die ganze Minute { $time } (UTC) gelesen.
 
+## case_review: The parts of a reviewer's page.
+
+case_review-findings = Was zu prüfen ist
+case_review-more = Mehr zu diesem Fall
+case_review-details = Alle weiteren Angaben der Anordnung
+case_review-passed = Regeln ohne Einwand
+case_review-progress = Stand und Verlauf
+case_review-all-yes = Alles mit Ja beantworten (nur in einem Entwicklungscluster)
+
 ## call_back: The texts for a call-back that covers several requests.
 
 call_back-same-call = Derselbe Anruf kann auch diese Ersuchen abdecken. Sie öffnen sich nacheinander, und jedes braucht eine eigene Unterschrift.

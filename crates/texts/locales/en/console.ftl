@@ -163,6 +163,15 @@ arrival-ask-about-threat = This is an emergency. Have the authority confirm the 
 # Values: $time
 arrival-read-with-minute = Its time was read as the whole minute { $time } (UTC).
 
+## case_review: The parts of a reviewer's page.
+
+case_review-findings = What to check
+case_review-more = More about this case
+case_review-details = All other details of the order
+case_review-passed = Rules that raise no objection
+case_review-progress = Progress and timeline
+case_review-all-yes = Answer yes to all (only in a development cluster)
+
 ## call_back: The texts for a call-back that covers several requests.
 
 call_back-same-call = The same call can cover these requests. Each opens in turn, and needs its own signature.

@@ -117,6 +117,15 @@ arrival-subjects-with-records = Dont avec des données ici (un UUID compte une f
 arrival-ask-about-threat = Il s'agit d'une urgence. Faites confirmer par l'autorité les comptes et le danger pour une vie, et pas seulement le numéro du dossier.
 arrival-read-with-minute = Son heure a été lue comme toute la minute { $time } (UTC).
 
+## case_review: The parts of a reviewer's page.
+
+case_review-findings = À vérifier
+case_review-more = En savoir plus sur ce dossier
+case_review-details = Tous les autres détails de l'injonction
+case_review-passed = Règles qui ne soulèvent aucune objection
+case_review-progress = Avancement et chronologie
+case_review-all-yes = Répondre oui à tout (seulement dans un cluster de développement)
+
 ## call_back: The texts for a call-back that covers several requests.
 
 call_back-same-call = Le même appel peut couvrir ces demandes. Chacune s'ouvre à son tour et demande sa propre signature.

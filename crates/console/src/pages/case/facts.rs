@@ -130,6 +130,29 @@ pub(in crate::pages) fn sections(visit: &Visit, file: &CaseFile) -> Vec<Section>
     ]
 }
 
+/// Removes the facts that a reviewer must see without unfolding anything, and returns them: whom
+/// the order is about, and what the summary leaves out of the checklist's subjects.
+pub(super) fn take_foremost(language: Language, sections: &mut Vec<Section>) -> Vec<Fact> {
+    let names = [
+        case::LEGAL_BASIS,
+        case::SIGNATURE,
+        case::ISSUED_BY,
+        case::VALIDATED_BY,
+        case::PURPOSE,
+        case::OFFENCE,
+        case::THREAT,
+        case::SECRET,
+        case::FOUND,
+    ]
+    .map(|name| language.of(name));
+    let mut foremost = Vec::new();
+    for Section { id, facts, .. } in sections.iter_mut() {
+        foremost.extend(facts.extract_if(.., |fact| *id == "whom" || names.contains(&fact.name)));
+    }
+    sections.retain(|section| !section.facts.is_empty());
+    foremost
+}
+
 fn authority_facts(visit: &Visit, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
     let language = visit.language;
     let request = &file.request;

@@ -20,6 +20,8 @@ pub(in crate::pages) struct Form {
     /// The label of the button that approves the request or lets it continue.
     pub(in crate::pages) approve: &'static str,
     pub(in crate::pages) can_approve: bool,
+    /// Whether one button may answer all questions, which only a development cluster allows.
+    pub(in crate::pages) is_development: bool,
     pub(in crate::pages) can_refuse: bool,
     pub(in crate::pages) refusal_hint: &'static str,
     pub(in crate::pages) lacks_reason: bool,
@@ -171,6 +173,7 @@ pub(in crate::pages) fn form(
         questions,
         approve: visit.say(case::APPROVE),
         can_approve: now.approve,
+        is_development: visit.console.authenticator.is_some(),
         can_refuse: now.refuse,
         refusal_hint: if now.panel {
             visit.say(case::REFUSAL_TO_PANEL)

@@ -1,5 +1,5 @@
-//! The page on which a reviewer reads a case. It presents the facts in the order in which a lawyer
-//! would ask for them, next to the checklist and the decision form.
+//! The page on which a reviewer reads a case. The original, the findings and the checklist come
+//! first, and the other facts are folded away below them.
 
 mod addresses;
 mod doubts;
@@ -27,7 +27,7 @@ use crate::page_error::PageError;
 use crate::visit::{CasePath, Fields, Visit};
 use crate::words::errors::Explanation;
 use crate::words::{self, case, cases, codes};
-use facts::{Bar, Section, Value};
+use facts::{Bar, Fact, Section, Value};
 use findings::{ListedRequest, Policy};
 use head::Head;
 use mail_notice::MailNotice;
@@ -43,6 +43,9 @@ struct CasePage {
     mail_notice: MailNotice,
     /// A problem with the order, under its heading.
     warning: Option<(&'static str, Explanation)>,
+    /// The facts that the reviewer must see before answering.
+    facts: Vec<Fact>,
+    /// The other facts.
     sections: Vec<Section>,
     days: Vec<Bar>,
     policies: Vec<Policy>,
@@ -82,23 +85,13 @@ pub(crate) async fn show(visit: Visit, CasePath(of): CasePath) -> Result<Respons
     let events = timeline(&visit, &of, &file).await;
     let mut shown = case_page(&visit, &of, &file, &links, events, None);
     shown.mail_notice = MailNotice::new(visit.language, mail);
-    if let Some(section) = shown
-        .sections
-        .iter_mut()
-        .find(|section| section.id == "whom")
-    {
-        section
-            .facts
-            .extend(addresses::facts(visit.language, &file, &matches));
-        section.facts.extend(doubts::fact(visit.language, &doubts));
-    }
-    let people = shown
-        .sections
-        .iter_mut()
-        .find(|section| section.id == "whom");
+    shown
+        .facts
+        .extend(addresses::facts(visit.language, &file, &matches));
+    shown.facts.extend(doubts::fact(visit.language, &doubts));
     let loss = may_be_lost.then(|| describe_loss(visit.language, &[of.jurisdiction]));
-    if let Some(section) = people.filter(|_| may_be_lost || !records.is_empty()) {
-        section.facts.push(facts::Fact {
+    if may_be_lost || !records.is_empty() {
+        shown.facts.push(Fact {
             name: visit.say(words::desk::FOUND),
             values: records
                 .iter()
@@ -157,14 +150,14 @@ fn case_page(
     let draft = visit.session.draft(of.request);
     let has_decided = file.now.obstacle.as_deref() == Some("decided");
     let mut sections = facts::sections(visit, file);
-    if let Some(section) = sections.iter_mut().find(|section| section.id == "whom") {
-        section.facts.extend(links::fact(language, links));
-    }
+    let mut foremost = facts::take_foremost(language, &mut sections);
+    foremost.extend(links::fact(language, links));
     CasePage {
         shell: Shell::for_visit(visit, language.of(case::TITLE)),
         head: Head::new(visit, file, None),
         mail_notice: MailNotice::default(),
         warning: warning(language, file),
+        facts: foremost,
         sections,
         days: facts::bars(language, &file.days),
         policies: findings::policies(language, file),
@@ -241,6 +234,7 @@ fn order_text(file: &CaseFile) -> Option<OrderText> {
 
 #[cfg(test)]
 mod tests {
+    use bailiwick_policy::checklist::QUESTIONS;
     use bailiwick_types::RequestState;
 
     use crate::testing::{CASE, World};
@@ -275,6 +269,31 @@ mod tests {
         ] {
             assert!(page.contains(answer), "{question}: {page}");
         }
+    }
+
+    #[tokio::test]
+    async fn the_findings_and_all_questions_come_before_the_folded_facts() {
+        let world = World::new();
+        let page = world.get(CASE, &world.cookie()).await.text;
+        let (first, folded) = page.split_once("id=\"more\"").expect("two parts");
+        for text in [
+            "<dd>account-4711</dd>",
+            "<dd>Regulation (EU) 2023/1543</dd>",
+            "23 Jan 2027, 09:00 UTC</time>",
+            "For you to judge</b>",
+            "href=\"/cases/FR/0909",
+            "value=\"refuse\"",
+        ] {
+            assert!(first.contains(text), "{text}: {first}");
+        }
+        assert_eq!(first.matches("value=\"yes\"").count(), QUESTIONS.len());
+        assert!(
+            !first.contains("id=\"all-yes\""),
+            "this is no development cluster"
+        );
+        assert!(
+            folded.contains("<dd>European Production Order</dd>") && !folded.contains(" open>")
+        );
     }
 
     #[tokio::test]
