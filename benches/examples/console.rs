@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, ensure};
 use bailiwick_benches::measured::measured_with;
 use bailiwick_cli::dev::ceremony::wait_ready;
-use bailiwick_cli::dev::console::{self, clerk};
+use bailiwick_cli::dev::console::{self, clerk, example};
 use bailiwick_cli::dev::layout::{CLERK, Layout};
 use bailiwick_cli::dev::supervise::Fleet;
 use bailiwick_tests::queue::open_requests;
@@ -64,10 +64,9 @@ async fn measure_pages(layout: &Layout) -> anyhow::Result<()> {
     let clerk = Visitor::sign_in(layout, CLERK).await?;
     // This adds an order that its officer has signed. The orders of the other open cases are
     // unsigned.
-    anna.call("POST /order", FORM, "").await?;
-    let start = anna.call("GET /", FORM, "").await?.body;
-    let signed = text_between(&start, &format!("/{REVIEWER}/cases/"), "\"")?;
-    let file = anna.call("POST /file", FORM, "").await?.body;
+    let signed = example::enter(layout).await.map_err(failed)?;
+    let signed = format!("{}/{}", signed.request.jurisdiction, signed.id);
+    let file = example::file(layout).await.map_err(failed)?;
     let order = clerk.drop_file(&file).await?;
     let list = format!("GET /{REVIEWER}?show=all");
     let list = anna.call(&list, FORM, "").await?.body;

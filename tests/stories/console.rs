@@ -1,7 +1,7 @@
 //! Tests the consoles in a real browser, using only the Tab and Enter keys where possible.
 //!
-//! In the first test, a court's order is entered on the start page of `bailiwick dev`, two
-//! reviewers of each committee approve it, and the answer is opened. A clerk then enters a second
+//! In the first test, a court's signed order is entered in `bailiwick dev`, two reviewers of each
+//! committee approve it, and the answer is opened. A clerk then enters a second
 //! order from its file. A reviewer objects, the rights panel decides, all approve, the clerk takes
 //! the answer, and a court annuls the order. A third order arrives by e-mail, as courts send them.
 //! Every page on the way is inspected. The approvers are key holders, as in the package.
@@ -43,9 +43,7 @@ const PICTURES: [&str; 5] = ["start", "queue", "case", "decide", "intake"];
 /// The timeout for anything that must happen, such as a form's response or a release.
 const PATIENCE: Duration = Duration::from_secs(90);
 
-const ENTER_ORDER: &str = "form[action='/order'] button";
 const CASE: &str = "a[href*='/cases/']";
-const OPEN_ANSWER: &str = "form[action='/answer'] button";
 /// The selector of the button that asks for the passkey.
 const SIGN: &str = "form[data-passkey] button:not([data-development])";
 /// The selector of the button that signs with the development passkey, in consoles of
@@ -80,7 +78,7 @@ const REQUEST: &str = "a[href*='/requests/']";
 const TASK: &str = "table.cases a[href*='/requests/']";
 /// The selector of the start page's button that approves the clerk's case. The page then links to
 /// the request.
-const APPROVE_ENTERED: &str = "form[action='/approvals/clerk'] button";
+const APPROVE_ENTERED: &str = "form[action='/approvals'] button";
 const TAKE_ANSWER: &str = "form[action$='/answer'] button";
 const PACKAGE: &str = "a[href*='/packages/']";
 /// A script that downloads the first answer package as text. This works because its content is not
@@ -176,14 +174,10 @@ impl Story<'_> {
     async fn tell(&mut self, cluster: &Development) -> anyhow::Result<()> {
         let browser = self.browser;
         browser.open(&cluster.address).await?;
-        self.use_by_keys(ENTER_ORDER).await?;
-        browser.find(CASE).await?;
         self.inspect("start").await?;
-        let cases = browser.script(ADDRESSES, json!([CASE])).await?;
-        let cases: Vec<String> = serde_json::from_value(cases)?;
-        let [first, second, third, last] = &cases[..] else {
-            bail!("the start page leads to {cases:?}");
-        };
+        let view = example::enter(&cluster.layout).await?;
+        let [first, second, third, last] =
+            &mailed::REVIEWERS.map(|reviewer| case_of(cluster, reviewer, &view));
 
         self.first_reviewer(cluster, first).await?;
         for case in [second, third] {
@@ -194,11 +188,9 @@ impl Story<'_> {
         }
         self.approve(last, DEVELOPMENT).await?;
 
-        browser.open(&cluster.address).await?;
-        self.use_by_keys(OPEN_ANSWER).await?;
-        let answer = browser.find("#answer").await?.text().await?;
-        ensure!(answer.contains(NUMBER), "{answer}");
-        self.inspect("answer").await?;
+        let view = example::look(&cluster.layout, &view).await?;
+        let records = example::open(&cluster.layout, &view).await?;
+        ensure!(matches!(&records[..], [record] if record.value == NUMBER));
         self.clerk(cluster).await?;
         Box::pin(self.mailed_order(cluster)).await
     }
@@ -397,6 +389,15 @@ async fn said(arguments: impl IntoIterator<Item: AsRef<OsStr>>) -> anyhow::Resul
     let told = String::from_utf8_lossy(&done.stderr);
     ensure!(done.status.success(), "{line}: {told}");
     Ok(serde_json::from_slice(&done.stdout)?)
+}
+
+/// Returns the URL of a case in a reviewer's console.
+fn case_of(cluster: &Development, reviewer: &str, view: &RequestView) -> String {
+    let jurisdiction = view.request.jurisdiction;
+    format!(
+        "{}/{reviewer}/cases/{jurisdiction}/{}",
+        cluster.address, view.id
+    )
 }
 
 /// Waits until the approvers have checked the order of the request in this URL, and returns the

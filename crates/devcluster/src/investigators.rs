@@ -1,4 +1,4 @@
-//! Enters the police, the prosecutor and a new court in the vaults' register of a new development cluster, so
+//! Enters the police, the prosecutor and two courts in the vaults' register of a new development cluster, so
 //! that they can have records preserved and get e-mails. Once keys are certified, such a change would take a day.
 
 use bailiwick_casework::{files, register::change};
@@ -9,9 +9,9 @@ use bailiwick_service::failure::{Failure, OrFail};
 
 use super::ceremony::initialise_cluster;
 use super::layout::{Layout, OPERATOR, SECOND_OPERATOR, name};
-use super::people::{NEW_COURTS_ENTRY, POLICE, PROSECUTOR};
+use super::people::{MAILING_COURT, NEW_COURTS_ENTRY, POLICE, PROSECUTOR};
 
-/// Founds the cluster, and has both operators enter the three authorities, unless that was done before.
+/// Founds the cluster, and has both operators enter the authorities, unless that was done before.
 pub(super) async fn register(layout: &Layout) -> Result<(), Failure> {
     let register = layout.root().join("register.toml");
     if layout.ceremony_mark().exists() || !register.exists() {
@@ -25,6 +25,7 @@ pub(super) async fn register(layout: &Layout) -> Result<(), Failure> {
     };
     let new_court = Register::parse(NEW_COURTS_ENTRY).expect("the constant is a valid register");
     entries.extend(new_court.authorities());
+    entries.extend(register.authority(&name(MAILING_COURT.0)));
     let first = Caller::load(&layout.profile(OPERATOR))?;
     let second = Caller::load(&layout.profile(SECOND_OPERATOR))?;
     initialise_cluster(layout, &first, &mut |_| {}).await?;

@@ -14,7 +14,7 @@
 //! <service>/                   <service>.toml, data/;
 //!                              for approvers also trust.toml, policies/ and console.sock
 //! consoles/<person>/           the data of a reviewer's, clerk's or panel member's console
-//! example                      the request that the start page shows
+//! example                      the clerk's request that the start page follows
 //! clerk/                       the desk for the clerk and the panel, and the clerk's answers
 //! logs/<service>.log
 //! ```

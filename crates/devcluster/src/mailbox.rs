@@ -47,6 +47,35 @@ pub fn authenticated(order: &MailedOrder) -> String {
     format!("Authentication-Results: {SERVER}; dmarc=pass header.from={domain}\r\n{mail}")
 }
 
+/// Delivers an order to the clerk's desk, as our own mail server would.
+pub(crate) fn deliver(layout: &Layout, order: &MailedOrder) -> anyhow::Result<()> {
+    let maildir = folder(layout).join("Maildir");
+    let name = format!("{}.order", bailiwick_client::now().0);
+    let [written, delivered] = ["tmp", "new"].map(|part| maildir.join(part).join(&name));
+    let mail = format!(
+        "Message-ID: <{name}@example.org>\r\n{}",
+        authenticated(order)
+    );
+    std::fs::write(&written, mail)
+        .and_then(|()| std::fs::rename(&written, delivered))
+        .with_context(|| format!("cannot deliver an e-mail to {}", maildir.display()))
+}
+
+/// Returns an e-mail in the outbox that has an answer, and whose text names this file number.
+pub(crate) fn find_answer(layout: &Layout, reference: &str) -> Option<String> {
+    let names_it = |mail: &str| {
+        mail.match_indices(reference)
+            .any(|(at, _)| !mail[at + reference.len()..].starts_with(char::is_alphanumeric))
+    };
+    std::fs::read_dir(folder(layout).join("outbox"))
+        .ok()?
+        .filter_map(|entry| std::fs::read_to_string(entry.ok()?.path()).ok())
+        .find(|mail| {
+            mail.split_once("filename=\"answer")
+                .is_some_and(|(text, _)| names_it(text))
+        })
+}
+
 /// Starts the clerk's desk and its mail service.
 pub(super) fn start_with_desk(layout: &Layout, fleet: &mut Fleet) -> anyhow::Result<()> {
     let mailbox = folder(layout);

@@ -25,8 +25,14 @@ pub const POLICE: &str = "polizei-berlin";
 /// The prosecutor's office, which has no key either. It may also ask whose number or address to preserve.
 pub const PROSECUTOR: &str = "staatsanwaltschaft-berlin";
 
-/// The prosecutor's e-mail address. No other authority has one in the register.
+/// The prosecutor's e-mail address.
 pub const PROSECUTORS_ADDRESS: &str = "poststelle@sta.example.org";
+
+/// The id and the e-mail address of the court in the start page's story. It has no key.
+pub const MAILING_COURT: (&str, &str) = (
+    "amtsgericht-musterstadt",
+    "poststelle@musterstadt.example.org",
+);
 
 /// A court that is in no register file, for trying a first order. The policy names it and the vaults have
 /// [its entry](NEW_COURTS_ENTRY), so that registering it does not take a day.
@@ -106,6 +112,12 @@ valid_until = "2036-01-01T00:00:00Z"
             format!("{CALLBACK_CONTACT}, {PROSECUTORS_ADDRESS}"),
         ),
         (POLICE, "police", "", CALLBACK_CONTACT.to_owned()),
+        (
+            MAILING_COURT.0,
+            "court",
+            r#""subscriber", "identification", "traffic""#,
+            format!("{CALLBACK_CONTACT}, {}", MAILING_COURT.1),
+        ),
     ] {
         write!(
             text,

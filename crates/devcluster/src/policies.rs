@@ -5,7 +5,7 @@
 use bailiwick_envelope::ticket::DRILL;
 
 use super::layout::JURISDICTIONS;
-use super::people::NEW_COURT;
+use super::people::{MAILING_COURT, NEW_COURT};
 
 /// The jurisdiction whose policy and register allow drills, which are practice disclosures about an
 /// invented account.
@@ -65,7 +65,9 @@ pub fn authorities() -> impl Iterator<Item = (&'static str, &'static str)> + Clo
 pub(super) fn policy(code: &str, authority: &str) -> String {
     if code == DRILLED {
         let listed = "authorities = [";
-        let drills = format!("{listed}\"{DRILL}\", \"{PRIVACY_OFFICE}\", \"{NEW_COURT}\", ");
+        let (court, _) = MAILING_COURT;
+        let drills =
+            format!("{listed}\"{DRILL}\", \"{PRIVACY_OFFICE}\", \"{NEW_COURT}\", \"{court}\", ");
         let european = EUROPEAN
             .replacen(listed, &drills, 1)
             .replacen("# registered =", "registered =", 1)

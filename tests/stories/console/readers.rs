@@ -17,8 +17,8 @@ use bailiwick_tests::pages::repository;
 use serde_json::json;
 
 use super::{
-    ADDRESSES, APPROVE, CASE, DEVELOPMENT, ENTER_FILE, ENTER_ORDER, FILES, PATIENCE, READ, READY,
-    REQUEST, Story,
+    ADDRESSES, APPROVE, DEVELOPMENT, ENTER_FILE, FILES, PATIENCE, READ, READY, REQUEST, Story,
+    case_of,
 };
 
 /// The languages to test. The other browser test covers English.
@@ -53,12 +53,8 @@ const LOG: &str = "table a[href*='/log/']";
 impl Story<'_> {
     /// Visits the pages of a reviewer, a clerk and the public, without deciding anything.
     pub(crate) async fn readers(&mut self, cluster: &Development) -> anyhow::Result<()> {
-        let browser = self.browser;
-        browser.open(&cluster.address).await?;
-        self.use_by_keys(ENTER_ORDER).await?;
-        browser.find(CASE).await?;
-        let cases = browser.script(ADDRESSES, json!([CASE])).await?;
-        let case = cases[0].as_str().context("a case's address")?;
+        let view = example::enter(&cluster.layout).await?;
+        let case = &case_of(cluster, "anna", &view);
         Box::pin(self.new_reviewer(cluster, case)).await?;
         Box::pin(self.reviewer_reads(case)).await?;
         Box::pin(self.clerk_reads(cluster)).await?;

@@ -1,5 +1,5 @@
-//! Implements the example on the development cluster's start page: it stores the phone number of an
-//! invented account, enters a court's order for it, and opens the answer.
+//! Makes the example orders of a development cluster, about invented accounts: the e-mail with which
+//! the start page's story begins, and a signed order that needs no clerk.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -9,6 +9,7 @@ use bailiwick_api::edge::{PhoneInput, PutRecords, RecordInput};
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::disclose::opened::{DisclosedRecord, disclosed};
 use bailiwick_casework::entry::sign_order;
+use bailiwick_casework::files;
 use bailiwick_casework::keys::draw;
 use bailiwick_casework::order_file::order_failure;
 use bailiwick_casework::profile::Profile;
@@ -20,6 +21,7 @@ use bailiwick_commands::lookup::read;
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::case::Awaited;
+use bailiwick_policy::Register;
 use bailiwick_service::failure::calls::{disclosure_failure, review_failure};
 use bailiwick_service::failure::{Failure, ForFile, OrFail};
 use bailiwick_service::files::{read_signing_key, replace};
@@ -28,9 +30,10 @@ use futures::future::LocalBoxFuture;
 use serde_json::Value;
 
 use crate::court::{self, FORUM};
-use crate::layout::{BACKEND, INTAKE, Layout, RECIPIENT, reviewers};
+use crate::layout::{BACKEND, INTAKE, Layout, RECIPIENT, name, reviewers};
 use crate::mail::MailedOrder;
-use crate::people::officer;
+use crate::mailbox::prosecutors_order;
+use crate::people::{MAILING_COURT, officer};
 use crate::stage::{Window, put_batch};
 
 /// The timeout for the approvers to release their shares once both committees have approved.
@@ -72,17 +75,19 @@ pub fn file(layout: &Layout) -> LocalBoxFuture<'_, Result<String, Failure>> {
     })
 }
 
-/// Stores the records of two accounts, and returns the order that a court e-mails about them.
+/// Stores the records of two accounts, and returns the order that a court e-mails about them. In
+/// the folder of an earlier version, which lacks that court, the order is the prosecutor's.
 ///
 /// # Errors
 /// Returns a [`Failure`] if the edge refuses or does not answer.
 pub fn mailed(layout: &Layout) -> LocalBoxFuture<'_, Result<MailedOrder, Failure>> {
     Box::pin(async move {
         let drawn = draw()?;
-        let order = MailedOrder::new(
-            u16::from_be_bytes([drawn[0], drawn[1]]),
-            bailiwick_client::now(),
-        );
+        let mut order = prosecutors_order(u16::from_be_bytes([drawn[0], drawn[1]]));
+        let register = files::parse(&layout.root().join("register.toml"), Register::parse)?;
+        if register.authority(&name(MAILING_COURT.0)).is_some() {
+            order.sender = MAILING_COURT;
+        }
         let backend = edge(&Profile::load(&layout.profile(BACKEND))?)?;
         let records = order.records();
         put_batch(&backend, &PutRecords { records }).await?;
@@ -195,7 +200,7 @@ pub fn approve<'a>(
     })
 }
 
-/// Returns the current state of the request for the start page's example order.
+/// Returns the current state of an example order's request.
 ///
 /// # Errors
 /// Returns a [`Failure`] if the cluster does not answer.
@@ -233,8 +238,7 @@ fn last_saved_id(layout: &Layout) -> Option<RequestId> {
     id.parse().ok()
 }
 
-/// Returns the request for the start page's example order from an earlier run, if its id was saved
-/// and the cluster still has it.
+/// Returns the request that the start page showed in an earlier run, if the cluster still has it.
 pub(super) fn saved_request(layout: &Layout) -> LocalBoxFuture<'_, Option<RequestView>> {
     Box::pin(async move { find(layout, last_saved_id(layout)?).await.ok() })
 }

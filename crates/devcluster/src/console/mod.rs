@@ -2,7 +2,7 @@
 //! each reviewer, the clerk, and each member of the rights panel.
 //!
 //! ```text
-//! http://localhost:7404/          the start page: enter an example order, decide, open the answer
+//! http://localhost:7404/          the start page: one order, from the court's e-mail to the answer
 //! http://localhost:7404/anna/..   anna's console, which talks only to anna's approver
 //! http://localhost:7404/mila/..   the clerk's console, which talks to an intake desk
 //! http://localhost:7404/gina/..   a panel member's console, which talks to the same desk

@@ -1,12 +1,14 @@
-//! Renders the development cluster's start page, which shows the example's progress and the next
-//! step.
+//! Renders the development cluster's start page. It follows one order from the court's e-mail to
+//! the mailed answer, and offers the next step.
+
+use std::cmp::Ordering;
 
 use askama::Template;
 use bailiwick_answer::Language;
 use bailiwick_api::request::{RequestState, RequestView};
-use bailiwick_casework::disclose::opened::DisclosedRecord;
 use bailiwick_console::{capitalised, refusal_of};
 use bailiwick_envelope::approval::Decision;
+use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::next_step::next_step;
 use bailiwick_service::failure::Failure;
 use bailiwick_types::{Role, Threshold};
@@ -14,15 +16,44 @@ use bailiwick_types::{Role, Threshold};
 use super::example::{decision_at, required_reviewers};
 use super::steps::Progress;
 use crate::court;
-use crate::layout::{AUDITOR, CLERK, COLLEAGUE, Layout, quorums};
-use crate::people::{PANEL, title};
+use crate::layout::{AUDITOR, CLERK, COLLEAGUE, Layout};
+use crate::people::PANEL;
 use crate::run::{program, public_log};
 
-/// The label of the console button that signs without prompting.
-const DEVELOPMENT: &str = "Sign with the development passkey";
-/// The explanation of the button that approves for all remaining reviewers.
-const OTHERS: &str = "One decision is enough to see how it is done. This button signs for all \
-                      others with their keys, which only a development cluster has in one place.";
+/// The steps of the story, as the page numbers them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Stage {
+    Mail,
+    Typing,
+    CallBack,
+    Review,
+    Sending,
+    Answered,
+}
+
+impl Stage {
+    fn of(progress: &Progress) -> Self {
+        let Some(view) = &progress.entered else {
+            return progress
+                .mailed
+                .as_ref()
+                .map_or(Self::Mail, |_| Self::Typing);
+        };
+        let is_transcribed = view
+            .case
+            .iter()
+            .flat_map(|case| &case.statements)
+            .any(|statement| statement.what == Stated::Transcribed);
+        match view.state {
+            _ if progress.answer.is_some() => Self::Answered,
+            RequestState::Triage | RequestState::Incomplete if is_transcribed => Self::CallBack,
+            RequestState::Triage | RequestState::Incomplete => Self::Typing,
+            RequestState::InReview | RequestState::Escalated => Self::Review,
+            // A refusal is mailed too.
+            _ => Self::Sending,
+        }
+    }
+}
 
 /// The facts on the start page that do not change while the cluster runs.
 pub(super) struct Surroundings {
@@ -56,23 +87,41 @@ impl Surroundings {
 #[derive(Template)]
 #[template(path = "start.html")]
 struct StartPage<'a> {
+    stage: Stage,
     clerk: &'static str,
     colleague: &'static str,
-    request: Option<RequestLine>,
+    /// The file number of the order that the court has e-mailed.
+    mailed: Option<&'a str>,
+    case: Option<CaseLine>,
     reviewers: Vec<ReviewerLine>,
     can_decide: bool,
-    development: &'static str,
-    others: &'static str,
-    answer: &'a [DisclosedRecord],
+    /// The headers and the text of the e-mail with the answer.
+    answer: Option<String>,
     log: &'a str,
     read_log: &'a str,
-    /// The people whose consoles list the clerk's case.
-    lists: Vec<&'static str>,
-    /// The case that the clerk has entered.
-    entered: Option<RequestLine>,
-    /// The path at which the clerk opens the answer, once both committees have approved.
-    clerks_answer: Option<String>,
     failure: Option<FailureLine>,
+}
+
+impl StartPage<'_> {
+    /// Returns whether the story is at the step with this number, counted from 1.
+    fn is_at(&self, number: u8) -> bool {
+        self.stage as u8 + 1 == number
+    }
+
+    /// Returns the attribute that marks a step as passed, or as the current one.
+    fn mark(&self, number: u8) -> &'static str {
+        match (self.stage as u8 + 1).cmp(&number) {
+            Ordering::Greater => " class=\"passed\"",
+            Ordering::Equal => " aria-current=\"step\"",
+            Ordering::Less => "",
+        }
+    }
+
+    /// Returns a text that changes whenever the page does.
+    fn fingerprint(&self) -> String {
+        let case = self.case.as_ref().map_or("", |case| case.status.as_str());
+        format!("{:?} {case}", self.stage)
+    }
 }
 
 struct FailureLine {
@@ -86,20 +135,15 @@ struct StartingPage<'a> {
     done: &'a str,
 }
 
-struct RequestLine {
-    authority: String,
-    reference: String,
-    records: u32,
-    state: String,
-    next: Option<String>,
-    /// Whether the request is waiting for reviewers.
+/// The case that the clerk has entered.
+struct CaseLine {
+    /// The path of its page, below a clerk's name.
+    path: String,
+    /// The sentence that says where it stands.
+    status: String,
     is_in_review: bool,
-    /// Whether the request's records have yet to be opened, and still can be.
-    is_unread: bool,
-    /// Whether to offer the button that opens the answer, or tries to.
-    can_open: bool,
-    /// The sentence that describes the state of the answer.
-    hint: &'static str,
+    /// Whether it has ended without any records being released.
+    has_failed: bool,
 }
 
 struct ReviewerLine {
@@ -122,75 +166,64 @@ pub(super) fn starting(done: &str) -> askama::Result<String> {
 /// # Errors
 /// Returns the template's error. No case is known in which it fails.
 pub(super) fn start(around: &Surroundings, progress: &Progress) -> askama::Result<String> {
-    let request = progress.request.as_ref();
-    let reviewers = request.map(|view| reviewer_lines(around, view));
+    let entered = progress.entered.as_ref();
     let page = StartPage {
+        stage: Stage::of(progress),
         clerk: CLERK,
         colleague: COLLEAGUE,
-        request: request.map(request_line),
-        reviewers: reviewers.unwrap_or_default(),
+        mailed: progress
+            .mailed
+            .as_ref()
+            .map(|order| order.reference.as_str()),
+        case: entered.map(case_line),
+        reviewers: entered.map_or_else(Vec::new, |view| reviewer_lines(around, view)),
         can_decide: around.can_decide,
-        development: DEVELOPMENT,
-        others: OTHERS,
-        answer: &progress.answer,
+        answer: progress.answer.as_deref().map(readable),
         log: &around.log,
         read_log: &around.read_log,
-        lists: people_who_see_case(around, progress.entered.as_ref()),
-        entered: progress.entered.as_ref().map(request_line),
-        clerks_answer: progress.entered.as_ref().and_then(clerks_answer),
         failure: progress.failure.as_ref().map(failure_line),
     };
     page.render()
 }
 
-fn request_line(view: &RequestView) -> RequestLine {
-    RequestLine {
-        authority: title(view.request.authority.as_str()),
-        reference: view.request.reference.clone(),
-        records: view.selection.count,
-        state: match view.state {
-            RequestState::Disclosed => "ready to open".to_owned(),
-            RequestState::Delivered => "opened".to_owned(),
-            state => state.as_str().replace('-', " "),
-        },
-        next: next_step(view).map(|step| match view.state {
-            RequestState::Escalated => {
-                format!("{} ({})", step.awaited, awaited_panel(view).join(", "))
-            }
-            _ => step.awaited,
-        }),
+fn case_line(view: &RequestView) -> CaseLine {
+    let state = match view.state {
+        RequestState::Disclosed => "ready to open".to_owned(),
+        RequestState::Delivered => "opened".to_owned(),
+        RequestState::NoData => "without records".to_owned(),
+        RequestState::Triage => "being checked".to_owned(),
+        state => state.as_str().replace('-', " "),
+    };
+    let next = next_step(view)
+        .filter(|_| view.state.is_pending())
+        .map(|step| format!(": it is waiting for {}", step.awaited))
+        .unwrap_or_default();
+    CaseLine {
+        path: format!("requests/{}/{}", view.request.jurisdiction, view.id),
+        status: format!("Case {} is {state}{next}.", view.request.reference),
         is_in_review: view.state == RequestState::InReview,
-        is_unread: view.state.is_open(),
-        can_open: view.state.is_open() || view.state == RequestState::Disclosed,
-        hint: answer_hint(view.state),
+        has_failed: matches!(
+            view.state,
+            RequestState::Refused
+                | RequestState::NoData
+                | RequestState::Recalled
+                | RequestState::Lapsed
+        ),
     }
 }
 
-/// Returns whether both committees have approved, and the answer has not been opened yet.
-fn awaits_opening(state: RequestState) -> bool {
-    matches!(
-        state,
-        RequestState::Approved | RequestState::Releasing | RequestState::Disclosed
-    )
-}
-
-fn clerks_answer(view: &RequestView) -> Option<String> {
-    let jurisdiction = view.request.jurisdiction;
-    let id = view.id;
-    awaits_opening(view.state).then(|| format!("/{CLERK}/requests/{jurisdiction}/{id}"))
-}
-
-fn answer_hint(state: RequestState) -> &'static str {
-    match state {
-        state if awaits_opening(state) => {
-            "Both committees have approved: the answer can be opened, once."
-        }
-        RequestState::Delivered | RequestState::Closed => {
-            "The answer has been opened, which is possible only once. Enter another order to see one."
-        }
-        state if state.is_open() => "Try it before everybody has approved: nothing opens.",
-        _ => "This order gets no answer.",
-    }
+/// Returns the addressee, the subject and the text of an e-mail that the mail service has written.
+fn readable(mail: &str) -> String {
+    let headers: Vec<&str> = mail
+        .lines()
+        .take_while(|line| !line.is_empty())
+        .filter(|line| line.starts_with("To: ") || line.starts_with("Subject: "))
+        .collect();
+    let text = mail
+        .split_once("8bit\n\n")
+        .and_then(|(_, rest)| rest.split("\n--").next())
+        .unwrap_or_default();
+    format!("{}\n\n{}", headers.join("\n"), text.trim_end())
 }
 
 /// Turns a failure into a headline and a sentence. Both need capitalising, because they are written
@@ -200,16 +233,6 @@ fn failure_line(failure: &Failure) -> FailureLine {
         what: capitalised(&failure.what),
         why: capitalised(&failure.why),
     }
-}
-
-/// Returns the people whose consoles list the clerk's case.
-fn people_who_see_case(around: &Surroundings, entered: Option<&RequestView>) -> Vec<&'static str> {
-    let reviewers = match entered {
-        Some(view) if view.state == RequestState::Escalated => return awaited_panel(view),
-        Some(view) => required_reviewers(around.committee, view),
-        None => quorums(around.committee).collect(),
-    };
-    reviewers.into_iter().map(|(_, _, name)| name).collect()
 }
 
 /// Returns a line for each person who has decided or still must: first the committees' reviewers,
@@ -258,15 +281,6 @@ fn panel_decision(view: &RequestView, seat: u8) -> Option<Decision> {
         .map(|decided| decided.decision)
 }
 
-/// Returns the members of the rights panel who have not decided yet.
-fn awaited_panel(view: &RequestView) -> Vec<&'static str> {
-    PANEL
-        .into_iter()
-        .filter(|(seat, _)| panel_decision(view, *seat).is_none())
-        .map(|(_, name)| name)
-        .collect()
-}
-
 #[cfg(test)]
 mod tests {
     use bailiwick_envelope::SigningKey;
@@ -277,6 +291,7 @@ mod tests {
 
     use super::*;
     use crate::layout::usual_committee;
+    use crate::mail::MailedOrder;
 
     fn shown(progress: &Progress) -> String {
         let around = Surroundings {
@@ -288,46 +303,52 @@ mod tests {
         start(&around, progress).expect("a page")
     }
 
-    #[test]
-    fn each_reviewer_is_led_to_the_case_in_their_own_console() {
-        assert!(!shown(&Progress::default()).contains("/anna/cases/"));
-        let view = view_about(&[SubjectPseudonym([1; 16])]);
-        let id = view.id;
-        let page = shown(&Progress {
-            request: Some(view),
+    fn case(state: RequestState) -> Progress {
+        let view = RequestView {
+            state,
+            ..view_about(&[SubjectPseudonym([1; 16])])
+        };
+        Progress {
+            entered: Some(view),
             ..Progress::default()
-        });
-        for person in ["anna", "dora"] {
-            let link = format!("href=\"/{person}/cases/DE/{id}\"");
-            assert!(page.contains(&link), "{page}");
         }
     }
 
     #[test]
-    fn the_clerks_case_leads_from_the_reviewers_lists_to_the_clerks_answer() {
-        let path = format!("href=\"/{CLERK}/requests/DE/");
-        let parts = [
-            "href=\"/anna\"",
-            "action=\"/approvals/clerk\"",
-            path.as_str(),
+    fn each_step_of_the_story_offers_only_its_own_action() {
+        let mailed = Progress {
+            mailed: Some(MailedOrder::new(7, bailiwick_client::now())),
+            ..Progress::default()
+        };
+        let mail = "To: post@court.example\nDate: today\n\n--b\nContent-Transfer-Encoding: 8bit\n\nAnbei <7>\n\n--b\n\nUEsD\n";
+        let answered = Progress {
+            answer: Some(mail.to_owned()),
+            ..case(RequestState::Delivered)
+        };
+        let actions = [
+            "<button>Send the court",
+            "href=\"/mila\"",
+            "Finish it as mila",
+            "href=\"/dora/cases/DE/",
+            "Send the answer as mila",
+            "To: post@court.example\n\nAnbei &#60;7&#62;</pre>",
         ];
-        for (state, expected) in [
-            (None, [true, false, false]),
-            (Some(RequestState::Triage), [true, false, false]),
-            (Some(RequestState::InReview), [true, true, false]),
-            (Some(RequestState::Disclosed), [true, false, true]),
-            (Some(RequestState::Refused), [true, false, false]),
-        ] {
-            let entered = state.map(|state| RequestView {
-                state,
-                ..view_about(&[SubjectPseudonym([1; 16])])
-            });
-            let page = shown(&Progress {
-                entered,
-                ..Progress::default()
-            });
-            let seen = parts.map(|part| page.contains(part));
-            assert_eq!(seen, expected, "{state:?}: {page}");
+        let stages = [
+            Progress::default(),
+            mailed,
+            case(RequestState::Incomplete),
+            case(RequestState::InReview),
+            case(RequestState::Disclosed),
+            answered,
+        ];
+        for (progress, expected) in stages.iter().zip(actions) {
+            let page = shown(progress);
+            let offered: Vec<&str> = actions
+                .into_iter()
+                .filter(|text| page.contains(text))
+                .collect();
+            assert_eq!(offered, [expected], "{page}");
+            assert_eq!(page.matches("aria-current").count(), 1);
         }
     }
 
@@ -343,33 +364,10 @@ mod tests {
     }
 
     #[test]
-    fn answer_hint_matches_request_state() {
-        let unread = "Nobody can read them yet";
-        let early = "Try it before everybody";
-        for (state, expected) in [
-            (RequestState::InReview, [true, true, true]),
-            (RequestState::Approved, [true, false, true]),
-            (RequestState::Disclosed, [false, false, true]),
-            (RequestState::Delivered, [false, false, false]),
-            (RequestState::Refused, [false, false, false]),
-        ] {
-            let mut view = view_about(&[SubjectPseudonym([1; 16])]);
-            view.state = state;
-            let page = shown(&Progress {
-                request: Some(view),
-                ..Progress::default()
-            });
-            let seen = [unread, early, "action=\"/answer\""].map(|text| page.contains(text));
-            assert_eq!(seen, expected, "{state}: {page}");
-        }
-    }
-
-    #[test]
     fn an_objection_leads_to_the_panel_and_then_to_the_next_reviewer() {
         let mut view = view_about(&[SubjectPseudonym([1; 16])]);
         let page_of = |view: &RequestView| {
             shown(&Progress {
-                request: Some(view.clone()),
                 entered: Some(view.clone()),
                 ..Progress::default()
             })
@@ -393,10 +391,8 @@ mod tests {
         let page = page_of(&view);
         for text in [
             "refused: it endangers fundamental rights",
-            "to decide (gina, hugo, iris)",
             "Decide as gina",
             "href=\"/hugo/requests/DE/",
-            "href=\"/iris\"",
         ] {
             assert!(page.contains(text), "{text}: {page}");
         }
@@ -405,7 +401,7 @@ mod tests {
         view.state = RequestState::InReview;
         view.awaited = vec![Awaited::Approvals(Role::LegalReview, 2)];
         let page = page_of(&view);
-        for text in ["See the case as dora", "Decide as fay", "href=\"/fay\""] {
+        for text in ["See the case as dora", "Decide as fay"] {
             assert!(page.contains(text), "{text}: {page}");
         }
         assert!(!page.contains("/gina") && !page.contains("chloe"), "{page}");

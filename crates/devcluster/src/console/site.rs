@@ -18,8 +18,9 @@ use bailiwick_console::{STYLE, is_from_own_page};
 use tower::ServiceExt;
 
 use super::page::{self, Surroundings};
-use super::steps::{Act, Case, Progress, StepSender};
+use super::steps::{Act, Progress, StepSender};
 
+const OWN_STYLE: &str = include_str!("start.css");
 const SCRIPT: &str = include_str!("start.js");
 /// The seconds after which a browser reloads the page while the cluster is starting.
 const REFRESH_SECONDS: &str = "2";
@@ -27,7 +28,7 @@ const REFRESH_SECONDS: &str = "2";
 const HEADERS: [(&str, &str); 4] = [
     (
         "content-security-policy",
-        "default-src 'none'; script-src 'self'; style-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
+        "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
     ),
     ("cache-control", "no-store"),
     ("referrer-policy", "same-origin"),
@@ -50,15 +51,16 @@ impl Site {
         let on_click = |act: Act| post(move |site: State<Arc<Site>>| click(site, act));
         Router::new()
             .route("/", get(start))
-            .route("/order", on_click(Act::Enter))
-            .route("/file", post(file))
-            .route("/approvals", on_click(Act::Approve(Case::Example)))
-            .route("/approvals/clerk", on_click(Act::Approve(Case::Clerks)))
-            .route("/answer", on_click(Act::Open))
-            .route("/start.css", get(|| async { text("text/css", STYLE) }))
+            .route("/order", on_click(Act::Mail))
+            .route("/approvals", on_click(Act::Approve))
+            .route("/answer.eml", get(answer))
+            .route(
+                "/start.css",
+                get(|| async { text("text/css", [STYLE, OWN_STYLE].concat()) }),
+            )
             .route(
                 "/start.js",
-                get(|| async { text("text/javascript", SCRIPT) }),
+                get(|| async { text("text/javascript", SCRIPT.to_owned()) }),
             )
             .layer(from_fn_with_state(site.clone(), guard))
             .fallback(console)
@@ -104,17 +106,17 @@ async fn start(State(site): State<Arc<Site>>) -> Response {
     }
 }
 
-/// Responds with an example order, as an e-mail from its court.
-async fn file(State(site): State<Arc<Site>>) -> Response {
-    match site.asking.ask(Act::File).await {
+/// Responds with the e-mail in which the court got its answer.
+async fn answer(State(site): State<Arc<Site>>) -> Response {
+    match site.asking.ask(Act::Look).await {
         Some(Progress {
-            file: Some(order), ..
+            answer: Some(mail), ..
         }) => {
             let headers = [
                 (CONTENT_TYPE, "message/rfc822"),
-                (CONTENT_DISPOSITION, "attachment; filename=\"order.eml\""),
+                (CONTENT_DISPOSITION, "attachment; filename=\"answer.eml\""),
             ];
-            (headers, order).into_response()
+            (headers, mail).into_response()
         }
         Some(progress) => html(page::start(&site.around, &progress)),
         None => stopping(),
@@ -142,7 +144,7 @@ fn html(page: askama::Result<String>) -> Response {
     }
 }
 
-fn text(kind: &'static str, text: &'static str) -> Response {
+fn text(kind: &'static str, text: String) -> Response {
     ([(CONTENT_TYPE, kind)], text).into_response()
 }
 

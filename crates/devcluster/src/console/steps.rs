@@ -9,53 +9,40 @@
 //! ```
 
 use bailiwick_api::request::RequestView;
-use bailiwick_casework::disclose::opened::DisclosedRecord;
 use bailiwick_service::failure::Failure;
+use bailiwick_types::Timestamp;
 use futures::future::LocalBoxFuture;
 use tokio::sync::{mpsc, oneshot, watch};
 
 use super::{entered, example};
-use crate::layout::Layout;
+use crate::layout::{CLERK, Layout};
+use crate::mail::MailedOrder;
+use crate::mailbox;
 
 /// The capacity of the queue of actions requested from the start page. Further HTTP handlers wait
 /// until there is room.
 const QUEUE_CAPACITY: usize = 16;
-
-/// The case that is to be approved.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Case {
-    /// The example order that the start page has entered.
-    Example,
-    /// The case that the clerk has entered.
-    Clerks,
-}
 
 /// An action that the start page's HTTP handlers ask the cluster to perform.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Act {
     /// Only read the current state.
     Look,
-    /// Enter a new example order.
-    Enter,
-    /// Make an example order as a court's e-mail, for the clerk to enter.
-    File,
-    /// Sign the approvals that a case still lacks.
-    Approve(Case),
-    /// Decrypt the records disclosed for the start page's example order.
-    Open,
+    /// Have the court e-mail a new order, which starts the story again.
+    Mail,
+    /// Sign the approvals that the clerk's case still lacks.
+    Approve,
 }
 
-/// The state of the start page after an action.
+/// The state of the story after an action.
 #[derive(Debug, Default)]
 pub(super) struct Progress {
-    /// The request for the example order.
-    pub(super) request: Option<RequestView>,
-    /// The e-mail that `Act::File` has made.
-    pub(super) file: Option<String>,
-    /// The disclosed records, once the answer has been opened.
-    pub(super) answer: Vec<DisclosedRecord>,
+    /// The order that the court has e-mailed.
+    pub(super) mailed: Option<MailedOrder>,
     /// The clerk's case.
     pub(super) entered: Option<RequestView>,
+    /// The e-mail with the answer to the clerk's case.
+    pub(super) answer: Option<String>,
     /// The reason why the action failed.
     pub(super) failure: Option<Failure>,
 }
@@ -88,11 +75,8 @@ pub struct Steps<'a> {
     layout: &'a Layout,
     acts: mpsc::Receiver<StepJob>,
     starting: watch::Sender<Option<String>>,
-    /// The last known state of the request for the start page's example order.
-    request: Option<RequestView>,
-    /// The records disclosed for the start page's example order. They are kept because they can be
-    /// opened only once.
-    answer: Vec<DisclosedRecord>,
+    /// The order that the court has e-mailed last, and when. Cases from before then are not shown.
+    mailed: Option<(MailedOrder, Timestamp)>,
     /// The last known state of the clerk's case.
     entered: Option<RequestView>,
 }
@@ -106,8 +90,7 @@ impl<'a> Steps<'a> {
             layout,
             acts,
             starting,
-            request: None,
-            answer: Vec::new(),
+            mailed: None,
             entered: None,
         };
         let asking = StepSender {
@@ -137,62 +120,54 @@ impl<'a> Steps<'a> {
     }
 
     async fn perform(&mut self, act: Act) -> Progress {
-        let mut file = None;
         let done = match act {
             Act::Look => Ok(()),
-            Act::Enter => self.enter().await,
-            Act::File => example::mailed(self.layout)
-                .await
-                .map(|order| file = Some(order.mail())),
-            Act::Approve(case) => self.approve(case).await,
-            Act::Open => self.open().await,
+            Act::Mail => self.mail().await,
+            Act::Approve => self.approve().await,
         };
         let seen = self.refresh().await;
         Progress {
-            request: self.request.clone(),
-            file,
-            answer: self.answer.clone(),
+            mailed: self.mailed.as_ref().map(|(order, _)| order.clone()),
             entered: self.entered.clone(),
+            answer: self
+                .entered
+                .as_ref()
+                .and_then(|view| mailbox::find_answer(self.layout, &view.request.reference)),
             failure: done.and(seen).err(),
         }
     }
 
     async fn refresh(&mut self) -> Result<(), Failure> {
-        self.request = match &self.request {
-            Some(known) => Some(example::look(self.layout, known).await?),
+        let known = match &self.entered {
+            Some(known) => Some(known.clone()),
             None => example::saved_request(self.layout).await,
         };
-        self.entered = entered::read_newest_case(self.layout, self.entered.as_ref()).await?;
+        // An earlier version saved the id of an order that no clerk had entered.
+        let known = known.filter(|view| view.request.entered_by.as_str() == CLERK);
+        let since = self.mailed.as_ref().map(|(_, at)| *at);
+        self.entered = entered::read_newest_case(self.layout, known.as_ref())
+            .await?
+            .filter(|view| since.is_none_or(|since| view.logged_at >= since));
+        match &self.entered {
+            Some(view) if known.as_ref().is_none_or(|known| known.id != view.id) => {
+                example::remember(self.layout, view.id)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    async fn mail(&mut self) -> Result<(), Failure> {
+        let order = example::mailed(self.layout).await?;
+        mailbox::deliver(self.layout, &order)?;
+        self.mailed = Some((order, bailiwick_client::now()));
         Ok(())
     }
 
-    async fn enter(&mut self) -> Result<(), Failure> {
-        let entered = example::enter(self.layout).await?;
-        let id = entered.id;
-        self.request = Some(entered);
-        self.answer.clear();
-        example::remember(self.layout, id)
-    }
-
-    async fn approve(&mut self, case: Case) -> Result<(), Failure> {
+    async fn approve(&mut self) -> Result<(), Failure> {
         self.refresh().await?;
-        let request = match case {
-            Case::Example => &self.request,
-            Case::Clerks => &self.entered,
-        };
-        match request {
+        match &self.entered {
             Some(request) => example::approve(self.layout, request).await,
             None => Ok(()),
         }
-    }
-
-    async fn open(&mut self) -> Result<(), Failure> {
-        self.refresh().await?;
-        if let Some(request) = &self.request
-            && self.answer.is_empty()
-        {
-            self.answer = example::open(self.layout, request).await?;
-        }
-        Ok(())
     }
 }
