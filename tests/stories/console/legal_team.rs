@@ -34,6 +34,7 @@ const SPARED: (&str, &str) = ("example-spared", "+4915100000004");
 const REFUSED_REFERENCE: &str = "31 Gs 404/26";
 const HOLD: &str = "main a[href*='/holds/DE/']";
 const WHOLE_CASE: &str = "a[href$='/case']";
+const LETTER_TEXT: &str = "#letter-text";
 const PRESERVE: &str = "form[action$='/preserve'] button";
 const STATE: &str = "main .lead .tag";
 const SUBMIT: &str = ".sheet form button";
@@ -202,6 +203,9 @@ impl Story<'_> {
         self.preserve_again(desk, &scan, None).await?;
         let hold = self.address(HOLD).await?;
         ensure!(hold != corrected, "a cancelled hold was called entered");
+        let confirmation = self.confirmation_page().await?;
+        browser.open(&confirmation).await?;
+        self.is_in("main", "still waits for reviewers").await?;
 
         self.open_home("anna", desk).await?;
         browser.find(HOLD).await?;
@@ -216,6 +220,15 @@ impl Story<'_> {
         self.is_in(STATE, "Active").await?;
         self.decide_hold("dora", &hold, "extends").await?;
         self.is_in(STATE, "Extended").await?;
+
+        // The second account has records in FR, which allows no holds.
+        browser.open(&confirmation).await?;
+        let kept = format!("Kennungen: {}. Die Sicherung dauert bis", PRESERVED.0);
+        self.is_in(LETTER_TEXT, &kept).await?;
+        let lost = format!("alle gesichert sind: {}.", ABROAD.0);
+        self.is_in(LETTER_TEXT, &lost).await?;
+        self.inspect("confirmation of a preservation").await?;
+        self.submit("form[action$='/confirmation'] button").await?;
 
         browser.open(&format!("{desk}holds")).await?;
         self.inspect("holds").await?;
@@ -232,6 +245,16 @@ impl Story<'_> {
         let answer = self.answer(cluster, &request).await?;
         ensure!(answer.contains(PRESERVED.1), "{answer}");
         Ok(())
+    }
+
+    /// Returns the address of the confirmation for the preservation that has just been entered.
+    async fn confirmation_page(&self) -> anyhow::Result<String> {
+        let action = self
+            .browser
+            .script("return location.href", json!([]))
+            .await?;
+        let action = action.as_str().unwrap_or_default();
+        Ok(action.replace("/preserve", "/confirmation"))
     }
 
     /// Drops a preservation request that was entered before, and enters it with the `changed` fields.

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use bailiwick_answer::Language;
 use bailiwick_client::holdings::Holdings;
-use bailiwick_types::account::number_or_address;
+use bailiwick_types::account::{number_or_address, unmarked};
 use bailiwick_types::{Category, Jurisdiction, Timestamp};
 
 use super::coverage::{Cover, HoldCoverage};
@@ -53,11 +53,11 @@ impl Confirmation {
                     Cover::Open => is_whole &= has_no_records(place),
                 }
             }
-            let list = match terms.filter(|_| is_whole) {
+            let names = match terms.filter(|_| is_whole) {
                 Some(terms) => confirmation.preserved.entry(terms).or_default(),
                 None => &mut confirmation.unprotected,
             };
-            list.push(subject.clone());
+            names.push(subject.clone());
         }
         confirmation
     }
@@ -68,7 +68,7 @@ impl Confirmation {
         let mut paragraphs = Vec::new();
         for ((stored_by, until), subjects) in &self.preserved {
             let [stored_by, until] = [stored_by, until].map(|at| minute(*at, language));
-            let subjects = subjects.join(", ");
+            let subjects = list(subjects);
             paragraphs.push(text::preserved(
                 language, &kinds, &stored_by, &subjects, &until,
             ));
@@ -78,7 +78,7 @@ impl Confirmation {
             paragraphs.push(language.of(text::BY_SEARCH).to_owned());
         }
         if !self.unprotected.is_empty() {
-            paragraphs.push(text::unprotected(language, &self.unprotected.join(", ")));
+            paragraphs.push(text::unprotected(language, &list(&self.unprotected)));
         }
         paragraphs.push(language.of(text::NO_DISCLOSURE).to_owned());
         paragraphs
@@ -88,6 +88,12 @@ impl Confirmation {
 /// Returns the sentence with which Annex III says for how long the data are preserved.
 pub fn preserved_until(until: Timestamp, language: Language) -> String {
     text::until(language, &minute(until, language))
+}
+
+/// Lists subjects without the mark with which an order says that one is an account.
+fn list(subjects: &[String]) -> String {
+    let names: Vec<&str> = subjects.iter().map(|subject| unmarked(subject)).collect();
+    names.join(", ")
 }
 
 /// Formats a time for a letter. It is rounded down, so a hold covers at least what the letter says.

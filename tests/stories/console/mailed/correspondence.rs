@@ -69,6 +69,7 @@ fn open_answer(folder: &Path, mail: &str, order: &MailedOrder) -> anyhow::Result
     let records = run(folder, "bsdtar -xOf answer.zip records-*.zip")?;
     let records = String::from_utf8_lossy(&records);
     ensure!(records.contains("records.csv") && !records.contains("answer.pdf"));
+    check_signed_list(folder)?;
     let number = case_number(mail)?;
     for text in [
         number.as_str(),
@@ -82,6 +83,39 @@ fn open_answer(folder: &Path, mail: &str, order: &MailedOrder) -> anyhow::Result
         folder,
         "bsdtar -xOf answer.zip receipt.txt",
     )?)?)
+}
+
+/// Unpacks `answer.zip`, and checks its files against the signed list, before and after a change.
+fn check_signed_list(folder: &Path) -> anyhow::Result<()> {
+    let unpacked = tempfile::tempdir()?;
+    let here = unpacked.path();
+    std::fs::copy(folder.join("answer.zip"), here.join("answer.zip"))?;
+    run(here, "bsdtar -xf answer.zip")?;
+    let extract = "openssl pkcs7 -inform DER -in manifest.json.p7s -print_certs -out signer.pem";
+    run(here, extract)?;
+    let verify = || {
+        std::process::Command::new(env!("CARGO_BIN_EXE_bailiwick-process"))
+            .args([
+                "order",
+                "verify",
+                "manifest.json",
+                "--trusted",
+                "signer.pem",
+            ])
+            .current_dir(here)
+            .output()
+    };
+    let valid = verify()?;
+    let said = String::from_utf8_lossy(&valid.stdout);
+    ensure!(said.contains("answer.pdf, records-"), "{valid:?}");
+    std::fs::write(here.join("answer.pdf"), "another letter")?;
+    let refused = verify()?;
+    let said = String::from_utf8_lossy(&refused.stderr);
+    ensure!(
+        !refused.status.success() && said.contains("answer.pdf has been changed"),
+        "{refused:?}"
+    );
+    Ok(())
 }
 
 fn case_number(mail: &str) -> anyhow::Result<String> {
