@@ -115,6 +115,34 @@ pub(super) struct SigningPrompt {
     pub(super) answers: String,
 }
 
+/// A statement that a page offers to sign.
+pub(super) struct SignatureOffer {
+    pub(super) shown: SigningPrompt,
+    pub(super) ticket: String,
+    pub(super) asked: PasskeyForm,
+}
+
+/// Keeps `statement` until the visitor signs it, and returns what a page needs to ask for that.
+pub(super) fn offer(
+    visit: &Visit,
+    of: OfRequest,
+    shown: SigningPrompt,
+    statement: Statement,
+) -> SignatureOffer {
+    let console = &visit.console;
+    let person = &visit.person;
+    SignatureOffer {
+        asked: console.ask_passkey(Some(person), PasskeyUse::Decide, &statement.challenge()),
+        ticket: console.prepared.keep(PendingStatement {
+            person: person.clone(),
+            of,
+            statement,
+            answers: shown.answers.clone(),
+        }),
+        shown,
+    }
+}
+
 /// Renders the page that asks for a passkey signature of `statement`.
 pub(super) fn to_sign(
     visit: &Visit,
@@ -122,20 +150,16 @@ pub(super) fn to_sign(
     shown: SigningPrompt,
     statement: Statement,
 ) -> Response {
-    let console = &visit.console;
-    let person = &visit.person;
-    let challenge = statement.challenge();
-    let answers = shown.answers.clone();
+    let SignatureOffer {
+        shown,
+        ticket,
+        asked,
+    } = offer(visit, of, shown, statement);
     page(&SignPage {
         shell: Shell::for_visit(visit, shown.title),
         shown,
-        asked: console.ask_passkey(Some(person), PasskeyUse::Decide, &challenge),
-        ticket: console.prepared.keep(PendingStatement {
-            person: person.clone(),
-            of,
-            statement,
-            answers,
-        }),
+        asked,
+        ticket,
         button: visit.say(decide::SIGN),
     })
 }

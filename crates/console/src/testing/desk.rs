@@ -501,7 +501,7 @@ async fn sent(Path(_): Path<OfRequest>, Json(_): Json<Nothing>) -> StatusCode {
 async fn packages() -> Json<PackageList> {
     Json(PackageList {
         packages: vec![PackageLine {
-            request: RequestId([1; 32]),
+            request: OPENED,
             reference: "2026/4711".to_owned(),
             made_at: moment("2026-12-03T09:00:00Z"),
             kept_until: moment("2026-12-10T09:00:00Z"),

@@ -13,6 +13,7 @@ use super::{Text, capitalised};
 use crate::texts::codes::*;
 
 /// A request's state, formatted for display.
+#[derive(Clone, Copy)]
 pub(crate) struct State {
     pub(crate) name: &'static str,
     /// A sentence that explains the next step or the outcome.

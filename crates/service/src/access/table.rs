@@ -248,6 +248,7 @@ table! {
     "POST /requests/{jurisdiction}/{request}/decide", Clerk | Panel, Jurisdiction;
     "POST /requests/{jurisdiction}/{request}/again", Clerk | Panel, Jurisdiction;
     "POST /requests/{jurisdiction}/{request}/answer", AnswerClerk, NotStopped;
+    "POST /requests/{jurisdiction}/{request}/send", AnswerClerk, NotStopped;
     "GET /requests/{jurisdiction}/{request}/accounts", AnswerClerk, Always;
     "POST /requests/{jurisdiction}/{request}/accounts", AnswerClerk, NotStopped;
     "GET /packages", AnswerClerk, Jurisdiction;

@@ -43,7 +43,6 @@ arrival-not-kept = Diese Datei fehlt oder ist nicht die in der Anordnung genannt
 arrival-arrived = Eingegangen
 arrival-arrived-at = Zeitpunkt des Eingangs (UTC)
 arrival-arrived-hint = Ab dann läuft die gesetzliche Frist. Ohne Angabe gilt der Eingang der E-Mail auf Ihrem Server oder der jetzige Zeitpunkt.
-arrival-due = Antwort fällig
 arrival-to-enter = Anordnung eintragen
 arrival-to-preserve = Daten sichern
 arrival-aim = Was verlangt die Behörde?
@@ -318,11 +317,6 @@ case_mail-held-back = Die Daten werden zurückgehalten
 case_mail-restored-checked = Ich habe diesen Vorgang geprüft
 case_mail-restored = Dieser Vorgang wurde aus der Sicherung vom { $time } wiederhergestellt, und alles Spätere fehlt. Suchen Sie im Postfach und in der Post nach einer längeren Geheimhaltung, einer Berichtigung oder einer Rücknahme, und klären Sie, ob die Antwort schon versandt ist. Bis zur Prüfung des Vorgangs geht keine Mitteilung und keine Antwort hinaus.
 case_mail-to-case = Vorgang öffnen
-case_mail-correspondence = E-Mails
-case_mail-column-e-mail = Nachricht
-case_mail-column-time = Zeit
-case_mail-column-state = Stand
-case_mail-column-since = Seit
 case_mail-send-answer = Antwort an { $address } senden
 case_mail-send = Per E-Mail senden
 case_mail-send-again = Erneut per E-Mail senden
@@ -361,6 +355,24 @@ case_mail-delivery-failed = Senden fehlgeschlagen
 case_mail-delivery-sent = Gesendet
 case_mail-delivery-bounced = Unzustellbar
 case_mail-delivery-confirmed = Empfang bestätigt
+
+## case_page
+
+case_page-received = Eingegangen
+case_page-arrived = Eingang
+case_page-answered-meaning = Die Antwort auf die ganze Anordnung wurde an die Behörde gesendet.
+case_page-also = Außerdem zu tun:
+case_page-history = Verlauf
+case_page-more = Mehr zu diesem Vorgang
+case_page-order = Inhalt der Anordnung
+case_page-request = Für Ausschüsse und Befehle heißt dieses Ersuchen
+case_page-enter-again = Anordnung ändern oder erneut eintragen
+case_page-sign-later = Auf einer eigenen Seite unterschreiben
+case_page-answer = Die Antwort
+case_page-open-and-send = Datensätze öffnen und Antwort senden
+case_page-only-open = Datensätze öffnen und die Antwort erst lesen
+case_page-by-hand = Herunterladen oder auf anderem Weg senden
+case_page-package = Diese Datei enthält die Datensätze, ein Schreiben und eine Liste ihrer Dateien. Sie wird bis { $until } aufbewahrt.
 
 ## cases: The texts for finding cases, and for a case's summary, next steps and timeline.
 
@@ -448,7 +460,7 @@ cases-several-members = Ausschussmitglieder haben
 cases-assessed = die Anordnung automatisch geprüft
 cases-released-its-share = seinen Teil freigegeben
 cases-released-by-other = ihren Teil freigegeben
-cases-how-to-open = Öffnen Sie sie auf dieser Seite. Die Antwort finden Sie dann als Datei unter „Antworten“. Nach dem { $until } lassen sich die Datensätze nicht mehr öffnen.
+cases-how-to-open = Die Datensätze lassen sich nur einmal öffnen, und nach dem { $until } gar nicht mehr.
 cases-demand-phones = die Telefonnummern
 cases-demand-addresses = die IP-Adressen
 cases-demand-both = die Telefonnummern und IP-Adressen
@@ -650,7 +662,6 @@ desk-parts = Bereiche der Konsole
 desk-tasks = Zu erledigen
 desk-panel = Grundrechtsgremium
 desk-orders = Anordnung eintragen
-desk-answers = Antworten
 desk-task = Was zu tun ist
 desk-contact = Kontakt laut Register
 desk-no-tasks = Es ist nichts zu erledigen.
@@ -665,7 +676,6 @@ desk-readable = Es liest Nachrichten im Format ETSI TS 103 120 (XML oder JSON), 
 desk-files = Die Anordnung und ihre Anlagen
 desk-files-hint = Eine E-Mail (.eml), ein PDF, ein Scan oder eine ETSI-Nachricht, zusammen bis 32 MB. Die Dateien werden als Vorgang aufbewahrt, und seine Frist läuft.
 desk-read = Dateien lesen
-desk-other-file = Eine andere Datei ablegen
 desk-an-order = Eine Anordnung
 desk-ready = Diese Anordnung kann eingetragen werden
 desk-ready-hint = Sie ist unterschrieben, und es fehlt nichts.
@@ -736,10 +746,9 @@ desk-stated = Ihre Erklärung steht im Protokoll
 desk-stated-hint = Diese Seite zeigt, was daraus folgt.
 desk-clear = Weitere Bearbeitung zulassen
 desk-panel-final = Sie können nur einmal entscheiden: Diese Entscheidung lässt sich nicht ändern.
-desk-acts = Was Sie tun können
 desk-answer = Antwort holen
 desk-answer-order = Weitere Dateien (selten nötig)
-desk-answer-hint = Die Datensätze lassen sich nur einmal öffnen. Fügen Sie das Zertifikat der Behörde hinzu, wenn sie es nach der Anordnung geschickt hat.
+desk-answer-hint = Fügen Sie das Zertifikat der Behörde hinzu, falls sie nach der Anordnung eines geschickt hat.
 desk-open-answer = Datensätze öffnen
 desk-find = Feststellen, wem es gehört
 desk-find-hint = Wer den Schlüssel des Empfängers hat, führt diesen Befehl aus und gibt Ihnen die Datei, die dabei entsteht. Legen Sie diese Datei hier zusammen mit der Anordnung ab: Dann können Sie die Anordnung zu der gefundenen Person eintragen.
@@ -760,7 +769,7 @@ desk-sent = Als versandt vermerken
 desk-sent-hint = Der Fall bleibt mit seiner Frist unter „Zu erledigen“, bis Sie vermerken, dass die Antwort oder die Ablehnung an die Behörde versandt wurde.
 desk-answer-due = Der Behörde zu antworten bis
 desk-send-answer = Antwort versenden
-desk-send-answer-hint = Laden Sie sie unter „Antworten“ herunter, senden Sie sie an die Behörde, und vermerken Sie sie dann als versandt. Mit einem E-Mail-Dienst erledigt das die Seite „Der ganze Fall“.
+desk-send-answer-hint = Laden Sie die Antwort herunter, senden Sie sie an die Behörde und markieren Sie sie dann als gesendet.
 desk-enter-again = Anordnung noch einmal eintragen
 desk-enter-again-hint = Die Ausschussmitglieder beanstanden, wie dieses Ersuchen eingetragen wurde, und nicht die Anordnung: Der Behörde ist nichts mitzuteilen. Berichtigen Sie, was sie beanstanden, und legen Sie die Anordnung noch einmal ab.
 desk-done = Als erledigt vermerken
@@ -769,14 +778,9 @@ desk-replace-hint = Ein neues Ersuchen tritt an die Stelle dieses Ersuchens, und
 desk-withdraw = Ersuchen zurückziehen
 desk-withdraw-reason = Grund
 desk-withdraw-hint = Er steht im Protokoll: Nennen Sie keine Namen.
-desk-back-to-request = Zurück zum Ersuchen
-desk-no-answers = Derzeit gibt es hier keine Antworten. Um eine zu erhalten, öffnen Sie die Datensätze eines Ersuchens: Unter „Zu erledigen“ steht, welche bereitliegen.
-desk-answers-hint = Jede enthält die Datensätze, einen Brief und eine Liste ihrer Dateien.
+desk-back-to-request = Zurück zum Vorgang
 desk-encrypted-to = Verschlüsselt für das Zertifikat der Behörde:
 desk-has-escapes = Das PDF kann einige Zeichen nicht darstellen und nennt stattdessen ihre Unicode-Codepunkte.
-desk-made-at = Erstellt
-desk-kept-until = Aufbewahrt bis
-desk-file = Datei
 
 desk-counts = { $overdue ->
     [0] { $tasks ->
@@ -1206,24 +1210,23 @@ offences-unlicensed-assembly = nicht genehmigte Versammlung
 
 ## order_case: The texts for the page that shows all requests of an order.
 
-order_case-title = Der ganze Fall
+order_case-title = Vorgang öffnen
 order_case-ready-title = Bereit zur Antwort
 order_case-ready-meaning = Jede Kennung hat ihr Ergebnis. Ein Schreiben beantwortet die ganze Anordnung.
 order_case-open-title = In Bearbeitung
 order_case-open-meaning = Einige Teile sind nicht abgeschlossen. Die anderen können Sie als Teilantwort senden.
-order_case-only-a-part = Dies ist ein Teil einer Anordnung. Das Schreiben zur ganzen Anordnung finden Sie hier:
+order_case-only-a-part = Jede ZIP-Datei betrifft nur einen Teil der Anordnung. Die Antwort oben betrifft alle Teile.
 order_case-parts = Teile
 order_case-part = Teil
 order_case-search-in = Suche in { $jurisdiction }
 order_case-records-in = Daten in { $jurisdiction }
 order_case-targets = Was im Schreiben stehen wird
 order_case-target = Kennung
-order_case-result = Ergebnis
 order_case-opened = Ergebnis der geöffneten Daten
 order_case-not-entered = Für einige Kennungen gibt es keinen Vorgang. Tragen Sie die Anordnung für sie ein, sonst steht im Schreiben, dass nicht gesucht wurde.
 order_case-download = Antwort herunterladen
 order_case-download-partial = Teilantwort herunterladen
-order_case-annex-iii = Wird ein Teil einer europäischen Anordnung abgelehnt, braucht die Behörde auch das Formular nach Anhang III. Eine Antwort per E-Mail enthält es. Sonst erstellen Sie es auf der Seite dieses Teils.
+order_case-annex-iii = Wird ein Teil einer Europäischen Anordnung abgelehnt, braucht die Behörde auch das Formular nach Anhang III. Eine Antwort per E-Mail enthält es. Wählen Sie sonst diesen Teil und erstellen Sie dort das Formular.
 
 ## page_errors: The texts of the error pages, which explain each error and how to recover from it.
 

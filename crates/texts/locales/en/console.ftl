@@ -45,7 +45,6 @@ arrival-not-kept = This file is missing, or is not the one that the order names.
 arrival-arrived = Arrived
 arrival-arrived-at = When it arrived (UTC)
 arrival-arrived-hint = The legal deadline runs from then. If you leave this empty, the time at which your mail server received the e-mail counts, or the present moment.
-arrival-due = Answer due
 arrival-to-enter = Enter the order
 arrival-to-preserve = Preserve the records
 arrival-aim = What does the authority ask for?
@@ -419,11 +418,6 @@ case_mail-restored-checked = I have checked this case
 case_mail-restored = This case was restored from the backup of { $time }, and anything later is missing. Look in the mailbox and the post for a longer secrecy, a correction or a withdrawal, and find out whether the answer has been sent. No notice or answer goes out until a clerk has checked the case.
 
 case_mail-to-case = Open the case
-case_mail-correspondence = E-mails
-case_mail-column-e-mail = E-mail
-case_mail-column-time = Time
-case_mail-column-state = State
-case_mail-column-since = Since
 
 # Values: $address
 case_mail-send-answer = Send the answer to { $address }
@@ -480,6 +474,25 @@ case_mail-delivery-failed = Sending failed
 case_mail-delivery-sent = Sent
 case_mail-delivery-bounced = Undeliverable
 case_mail-delivery-confirmed = Receipt confirmed
+
+## case_page: The texts of a case's page at an intake desk.
+
+case_page-received = Received
+case_page-arrived = Arrived
+case_page-answered-meaning = The authority has been sent the answer to its whole order.
+case_page-also = Also to do:
+case_page-history = History
+case_page-more = More about this case
+case_page-order = What the order says
+case_page-request = Reviewers and commands know this request as
+case_page-enter-again = Change the order, or enter it again
+case_page-sign-later = Sign on a separate page
+case_page-answer = The answer
+case_page-open-and-send = Open the records and send the answer
+case_page-only-open = Open the records, and read the answer first
+case_page-by-hand = Download it, or send it in another way
+# Values: $until
+case_page-package = This file has the records, a letter and a list of its files. It is kept until { $until }.
 
 ## cases: The texts for finding cases, and for a case's summary, next steps and timeline.
 
@@ -583,7 +596,7 @@ cases-released-by-other = released their shares
 
 # Says until when a request's records can be opened.
 # Values: $until
-cases-how-to-open = Open them on this page. The answer is then a file under “Answers”. The records cannot be opened after { $until }.
+cases-how-to-open = The records open only once, and cannot be opened after { $until }.
 
 cases-demand-phones = the phone numbers
 cases-demand-addresses = the IP addresses
@@ -803,7 +816,6 @@ desk-parts = Sections of the console
 desk-tasks = To do
 desk-panel = Rights panel
 desk-orders = Enter an order
-desk-answers = Answers
 desk-task = What to do
 desk-contact = Contact in the register
 desk-no-tasks = There is nothing to do.
@@ -824,7 +836,6 @@ desk-readable = It reads messages in the format ETSI TS 103 120 (XML or JSON), o
 desk-files = The order, and the files that came with it
 desk-files-hint = An e-mail (.eml), a PDF, a scan or an ETSI message, up to 32 MB in all. The files are kept as a case, and its deadline runs.
 desk-read = Read the files
-desk-other-file = Drop another file
 
 # The headline of an order whose authority is not known yet.
 desk-an-order = An order
@@ -934,10 +945,9 @@ desk-stated = Your statement is logged
 desk-stated-hint = This page shows what follows from it.
 desk-clear = Let the request go on
 desk-panel-final = You can decide only once: this decision cannot be changed.
-desk-acts = What you can do
 desk-answer = Get the answer
 desk-answer-order = Further files (rarely needed)
-desk-answer-hint = Records open only once. Add the authority's certificate if it sent one after the order.
+desk-answer-hint = Add the authority's certificate if it sent one after the order.
 desk-open-answer = Open the records
 
 # The to-do text for running an approved search. The following fields explain how to run it,
@@ -965,7 +975,7 @@ desk-sent = Mark as sent
 desk-sent-hint = The case stays under “To do”, with its deadline, until you record that the authority has been sent its answer or the refusal.
 desk-answer-due = Answer the authority by
 desk-send-answer = Send the answer
-desk-send-answer-hint = Download it under “Answers”, send it to the authority, and then mark it as sent. With a mail service, “The whole case” does that by e-mail.
+desk-send-answer-hint = Download the answer, send it to the authority, and then mark it as sent.
 
 # The to-do text that is shown if the approvers refused a request because of how it was entered.
 desk-enter-again = Enter the order again
@@ -977,14 +987,9 @@ desk-replace-hint = A new request takes the place of this one, and everybody dec
 desk-withdraw = Withdraw the request
 desk-withdraw-reason = Reason
 desk-withdraw-hint = It appears in the log, so do not name anybody.
-desk-back-to-request = Back to the request
-desk-no-answers = There are no answers here at the moment. To get one, open the records of a request: “To do” lists those that are ready.
-desk-answers-hint = Each holds the records, a letter and a list of its files.
+desk-back-to-request = Back to the case
 desk-encrypted-to = Encrypted to the authority's certificate:
 desk-has-escapes = The PDF cannot show some characters, and has their Unicode code points instead.
-desk-made-at = Created
-desk-kept-until = Kept until
-desk-file = File
 
 # The number of tasks, and how many of them are overdue.
 # Values: $tasks (number), $overdue (number)
@@ -1492,12 +1497,12 @@ offences-unlicensed-assembly = unlicensed-assembly
 
 ## order_case: The texts for the page that shows all requests of an order.
 
-order_case-title = The whole case
+order_case-title = Open the case
 order_case-ready-title = Ready to answer
 order_case-ready-meaning = Every target has its result. One letter answers the whole order.
 order_case-open-title = In progress
 order_case-open-meaning = Some parts are not finished. You can send the others as a partial answer.
-order_case-only-a-part = This is one part of an order. The letter that answers all of it is here:
+order_case-only-a-part = Each ZIP file covers only one part of the order. The answer above covers all of it.
 order_case-parts = Parts
 order_case-part = Part
 
@@ -1509,12 +1514,11 @@ order_case-records-in = Records in { $jurisdiction }
 
 order_case-targets = What the letter will say
 order_case-target = Target
-order_case-result = Result
 order_case-opened = Result of the opened records
 order_case-not-entered = No request covers some of the targets. Enter the order for them, or the letter says that they were not searched.
 order_case-download = Download the answer
 order_case-download-partial = Download a partial answer
-order_case-annex-iii = If part of a European order is refused, the authority also needs the form of Annex III. An e-mailed answer includes it. Otherwise, write it on that part's page.
+order_case-annex-iii = If part of a European order is refused, the authority also needs the form of Annex III. An e-mailed answer includes it. Otherwise, choose that part and write the form there.
 
 ## page_errors: The texts of the error pages, which explain each error and how to recover from it.
 

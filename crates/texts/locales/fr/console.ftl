@@ -43,7 +43,6 @@ arrival-not-kept = Ce fichier manque, ou n'est pas celui que désigne l'injoncti
 arrival-arrived = Reçue le
 arrival-arrived-at = Date de réception (UTC)
 arrival-arrived-hint = Le délai légal court à partir de cette date. Si vous ne l'indiquez pas, c'est la réception du courriel par votre serveur qui compte, ou le moment présent.
-arrival-due = Réponse attendue le
 arrival-to-enter = Saisir l'injonction
 arrival-to-preserve = Conserver les données
 arrival-aim = Que demande l'autorité ?
@@ -314,11 +313,6 @@ case_mail-held-back = Les données sont retenues
 case_mail-restored-checked = J'ai vérifié ce dossier
 case_mail-restored = Ce dossier a été restauré à partir de la sauvegarde du { $time }, et tout ce qui a suivi manque. Cherchez dans la messagerie et le courrier une prolongation du secret, une correction ou un retrait, et vérifiez si la réponse a été envoyée. Aucun avis ni aucune réponse ne part avant la vérification du dossier.
 case_mail-to-case = Ouvrir le dossier
-case_mail-correspondence = Courriels
-case_mail-column-e-mail = Courriel
-case_mail-column-time = Date
-case_mail-column-state = État
-case_mail-column-since = Depuis
 case_mail-send-answer = Envoyer la réponse à { $address }
 case_mail-send = Envoyer par courriel
 case_mail-send-again = Renvoyer par courriel
@@ -357,6 +351,24 @@ case_mail-delivery-failed = Échec de l'envoi
 case_mail-delivery-sent = Envoyé
 case_mail-delivery-bounced = Non remis
 case_mail-delivery-confirmed = Réception confirmée
+
+## case_page
+
+case_page-received = Reçue
+case_page-arrived = Arrivée
+case_page-answered-meaning = La réponse à l'ensemble de l'injonction a été envoyée à l'autorité.
+case_page-also = À faire aussi :
+case_page-history = Historique
+case_page-more = Autres éléments du dossier
+case_page-order = Ce que dit l'injonction
+case_page-request = Pour les comités et les commandes, cette demande est
+case_page-enter-again = Modifier l'injonction ou la saisir de nouveau
+case_page-sign-later = Signer sur une page à part
+case_page-answer = La réponse
+case_page-open-and-send = Ouvrir les données et envoyer la réponse
+case_page-only-open = Ouvrir les données et lire d'abord la réponse
+case_page-by-hand = La télécharger ou l'envoyer autrement
+case_page-package = Ce fichier contient les données, une lettre et la liste de ses fichiers. Il est conservé jusqu'au { $until }.
 
 ## cases: The texts for finding cases, and for a case's summary, next steps and timeline.
 
@@ -444,7 +456,7 @@ cases-several-members = membres des comités ont
 cases-assessed = vérifié l'injonction automatiquement
 cases-released-its-share = remis sa part
 cases-released-by-other = remis leur part
-cases-how-to-open = Ouvrez-les sur cette page. La réponse est alors un fichier sous « Réponses ». Les données ne peuvent plus être ouvertes après le { $until }.
+cases-how-to-open = Les données ne s'ouvrent qu'une fois, et ne peuvent plus être ouvertes après le { $until }.
 cases-demand-phones = les numéros de téléphone
 cases-demand-addresses = les adresses IP
 cases-demand-both = les numéros de téléphone et les adresses IP
@@ -646,7 +658,6 @@ desk-parts = Rubriques de la console
 desk-tasks = À faire
 desk-panel = Collège des droits fondamentaux
 desk-orders = Saisir une injonction
-desk-answers = Réponses
 desk-task = Ce qu'il faut faire
 desk-contact = Coordonnées au registre
 desk-no-tasks = Il n'y a rien à faire.
@@ -661,7 +672,6 @@ desk-readable = Il lit les messages au format ETSI TS 103 120 (XML ou JSON), les
 desk-files = L'injonction et les pièces jointes
 desk-files-hint = Un courriel (.eml), un PDF, un scan ou un message ETSI, jusqu'à 32 Mo en tout. Les fichiers sont conservés dans un dossier, dont le délai court.
 desk-read = Lire les fichiers
-desk-other-file = Déposer un autre fichier
 desk-an-order = Une injonction
 desk-ready = Cette injonction peut être saisie
 desk-ready-hint = Elle est signée, et rien ne manque.
@@ -732,10 +742,9 @@ desk-stated = Votre déclaration est inscrite au journal
 desk-stated-hint = Cette page en montre les conséquences.
 desk-clear = Laisser la demande suivre son cours
 desk-panel-final = Vous ne pouvez décider qu'une seule fois : cette décision est définitive.
-desk-acts = Ce que vous pouvez faire
 desk-answer = Obtenir la réponse
 desk-answer-order = Autres fichiers (rarement nécessaires)
-desk-answer-hint = Les données ne s'ouvrent qu'une fois. Ajoutez le certificat de l'autorité si elle l'a envoyé après l'injonction.
+desk-answer-hint = Ajoutez le certificat de l'autorité si elle en a envoyé un après l'injonction.
 desk-open-answer = Ouvrir les données
 desk-find = Rechercher de qui il s'agit
 desk-find-hint = La personne qui a la clé du destinataire exécute cette commande, et vous remet le fichier obtenu. Déposez ici ce fichier avec l'injonction : vous pourrez alors la saisir au sujet de la personne trouvée.
@@ -756,7 +765,7 @@ desk-sent = Marquer comme envoyé
 desk-sent-hint = Le dossier reste dans « À faire », avec son échéance, jusqu'à ce que vous indiquiez que la réponse ou le refus a été envoyé à l'autorité.
 desk-answer-due = Répondre à l'autorité au plus tard le
 desk-send-answer = Envoyer la réponse
-desk-send-answer-hint = Téléchargez-la dans « Réponses », envoyez-la à l'autorité, puis marquez-la comme envoyée. Avec un service de courriel, la page du dossier complet le fait pour vous.
+desk-send-answer-hint = Téléchargez la réponse, envoyez-la à l'autorité, puis marquez-la comme envoyée.
 desk-enter-again = Saisir à nouveau l'injonction
 desk-enter-again-hint = Les membres des comités ont refusé la manière dont cette demande a été saisie, et non l'injonction : il n'y a rien à écrire à l'autorité. Corrigez ce qu'ils contestent, puis déposez à nouveau l'injonction.
 desk-done = Marquer comme fait
@@ -765,14 +774,9 @@ desk-replace-hint = Une nouvelle demande remplace celle-ci, et tout le monde dé
 desk-withdraw = Retirer la demande
 desk-withdraw-reason = Motif
 desk-withdraw-hint = Il figure au journal : ne nommez personne.
-desk-back-to-request = Retour à la demande
-desk-no-answers = Il n'y a pas de réponse ici pour le moment. Pour en obtenir une, ouvrez les données d'une demande : la rubrique « À faire » indique celles qui sont prêtes.
-desk-answers-hint = Chacune contient les données, une lettre et la liste de ses fichiers.
+desk-back-to-request = Retour au dossier
 desk-encrypted-to = Chiffrée pour le certificat de l'autorité :
 desk-has-escapes = Le PDF ne peut pas afficher certains caractères et indique leur point de code Unicode.
-desk-made-at = Établie
-desk-kept-until = Conservée jusqu'au
-desk-file = Fichier
 
 desk-counts = { $overdue ->
     [0] { $tasks ->
@@ -1202,24 +1206,23 @@ offences-unlicensed-assembly = rassemblement non autorisé
 
 ## order_case: The texts for the page that shows all requests of an order.
 
-order_case-title = Le dossier complet
+order_case-title = Ouvrir le dossier
 order_case-ready-title = Prêt pour la réponse
 order_case-ready-meaning = Chaque identifiant a son résultat. Une seule lettre répond à toute l'injonction.
 order_case-open-title = En cours de traitement
 order_case-open-meaning = Certaines parties ne sont pas terminées. Vous pouvez envoyer les autres dans une réponse partielle.
-order_case-only-a-part = Il s'agit d'une partie d'une injonction. La lettre qui répond à l'ensemble se trouve ici :
+order_case-only-a-part = Chaque fichier ZIP ne couvre qu'une partie de l'injonction. La réponse ci-dessus la couvre en entier.
 order_case-parts = Parties
 order_case-part = Partie
 order_case-search-in = Recherche en { $jurisdiction }
 order_case-records-in = Données en { $jurisdiction }
 order_case-targets = Ce que dira la lettre
 order_case-target = Identifiant
-order_case-result = Résultat
 order_case-opened = Résultat des données ouvertes
 order_case-not-entered = Certains identifiants ne sont couverts par aucune demande. Saisissez l'injonction pour eux, sinon la lettre dira qu'ils n'ont pas été recherchés.
 order_case-download = Télécharger la réponse
 order_case-download-partial = Télécharger une réponse partielle
-order_case-annex-iii = Si une partie d'une injonction européenne est refusée, l'autorité doit aussi recevoir le formulaire de l'annexe III. Une réponse par courriel le contient. Sinon, rédigez-le sur la page de cette partie.
+order_case-annex-iii = Si une partie d'une injonction européenne est refusée, l'autorité a aussi besoin du formulaire de l'annexe III. Une réponse envoyée par courriel le contient. Sinon, choisissez cette partie et rédigez-y le formulaire.
 
 ## page_errors: The texts of the error pages, which explain each error and how to recover from it.
 

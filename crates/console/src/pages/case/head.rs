@@ -56,7 +56,12 @@ impl Head {
     }
 }
 
-fn summary(language: Language, authority: &str, purpose: Purpose, order: &Order) -> String {
+pub(in crate::pages) fn summary(
+    language: Language,
+    authority: &str,
+    purpose: Purpose,
+    order: &Order,
+) -> String {
     let scope = &order.scope;
     let named: Vec<&str> = scope
         .subjects

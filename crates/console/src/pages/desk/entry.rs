@@ -16,7 +16,6 @@ use bailiwick_types::{Category, Digest, Jurisdiction, Timestamp};
 use futures::future::join_all;
 use serde_json::{Value, json};
 
-use super::arrival;
 use super::draft::OrderDraft;
 use super::fields::{Choice, Field, local};
 use super::found::{self, SearchResults, about_found, choices};
@@ -26,6 +25,7 @@ use super::order::reject_outdated;
 use super::over_cap::{self, CAP_FIELD, RaiseForm, cap_field};
 use super::plan::search_findings;
 use super::until;
+use super::{arrival, case_page};
 use crate::page_error::PageError;
 use crate::pages::case::facts::describe_selection;
 use crate::pages::standing::{Reader, RequestStatus};
@@ -308,8 +308,6 @@ struct EnteredPage {
     shell: Shell,
     requests: Vec<EntryResult>,
     raise: Option<RaiseForm>,
-    /// Whether the order now has a request, and so a case.
-    has_case: bool,
 }
 
 /// The result of entering an order in one jurisdiction.
@@ -350,7 +348,6 @@ pub(super) fn entered_page(
         shell: Shell::for_visit(visit, title),
         requests,
         raise: None,
-        has_case: false,
     })
 }
 
@@ -445,11 +442,14 @@ pub(crate) async fn enter(
         false if is_entered => again,
         false => visit.say(desk::NOT_READY),
     };
+    let raise = RaiseForm::new(visit.language, &given.0, &raisable);
+    if is_entered && raise.is_none() {
+        return Ok(case_page::after_entry(&visit, id, title, requests).await);
+    }
     Ok(page(&EnteredPage {
         shell: Shell::for_visit(&visit, title),
         requests,
-        has_case: is_entered && !draft.is_preservation(),
-        raise: RaiseForm::new(visit.language, &given.0, &raisable),
+        raise,
     }))
 }
 
@@ -515,7 +515,6 @@ async fn enter_in(
 fn success_result(visit: &Visit, detail: &RequestDetail, is_dropped: bool) -> EntryResult {
     let language = visit.language;
     let standing = RequestStatus::new(&Reader::new(visit, None), detail);
-    let state = &standing.state;
     let records = describe_selection(language, detail);
     let is_search = detail.purpose == Purpose::Search;
     let before = match detail.entered_by == visit.person {
@@ -538,10 +537,7 @@ fn success_result(visit: &Visit, detail: &RequestDetail, is_dropped: bool) -> En
         .records
         .as_ref()
         .map(|places| place_lines(visit.language, places));
-    let first = [
-        format!("{}: {records}", visit.say(case::FOUND)),
-        format!("{}: {}", state.name, state.meaning),
-    ];
+    let first = [format!("{}: {records}", visit.say(case::FOUND))];
     let link = format!("/requests/{}/{}", detail.jurisdiction, detail.id);
     EntryResult {
         is_new: before.is_none(),

@@ -3,9 +3,9 @@
 //!
 //! ```text
 //! /                          calls, letters, notifications; the rights panel's cases
-//! /orders                    upload an order's files; /orders/<id> shows the order, and enters it
-//! /requests/<state>/<id>     a request: what to do next, statements, the rights panel's decision, letters, the answer
-//! /packages                  answers to download
+//! /orders                    upload an order's files
+//! /orders/<id>               a case; /orders/<id>/case and /requests/<state>/<id> show the same page
+//! /packages/<id>             the opened records of a request
 //! ```
 //!
 //! Uploaded files are parsed in this process, which has no keys and never writes them to disk. The
@@ -15,6 +15,7 @@ mod arrival;
 mod assignment;
 mod authority_search;
 mod call_back;
+mod case_page;
 mod citation;
 mod draft;
 mod drop;
@@ -37,6 +38,7 @@ mod preservation;
 mod request;
 mod rules;
 mod said;
+mod sheet;
 mod signer;
 mod statement;
 mod tasks;
@@ -74,6 +76,7 @@ pub(crate) fn routes() -> Router<Arc<Console>> {
         .route("/", get(tasks::show))
         .route("/orders", get(drop::show).post(drop::read).layer(files))
         .route("/orders/{order}", get(order::show).post(order::fill_in))
+        .route("/orders/{order}/case", get(case_page::show))
         .route("/orders/{order}/order.json", get(order::take))
         .route(
             "/orders/{order}/authorities",
@@ -86,7 +89,8 @@ pub(crate) fn routes() -> Router<Arc<Console>> {
         .route("/orders/{order}/close", post(arrival::close))
         .merge(original::routes("/orders/{order}"))
         .merge(original::routes(&request("")))
-        .route(&request(""), get(request::show))
+        .route(&request(""), get(case_page::show_request))
+        .route(&request("/send"), post(case_page::open_and_send))
         .route(&request("/withdraw"), post(request::withdraw))
         .route(&request("/letter"), post(letter::write))
         .route("/letter.pdf", post(letter::download))

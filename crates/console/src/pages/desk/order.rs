@@ -1,11 +1,11 @@
-//! The page of an order that has not been entered yet. It shows the order's content, missing
-//! fields, the expected results of the rules, the jurisdictions with records, and whether it can be
-//! entered.
+//! The part of a case's page with the order's form. It shows the order's content, missing fields, the
+//! expected results of the rules, the jurisdictions with records, and whether it can be entered.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use askama::Template;
+use askama::filters::HtmlSafe;
 use axum::extract::RawQuery;
 use axum::http::StatusCode;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
@@ -21,21 +21,20 @@ use bailiwick_service::clock;
 use bailiwick_types::{Digest, Jurisdiction, Timestamp};
 
 use super::arrival;
-use super::assignment::{self, AssignmentForm};
 use super::authority_search::is_search;
+use super::case_page::{self, OrderHead};
 use super::draft::{AIM, DraftStatus, OrderDraft, ReplacedRequest, ZONE};
 use super::entry::{EntryForm, accounts_of};
-use super::fields::{Field, OrderForm, local};
+use super::fields::{Field, OrderForm};
 use super::found::{self, SearchResults};
 use super::merge::{self, Merged};
 use super::office::waiting::Wait;
 use super::plan;
 use super::rules::{self, RuleTrial};
 use super::said;
-use crate::moments;
 use crate::page_error::PageError;
-use crate::pages::case::facts::{Fact, Value, instant};
-use crate::pages::{Shell, page};
+use crate::pages::Shell;
+use crate::pages::case::facts::{Fact, instant};
 use crate::visit::{Fields, PathParameters, Visit};
 use crate::words::errors::{self, Explanation};
 use crate::words::reasons::LocalisedReason;
@@ -55,29 +54,18 @@ const ENTRY_IGNORED: &str = "ignored=entry";
 
 #[derive(Template)]
 #[template(path = "desk/order.html")]
-struct OrderPage {
+pub(super) struct OrderSection {
     shell: Shell,
-    headline: String,
+    pub(super) head: OrderHead,
     /// The heading and text that describe the next step for the order.
     ready: [&'static str; 2],
     /// Whether the policy's rules would refuse the order in its current form.
     would_fail: bool,
-    /// The time of arrival, the deadline for the answer, and the time left.
-    deadline: Option<(Value, Value, String)>,
-    /// The end of the order's validity, if that is before the deadline.
-    expires: Option<Value>,
-    /// The time of arrival as the value of a form field, if it can still be corrected.
-    received_at: Option<String>,
     /// Warnings that do not prevent entering the order.
     warnings: Vec<&'static str>,
-    /// The URL of the order's case, once it has a request.
-    whole_case: Option<String>,
-    assignment: Option<AssignmentForm>,
-    is_emergency: bool,
     can_preserve: bool,
     /// Whether the order's authority waits to be registered.
     is_waiting: bool,
-    has_original: bool,
     /// The reasons why the order cannot be entered yet.
     problems: Vec<Problem>,
     facts: Vec<Fact>,
@@ -92,6 +80,9 @@ struct OrderPage {
     is_to_sign: bool,
     entry: Option<EntryForm>,
 }
+
+/// The template has escaped every value.
+impl HtmlSafe for OrderSection {}
 
 /// A problem that must be fixed before the order can be entered.
 struct Problem {
@@ -184,17 +175,27 @@ pub(crate) async fn show(
     order_page(visit, id, &[], query.as_deref().unwrap_or_default()).await
 }
 
-/// Builds an order's page. `unsaved` has the fields that the clerk has just submitted in vain. With
-/// the query `only=accounts`, it offers to enter the accounts of an order that also names numbers or addresses.
 async fn order_page(
     visit: Visit,
     id: Digest,
     unsaved: &[(String, String)],
     query: &str,
 ) -> Result<Response, PageError> {
-    let draft = arrival::load(&visit, id).await?;
+    let section = Box::pin(section(&visit, id, unsaved, query)).await?;
+    Box::pin(case_page::with_order(&visit, id, section)).await
+}
+
+/// Builds an order's form. `unsaved` has the fields that the clerk has just submitted in vain. With
+/// the query `only=accounts`, it offers to enter the accounts of an order that also names numbers or addresses.
+pub(super) async fn section(
+    visit: &Visit,
+    id: Digest,
+    unsaved: &[(String, String)],
+    query: &str,
+) -> Result<OrderSection, PageError> {
+    let draft = arrival::load(visit, id).await?;
     let stand = draft.stand();
-    let (evidence, mut search) = evidence(&visit, &draft, &stand).await?;
+    let (evidence, mut search) = evidence(visit, &draft, &stand).await?;
     if query == "only=accounts"
         && matches!(&stand.order, Some(Ok((order, _))) if !accounts_of(&order.scope.subjects).is_empty())
     {
@@ -212,7 +213,7 @@ async fn order_page(
             ..problem(visit.say(words::arrival::CHOOSE_AUTHORITY))
         }]
     } else {
-        problems(&visit, &draft, &stand, &evidence)
+        problems(visit, &draft, &stand, &evidence)
     };
     let wait =
         Wait::of(&draft, &stand).filter(|wait| wait.is_known() || evidence != Evidence::Signature);
@@ -229,7 +230,7 @@ async fn order_page(
             ..problem(desk::changed_meanwhile(visit.language, label, value))
         }
     }));
-    let rules = rules::try_rules(&visit, &draft, &stand, !search.is_empty()).unwrap_or_else(
+    let rules = rules::try_rules(visit, &draft, &stand, !search.is_empty()).unwrap_or_else(
         |jurisdiction| {
             problems.push(problem(desk::no_policy(
                 visit.language,
@@ -241,7 +242,7 @@ async fn order_page(
     let people = if search.is_empty() || !problems.is_empty() {
         Vec::new()
     } else {
-        people(&visit, &draft, &search, &mut problems).await?
+        people(visit, &draft, &search, &mut problems).await?
     };
     let order = match &stand.order {
         Some(Ok((order, _))) if problems.is_empty() => Some(order),
@@ -251,25 +252,39 @@ async fn order_page(
     let can_preserve = draft.is_preservation() && (problems.is_empty() || stand.order.is_some());
     let preview = match order {
         _ if can_preserve => {
-            plan::preservation(&visit, (id, &draft), (&stand, order), &search, &people).await?
+            plan::preservation(visit, (id, &draft), (&stand, order), &search, &people).await?
         }
         Some(order) => {
-            let preview = plan::disclosure(&visit, (id, &draft), order, &search, &people).await?;
+            let preview = plan::disclosure(visit, (id, &draft), order, &search, &people).await?;
             problems.extend(obstacle(&preview.with_records));
             preview
         }
         None => plan::Preview::default(),
     };
     let (places, entry) = (preview.lines, preview.entry.filter(|_| problems.is_empty()));
-    let facts = said::facts(&visit, &draft, &stand);
+    let facts = said::facts(visit, &draft, &stand);
     let would_fail = rules
         .iter()
         .flat_map(|tried| &tried.objections)
         .any(|objection| objection.refuses);
     let is_entered = draft.arrival.iter().any(|it| it.entered_order.is_some());
-    let assignment = assignment::read(&visit, id).await?;
-    Ok(page(&OrderPage {
-        headline: headline(&visit, &draft, &stand),
+    let warnings = warnings(visit, &draft, &stand, query);
+    Ok(OrderSection {
+        head: OrderHead {
+            title: headline(visit, &draft, &stand),
+            arrival: draft.arrival.clone(),
+            is_emergency: stand.is_emergency(),
+            expires: order
+                .zip(draft.arrival.as_ref())
+                .filter(|(order, arrival)| order.valid_until < arrival.due.0)
+                .map(|(order, _)| instant(visit.language, order.valid_until)),
+            has_original: !draft.files.is_empty(),
+            is_changed: goes_on(&draft)
+                || differs_from_entered(&draft, &stand)
+                || draft.follows.is_some()
+                || !unsaved.is_empty()
+                || !query.is_empty(),
+        },
         ready: match evidence {
             _ if draft.is_preservation() => [
                 visit.say(words::arrival::PRESERVATION_READY),
@@ -287,29 +302,9 @@ async fn order_page(
             _ => [visit.say(desk::READY), visit.say(desk::READY_HINT)],
         },
         would_fail,
-        deadline: draft.arrival.as_ref().map(|arrival| {
-            let left = moments::time_left(visit.language, arrival.due.0, clock::now());
-            (
-                instant(visit.language, arrival.received_at.0),
-                instant(visit.language, arrival.due.0),
-                left,
-            )
-        }),
-        expires: order
-            .zip(draft.arrival.as_ref())
-            .filter(|(order, arrival)| order.valid_until < arrival.due.0)
-            .map(|(order, _)| instant(visit.language, order.valid_until)),
-        received_at: (draft.arrival.as_ref())
-            .filter(|_| !is_entered)
-            .map(|arrival| local(&arrival.received_at.0.to_string())),
-        warnings: warnings(&visit, &draft, &stand, query),
-        whole_case: (is_entered && !draft.is_preservation())
-            .then(|| visit.console.address(&format!("/orders/{id}/case"))),
-        assignment: assignment.map(|it| AssignmentForm::new(&visit, id, it)),
-        is_emergency: stand.is_emergency(),
+        warnings,
         can_preserve,
         is_waiting: wait.is_some() && !is_entered,
-        has_original: !draft.files.is_empty(),
         problems,
         facts,
         readings: stand
@@ -324,8 +319,21 @@ async fn order_page(
         seen: merge::fingerprints(&draft.typed),
         is_to_sign: matches!(&stand.order, Some(Ok(_))) && evidence == Evidence::Missing,
         entry,
-        shell: Shell::for_visit(&visit, visit.say(desk::AN_ORDER)),
-    }))
+        shell: Shell::for_visit(visit, visit.say(desk::AN_ORDER)),
+    })
+}
+
+/// Returns whether the order was changed after it was entered.
+fn differs_from_entered(draft: &OrderDraft, stand: &DraftStatus) -> bool {
+    let whole = stand.order.as_ref().and_then(|order| order.as_ref().ok());
+    (draft.arrival.as_ref())
+        .and_then(|arrival| arrival.entered_order)
+        .is_some_and(|entered| whole.is_none_or(|(_, json)| sha256(json.as_bytes()) != entered))
+}
+
+/// Returns whether the clerk is about to enter a further request, which will have any changes.
+fn goes_on(draft: &OrderDraft) -> bool {
+    draft.replaces.is_some() || !draft.found.is_empty() || draft.is_preservation()
 }
 
 /// Lists the clerk's input that had no effect, and dates that contradict each other.
@@ -337,18 +345,16 @@ fn warnings(
 ) -> Vec<&'static str> {
     let arrival = draft.arrival.as_ref();
     let whole = stand.order.as_ref().and_then(|order| order.as_ref().ok());
-    let differs = arrival
-        .and_then(|arrival| arrival.entered_order)
-        .is_some_and(|entered| whole.is_none_or(|(_, json)| sha256(json.as_bytes()) != entered));
     let is_early = arrival.zip(whole).is_some_and(|(arrival, (order, _))| {
         arrival.received_at.0.minute() < order.issued_at.minute()
     });
-    // The clerk is about to enter a further request, which will have the changes.
-    let goes_on = draft.replaces.is_some() || !draft.found.is_empty() || draft.is_preservation();
     [
         (query == TIME_IGNORED, team::TIME_NOT_SAVED),
         (query == ENTRY_IGNORED, team::ORDER_CHANGED),
-        (differs && !goes_on, team::DIFFERS_FROM_ENTERED),
+        (
+            differs_from_entered(draft, stand) && !goes_on(draft),
+            team::DIFFERS_FROM_ENTERED,
+        ),
         (is_early, team::ARRIVED_BEFORE_ISSUE),
     ]
     .into_iter()

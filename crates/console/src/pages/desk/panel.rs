@@ -11,7 +11,7 @@ use bailiwick_envelope::{Canonical, IdentityKey};
 use bailiwick_service::clock;
 use bailiwick_types::{RequestState, Slot};
 
-use super::request::incomplete;
+use super::case_page::incomplete;
 use super::signer::signer;
 use crate::page_error::PageError;
 use crate::pages::case::{Answers, Form, OpenInput, form};
@@ -86,7 +86,7 @@ pub(crate) async fn review(
     let seat = open_seat(&visit, &detail, &signer).ok_or(PageError::Expired)?;
     let (decision, text) = match answers.decided(false, 0)? {
         Ok(decided) => decided,
-        Err(open) => return incomplete(&visit, &of, detail, &signer, &open).await,
+        Err(open) => return incomplete(&visit, of, detail, &open).await,
     };
     let unsigned = PanelDecision {
         request: of.request,

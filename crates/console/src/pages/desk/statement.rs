@@ -4,7 +4,7 @@
 use axum::extract::multipart::{Multipart, MultipartRejection};
 use axum::response::Response;
 use bailiwick_answer::Language;
-use bailiwick_api::desk::{OrderPackage, RequestDetail, SignerDetail, TaskKind};
+use bailiwick_api::desk::{OfRequest, OrderPackage, RequestDetail, SignerDetail, TaskKind};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::case::{Awaited, Correction, PendingStep};
 use bailiwick_envelope::request::Purpose;
@@ -17,7 +17,7 @@ use bailiwick_types::RequestState;
 
 use super::upload::{UploadedForm, receive};
 use crate::page_error::PageError;
-use crate::pages::sign::{SigningPrompt, Statement, to_sign};
+use crate::pages::sign::{SignatureOffer, SigningPrompt, Statement, offer, to_sign};
 use crate::visit::{CasePath, Visit};
 use crate::words::desk;
 use crate::words::desk::facts::Fact;
@@ -126,15 +126,44 @@ pub(crate) async fn review(
     let contact = sent.fields.get("contact").map_or("", |typed| typed.trim());
     let detail: RequestDetail = visit.read(&of).await?;
     let what = parse_statement(fact, contact, &sent, &detail)?;
+    let (shown, statement) = describe(&visit, of, &detail, what, fact, contact);
+    Ok(to_sign(&visit, of, shown, statement))
+}
+
+/// Offers the statement that a request's order was typed correctly, for a signature on the case's page.
+pub(super) fn offer_transcription(
+    visit: &Visit,
+    of: OfRequest,
+    detail: &RequestDetail,
+) -> SignatureOffer {
+    let (shown, statement) = describe(
+        visit,
+        of,
+        detail,
+        Stated::Transcribed,
+        Fact::Transcribed,
+        "",
+    );
+    offer(visit, of, shown, statement)
+}
+
+/// Builds the visitor's statement of `what`, and the texts that describe it.
+fn describe(
+    visit: &Visit,
+    of: OfRequest,
+    detail: &RequestDetail,
+    what: Stated,
+    fact: Fact,
+    contact: &str,
+) -> (SigningPrompt, Statement) {
     let shown = SigningPrompt {
         title: visit.say(desk::SIGN_STATEMENT),
-        sentence: sentence(&visit, &detail, &what, fact, contact),
-        consequences: consequences(visit.language, fact, &detail),
+        sentence: sentence(visit, detail, &what, fact, contact),
+        consequences: consequences(visit.language, fact, detail),
         answers: String::new(),
     };
-    let by = visit.person.clone();
-    let unsigned = CaseStatement::unsigned(of.request, what, by, clock::now());
-    Ok(to_sign(&visit, of, shown, Statement::Case(unsigned)))
+    let unsigned = CaseStatement::unsigned(of.request, what, visit.person.clone(), clock::now());
+    (shown, Statement::Case(unsigned))
 }
 
 fn parse_statement(

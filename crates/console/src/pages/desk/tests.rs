@@ -12,7 +12,7 @@ use serde_json::json;
 use super::upload::DISCARDED;
 use crate::testing::desk::Desk;
 use crate::testing::{CASE, Page, World};
-use crate::words::{case, desk, queue};
+use crate::words::{case, case_page, desk, queue};
 
 const ORDER: &str = include_str!("../../../../../config/order.json");
 /// A European Production Order Certificate, as a clerk has typed it in from paper.
@@ -36,6 +36,10 @@ const SEARCHED: &str =
 /// The path of a request that the approvers refused because of how it was entered.
 const WRONGLY_ENTERED: &str =
     "/requests/DE/0606060606060606060606060606060606060606060606060606060606060606";
+
+/// The path of an emergency whose records have been opened.
+const OPENED: &str =
+    "/requests/DE/7777777777777777777777777777777777777777777777777777777777777777";
 
 /// Signs an order as its officer, and returns the file that the authority would send.
 pub(super) fn signed(order: &str) -> String {
@@ -401,7 +405,7 @@ async fn every_page_of_the_desk_is_small_and_in_every_language() {
             (paper.as_str(), language.of(desk::FILL_IN)),
             (REQUEST, language.of(desk::REPLACE_HINT)),
             (SEARCHED, language.of(desk::FOUND_FILES)),
-            ("/packages", language.of(desk::ANSWERS_HINT)),
+            (OPENED, language.of(case_page::BY_HAND)),
         ] {
             let page = world.get(path, &cookie).await;
             // Templates escape apostrophes.
@@ -441,7 +445,7 @@ async fn a_clerk_is_told_that_records_wait_to_be_opened() {
     assert_says(
         &page,
         &[
-            "<b>Open the records</b>",
+            r#"<h2 id="next">Open the records</h2>"#,
             "cannot be opened after 23 Dec 2099",
             "23 Jan 2027",
             secret,
@@ -504,7 +508,7 @@ async fn a_request_says_what_to_do_and_whom_to_call() {
     let page = world
         .drop(&format!("{REQUEST}/answer"), &[b""], &mila)
         .await;
-    assert_eq!(page.location(), "/packages");
+    assert_eq!(page.location(), REQUEST);
     let asked = desk.opened.lock().expect("unpoisoned").pop();
     assert!(asked.is_some_and(|asked| asked.order.is_none() && asked.accounts.is_none()));
     // The files are recognised in any sequence.
@@ -519,10 +523,7 @@ async fn a_request_says_what_to_do_and_whom_to_call() {
     assert_eq!(asked.accounts.as_deref(), Some(accounts));
     assert_eq!(asked.certificate.as_deref(), Some("3082ff"));
     let escapes = Language::English.of(desk::HAS_ESCAPES);
-    assert_says(
-        &world.get("/packages", &mila).await,
-        &["CN=Registry", escapes],
-    );
+    assert_says(&world.get(OPENED, &mila).await, &["CN=Registry", escapes]);
     let file = world
         .get(&REQUEST.replace("/requests/DE", "/packages"), &mila)
         .await;
@@ -602,9 +603,7 @@ async fn a_task_is_the_next_step_on_its_requests_page() {
                 .split("<tr>")
                 .any(|row| row.contains(&request) && row.contains(&format!(">{duty}</td>")));
             let page = world.get(&request, &mila).await.text;
-            let is_step = page
-                .split_once("class=\"next\"")
-                .is_some_and(|(_, own)| own.contains(&format!("<li><b>{duty}</b>")));
+            let is_step = page.contains(&format!("<h2 id=\"next\">{duty}</h2>"));
             assert_eq!(
                 (is_listed, is_step),
                 (is_clerk, is_clerk),

@@ -10,8 +10,6 @@ use crate::words::Text;
 pub(crate) const OF_CASES: [Text; 2] = [OF_CASES_TITLE, OF_CASES_MEANING];
 pub(crate) const OF_STRANGERS: [Text; 2] = [OF_STRANGERS_TITLE, OF_STRANGERS_MEANING];
 
-pub(crate) const COLUMNS: [Text; 4] = [COLUMN_E_MAIL, COLUMN_TIME, COLUMN_STATE, COLUMN_SINCE];
-
 pub(crate) fn item(kind: ItemKind) -> Text {
     match kind {
         ItemKind::Unknown => ITEM_UNKNOWN,

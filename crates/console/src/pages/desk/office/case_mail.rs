@@ -1,4 +1,4 @@
-//! Shows a case's e-mails on its page, and sends its answer. The console encrypts the answer, and
+//! Sends a case's answer by e-mail. The console encrypts the answer, and
 //! gives neither the desk nor the mail system the passphrase.
 //!
 //! # Security
@@ -23,11 +23,10 @@ use bailiwick_service::files::optional;
 use bailiwick_types::{Digest, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
-use super::mailbox::original;
 use super::order_case::{self, PART};
-use super::sheet::{Form, FormInput, Link, Part, Row, Sheet};
+use super::sheet::{Form, FormInput, Part, Sheet};
 use crate::page_error::PageError;
-use crate::pages::case::facts::{Value, fact, instant};
+use crate::pages::case::facts::fact;
 use crate::pages::cases::case_number;
 use crate::visit::{Fields, PathParameters, Visit, parse_field};
 use crate::words::office::mail as w;
@@ -64,7 +63,10 @@ fn certificate(file: Option<&[u8]>) -> Option<AuthorityCertificate> {
 }
 
 /// Reads a case's correspondence. Returns `None` if the desk has no mail service.
-pub(super) async fn read(visit: &Visit, case: &OrderCase) -> Result<Option<CaseMail>, PageError> {
+pub(in crate::pages::desk) async fn read(
+    visit: &Visit,
+    case: &OrderCase,
+) -> Result<Option<CaseMail>, PageError> {
     match visit.get(&path_of_case(visit, case)?).await {
         Err(PageError::NotFound) => Ok(None),
         read => read.map(Some),
@@ -72,7 +74,7 @@ pub(super) async fn read(visit: &Visit, case: &OrderCase) -> Result<Option<CaseM
 }
 
 /// Adds the form that sends the answer. `ready` has the hidden fields for the parts that it answers.
-pub(super) fn add_form(
+pub(in crate::pages::desk) fn add_form(
     visit: &Visit,
     sheet: &mut Sheet,
     case: &OrderCase,
@@ -85,7 +87,7 @@ pub(super) fn add_form(
     let Some(address) = &mail.address else {
         return sheet.text(visit.say(w::NO_ADDRESS));
     };
-    sheet.subheading(w::send_answer(visit.language, address));
+    sheet.add(Part::Strong(w::send_answer(visit.language, address)));
     let file = certificate_file(visit, case);
     match certificate(file.as_deref()) {
         Some(usable) => sheet.text(w::for_certificate(visit.language, &usable.subject)),
@@ -111,46 +113,6 @@ pub(super) fn add_form(
         form.buttons[0].colour = "";
     }
     sheet.add(Part::Form(form));
-}
-
-/// Adds the table of a case's e-mails, oldest first.
-pub(super) fn add_table(visit: &Visit, sheet: &mut Sheet, mail: &CaseMail) {
-    let language = visit.language;
-    let words = |text: Text| Value::from(visit.say(text).to_owned());
-    let sent = mail.sent.iter().map(|sent| {
-        let by = sent.by.as_ref().map(|by| format!(" ({by})"));
-        let name = w::sent(language, sent.kind, &sent.to);
-        let row = Row {
-            first: Link::plain(name + &by.unwrap_or_default()),
-            values: vec![
-                instant(language, sent.at),
-                words(w::delivery(sent.delivery)),
-                instant(language, sent.changed_at),
-            ],
-        };
-        (sent.at, row)
-    });
-    let replies = mail.replies.iter().map(|reply| {
-        let row = Row {
-            first: Link {
-                url: original(visit, reply),
-                text: reply.title.clone(),
-            },
-            values: vec![
-                instant(language, reply.at),
-                words(w::item(reply.kind)),
-                Value::from(String::new()),
-            ],
-        };
-        (reply.at, row)
-    });
-    let mut rows: Vec<_> = sent.chain(replies).collect();
-    rows.sort_by_key(|(at, _)| at.seconds());
-    if !rows.is_empty() {
-        sheet.subheading(visit.say(w::CORRESPONDENCE));
-        let rows = rows.into_iter().map(|(_, row)| row).collect();
-        sheet.table(visit, &w::COLUMNS, rows);
-    }
 }
 
 /// Fetches the answer's letter, its signed list of files, the records of each opened request, and the forms
@@ -217,7 +179,7 @@ async fn files(
 }
 
 /// `POST /orders/{order}/mail`: encrypts the answer, and has the desk send it.
-pub(super) async fn send(
+pub(in crate::pages::desk) async fn send(
     visit: Visit,
     PathParameters(id): PathParameters<Digest>,
     Fields(form): Fields<Vec<(String, String)>>,

@@ -58,7 +58,7 @@ struct Row {
 }
 
 /// Returns the URL at which an e-mail is shown as it was sent.
-pub(super) fn original(visit: &Visit, item: &MailItem) -> String {
+pub(in crate::pages::desk) fn original(visit: &Visit, item: &MailItem) -> String {
     (visit.console).address(&format!("/orders/{}/original", item.arrival))
 }
 
@@ -130,7 +130,7 @@ pub(super) async fn sort(
 
 /// Adds the reasons for which a request's records are held back, each with its remedy. Returns
 /// whether there is any.
-pub(super) async fn add_obstacles(
+pub(in crate::pages::desk) async fn add_obstacles(
     visit: &Visit,
     sheet: &mut Sheet,
     of: &OfRequest,

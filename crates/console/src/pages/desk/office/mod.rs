@@ -4,7 +4,7 @@
 //! /holds                        holds; /holds/<state>/<id> shows one. Reviewers have these pages too.
 //! /authorities                  the registers; /register/<state> proposes an entry, /changes/<state>/<id> confirms it
 //! /erasure                      a user's request for erasure, and the letter to the user
-//! /orders/<id>/case             all requests of an order; /orders/<id>/answer is the one letter that answers it
+//! /orders/<id>/answer           the one letter that answers an order
 //! /orders/<id>/notice           the notice to the users, and extensions of the order's secrecy
 //! /orders/<id>/waiting          a hold and a letter, while an order's authority waits to be registered
 //! /orders/<id>/confirmation     the letter that tells an authority what is preserved
@@ -22,13 +22,12 @@ mod erasure;
 pub(super) mod holds;
 pub(super) mod mailbox;
 mod moderation;
-mod order_case;
+pub(super) mod order_case;
 mod register;
 pub(crate) mod reminders;
 mod report;
 mod restored;
 mod search;
-mod sheet;
 mod signing;
 mod user_notice;
 pub(super) mod waiting;
@@ -45,6 +44,7 @@ use axum::routing::{get, post};
 
 pub(crate) use signing::OfficeTickets;
 
+use super::sheet;
 use super::upload::DISCARDED;
 use crate::Console;
 
@@ -82,7 +82,6 @@ pub(super) fn routes() -> Router<Arc<Console>> {
         .route(&format!("{CHANGE}/decide"), post(signing::decide))
         .route("/erasure", get(erasure::show).post(erasure::review))
         .route("/erasure/decide", post(signing::decide))
-        .route("/orders/{order}/case", get(order_case::show))
         .route("/orders/{order}/answer", get(order_case::download))
         .route("/orders/{order}/sent", post(order_case::mark_sent))
         .route(

@@ -2,6 +2,7 @@
 //! GOV.UK Design System: a page with errors starts with a summary that links to each wrong field.
 
 use askama::Template;
+use askama::filters::HtmlSafe;
 use axum::http::StatusCode;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse, Response};
@@ -32,6 +33,17 @@ pub(super) struct Sheet {
     parts: Vec<Part>,
 }
 
+/// The parts of a [`Sheet`] without a page around them, for another page to show.
+#[derive(Template)]
+#[template(path = "desk/sheet_parts.html")]
+pub(super) struct SheetParts {
+    shell: Shell,
+    parts: Vec<Part>,
+}
+
+/// The template has escaped every value.
+impl HtmlSafe for SheetParts {}
+
 /// One part of a [`Sheet`].
 pub(super) enum Part {
     State {
@@ -41,11 +53,15 @@ pub(super) enum Part {
     },
     Heading(String),
     Text(String),
+    /// A text in bold type.
+    Strong(String),
     /// A text that stands out.
     Note(String),
     Facts(Vec<Fact>),
     /// Links that look like buttons.
     Links(Vec<Link>),
+    /// Links to a file, and to its translations.
+    Downloads(Vec<Link>),
     Table(Table),
     Form(Form),
     /// The button that asks for a passkey's signature.
@@ -177,6 +193,21 @@ impl Sheet {
     pub(super) fn table(&mut self, visit: &Visit, columns: &[Text], rows: Vec<Row>) {
         let columns = columns.iter().map(|column| visit.say(*column)).collect();
         self.add(Part::Table(Table { columns, rows }));
+    }
+
+    /// Returns the last part, if that is a form.
+    pub(super) fn last_form(&mut self) -> Option<&mut Form> {
+        match self.parts.last_mut()? {
+            Part::Form(form) => Some(form),
+            _ => None,
+        }
+    }
+
+    pub(super) fn into_parts(self) -> SheetParts {
+        SheetParts {
+            shell: self.shell,
+            parts: self.parts,
+        }
     }
 
     /// Renders the page, with status 422 if one of its forms has an error.

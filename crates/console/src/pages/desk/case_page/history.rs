@@ -1,0 +1,123 @@
+//! Merges the timelines of a case's requests and its e-mails into one history, oldest first.
+
+use bailiwick_api::desk::{OfRequest, RequestDetail};
+use bailiwick_casework::mail::CaseMail;
+use bailiwick_service::clock;
+use bailiwick_types::Timestamp;
+use futures::future::join_all;
+
+use super::OrderHead;
+use super::part::as_case;
+use super::parts::part_name;
+use crate::moments;
+use crate::pages::case::facts::{Value, instant};
+use crate::pages::case::timeline::timeline;
+use crate::pages::desk::office::mailbox::original;
+use crate::visit::Visit;
+use crate::words::cases;
+use crate::words::office::mail as w;
+
+/// One entry of a case's history.
+pub(super) struct Entry {
+    /// The person or body that acted, or empty if the sentence has its own subject.
+    pub(super) who: String,
+    pub(super) what: String,
+    pub(super) link: Option<String>,
+    pub(super) note: Option<String>,
+    /// The name of the part, in a case that has several.
+    pub(super) part: Option<String>,
+    pub(super) colour: &'static str,
+    pub(super) time: Value,
+    at: Timestamp,
+}
+
+impl Entry {
+    fn new(visit: &Visit, at: Timestamp, what: String) -> Self {
+        Self {
+            who: String::new(),
+            what,
+            link: None,
+            note: None,
+            part: None,
+            colour: "",
+            time: instant(visit.language, at),
+            at,
+        }
+    }
+}
+
+/// Returns the history of an order that has not been entered.
+pub(super) fn of_arrival(visit: &Visit, order: &OrderHead) -> Vec<Entry> {
+    let what = || visit.say(cases::ARRIVED).to_owned();
+    (order.arrival.iter())
+        .map(|arrival| Entry::new(visit, arrival.received_at.0, what()))
+        .collect()
+}
+
+/// Reads the history of a case with these requests.
+pub(super) async fn of_case(
+    visit: &Visit,
+    requests: &[RequestDetail],
+    mail: Option<&CaseMail>,
+) -> Vec<Entry> {
+    let reads: Vec<_> = requests
+        .iter()
+        .map(|detail| of_request(visit, detail, requests.len() > 1))
+        .collect();
+    let mut entries: Vec<Entry> = Vec::new();
+    for entry in join_all(reads).await.into_iter().flatten() {
+        // The order's arrival is in the timeline of each part.
+        let is_same = |known: &&mut Entry| {
+            (known.at, &known.who, &known.what) == (entry.at, &entry.who, &entry.what)
+                && known.part != entry.part
+        };
+        match entries.iter_mut().find(is_same) {
+            Some(known) => known.part = None,
+            None => entries.push(entry),
+        }
+    }
+    entries.extend(mail.into_iter().flat_map(|mail| mail_entries(visit, mail)));
+    entries.sort_by_key(|entry| entry.at);
+    entries
+}
+
+async fn of_request(visit: &Visit, detail: &RequestDetail, has_siblings: bool) -> Vec<Entry> {
+    let of = OfRequest {
+        jurisdiction: detail.jurisdiction,
+        request: detail.id,
+    };
+    let events = timeline(visit, &of, &as_case(detail.clone())).await;
+    let entries = events.into_iter().rev().map(|event| {
+        let at = Timestamp::parse_rfc3339(&event.at.instant).unwrap_or_else(|_| clock::now());
+        Entry {
+            who: event.who,
+            note: event.note,
+            part: has_siblings.then(|| part_name(visit, detail)),
+            colour: event.colour,
+            ..Entry::new(visit, at, event.what)
+        }
+    });
+    entries.collect()
+}
+
+fn mail_entries(visit: &Visit, mail: &CaseMail) -> Vec<Entry> {
+    let language = visit.language;
+    let sent = mail.sent.iter().map(|sent| {
+        let by = sent.by.as_ref().map(|by| format!(" ({by})"));
+        let what = w::sent(language, sent.kind, &sent.to) + &by.unwrap_or_default();
+        let delivery = visit.say(w::delivery(sent.delivery));
+        Entry {
+            note: Some(format!(
+                "{delivery}, {}",
+                moments::at(language, sent.changed_at)
+            )),
+            ..Entry::new(visit, sent.at, what)
+        }
+    });
+    let replies = mail.replies.iter().map(|reply| Entry {
+        link: Some(original(visit, reply)),
+        note: Some(visit.say(w::item(reply.kind)).to_owned()),
+        ..Entry::new(visit, reply.at, reply.title.clone())
+    });
+    sent.chain(replies).collect()
+}

@@ -1,0 +1,265 @@
+//! The one page of a case at an intake desk. It shows the state, then the one thing to do next, then
+//! the history in order of time. Everything else is folded away.
+//!
+//! ```text
+//! /orders/<id>              the case, with the order's form until the order is entered
+//! /orders/<id>/case         the case, with the forms of its most urgent part
+//! /requests/<state>/<id>    the case, with the forms of that part
+//! ```
+//!
+//! A *part* is one request of the case. A request that was entered on the command line is a case
+//! with one part. Members of the rights panel see only the part that is before them.
+
+mod answer;
+mod head;
+mod history;
+mod part;
+mod parts;
+mod steps;
+
+use std::time::{Duration, Instant};
+
+use askama::Template;
+use axum::http::StatusCode;
+use axum::response::{IntoResponse, Response};
+use bailiwick_api::desk::{OfRequest, RequestDetail};
+use bailiwick_types::{Digest, RequestState};
+
+pub(super) use answer::open_and_send;
+pub(super) use head::OrderHead;
+
+use super::assignment::{self, AssignmentForm};
+use super::entry::{EntryResult, entered_page};
+use super::office::{mailbox, order_case};
+use super::order::{self, OrderSection};
+use super::request::kept_order;
+use super::sheet::{Sheet, SheetParts};
+use crate::page_error::PageError;
+use crate::pages::case::OpenInput;
+use crate::pages::{Shell, page};
+use crate::visit::{CasePath, PathParameters, Visit};
+use crate::words::{self, case, cases};
+use answer::Answer;
+use head::CaseHead;
+use history::Entry;
+use part::{PartView, ShownRequest};
+use parts::{PartRow, WholeCase};
+
+/// How long the page after entering an order waits for the approvers' automatic check, which
+/// decides the clerk's next step.
+const CHECK_WAIT: Duration = Duration::from_secs(5);
+const CHECK_INTERVAL: Duration = Duration::from_millis(250);
+
+#[derive(Template)]
+#[template(path = "desk/case.html")]
+struct CasePage {
+    /// Its `here` is the URL of the part whose forms are shown, or else of the order.
+    shell: Shell,
+    head: CaseHead,
+    entered: Option<Entered>,
+    /// The reasons for which the case is held back, each with its remedy.
+    alerts: SheetParts,
+    assignment: Option<AssignmentForm>,
+    /// The order's form. It is the next step if there is no `part`, and is folded away otherwise.
+    order: Option<OrderSection>,
+    part: Option<PartView>,
+    /// The table of parts, unless the page shows the only one.
+    parts: Vec<PartRow>,
+    /// The answer, if sending it is not the next step.
+    answer: Option<Answer>,
+    history: Vec<Entry>,
+    has_original: bool,
+}
+
+/// What became of an order that the visitor has just entered.
+struct Entered {
+    title: &'static str,
+    results: Vec<EntryResult>,
+}
+
+/// `GET /orders/{order}/case`: shows a case.
+pub(super) async fn show(
+    visit: Visit,
+    PathParameters(id): PathParameters<Digest>,
+) -> Result<Response, PageError> {
+    let shown = match WholeCase::read(&visit, id).await? {
+        Some(whole) => Box::pin(at_next_part(&visit, whole)).await?,
+        None => {
+            let section = Box::pin(order::section(&visit, id, &[], "")).await?;
+            Box::pin(at_order(&visit, id, section, None)).await?
+        }
+    };
+    Ok(page(&shown))
+}
+
+/// `GET /requests/{jurisdiction}/{request}`: shows the case of a request.
+pub(super) async fn show_request(
+    visit: Visit,
+    CasePath(of): CasePath,
+) -> Result<Response, PageError> {
+    let detail = visit.read(&of).await?;
+    Ok(page(
+        &Box::pin(at_part(&visit, of, detail, None, None)).await?,
+    ))
+}
+
+/// Shows the case again, with the input marked that a panel member has yet to give.
+pub(super) async fn incomplete(
+    visit: &Visit,
+    of: OfRequest,
+    detail: RequestDetail,
+    open: &OpenInput,
+) -> Result<Response, PageError> {
+    let shown = page(&Box::pin(at_part(visit, of, detail, None, Some(open))).await?);
+    Ok((StatusCode::UNPROCESSABLE_ENTITY, shown).into_response())
+}
+
+/// Shows the case of the arrival `id` with its order's form.
+pub(super) async fn with_order(
+    visit: &Visit,
+    id: Digest,
+    section: OrderSection,
+) -> Result<Response, PageError> {
+    let whole = match WholeCase::read(visit, id).await {
+        // The order can be read and typed while a jurisdiction's vaults are away.
+        Err(PageError::Away | PageError::Refused { .. }) => None,
+        whole => whole?,
+    };
+    let shown = match whole {
+        Some(whole) if !section.head.is_changed && !whole.needs_entry() => CasePage {
+            order: Some(section),
+            ..Box::pin(at_next_part(visit, whole)).await?
+        },
+        whole => Box::pin(at_order(visit, id, section, whole)).await?,
+    };
+    Ok(page(&shown))
+}
+
+/// Shows the case after its order was entered. If the case cannot be read, it shows only the results.
+pub(super) async fn after_entry(
+    visit: &Visit,
+    id: Digest,
+    title: &'static str,
+    results: Vec<EntryResult>,
+) -> Response {
+    match Box::pin(after_check(visit, id)).await {
+        Ok(shown) => page(&CasePage {
+            entered: Some(Entered { title, results }),
+            ..shown
+        }),
+        Err(_) => entered_page(visit, title, results),
+    }
+}
+
+async fn after_check(visit: &Visit, id: Digest) -> Result<CasePage, PageError> {
+    let end = Instant::now() + CHECK_WAIT;
+    loop {
+        let whole = WholeCase::read(visit, id)
+            .await?
+            .ok_or(PageError::NotFound)?;
+        let mut requests = whole.case.requests.iter();
+        if Instant::now() >= end || requests.all(|detail| detail.state != RequestState::Triage) {
+            return at_next_part(visit, whole).await;
+        }
+        tokio::time::sleep(CHECK_INTERVAL).await;
+    }
+}
+
+/// Builds the page on which the next step is to type or enter the order.
+async fn at_order(
+    visit: &Visit,
+    id: Digest,
+    section: OrderSection,
+    whole: Option<WholeCase>,
+) -> Result<CasePage, PageError> {
+    let mut alerts = Sheet::new(visit, case::TITLE);
+    let assignment = assignment::read(visit, id).await?;
+    let mut history = history::of_arrival(visit, &section.head);
+    if let Some(whole) = &whole {
+        mailbox::add_obstacles(visit, &mut alerts, &whole.next_part()?).await?;
+        history = history::of_case(visit, &whole.case.requests, whole.mail.as_ref()).await;
+    }
+    Ok(CasePage {
+        shell: Shell::in_section(visit, visit.say(case::TITLE), "/cases"),
+        head: CaseHead::of_order(visit, id, &section.head, whole.as_ref()),
+        entered: None,
+        alerts: alerts.into_parts(),
+        assignment: assignment.map(|assignment| AssignmentForm::new(visit, id, assignment)),
+        part: None,
+        parts: whole.map_or_else(Vec::new, |whole| whole.rows),
+        answer: None,
+        history,
+        has_original: section.head.has_original,
+        order: Some(section),
+    })
+}
+
+async fn at_next_part(visit: &Visit, whole: WholeCase) -> Result<CasePage, PageError> {
+    let of = whole.next_part()?;
+    let detail = visit.read(&of).await?;
+    Box::pin(at_part(visit, of, detail, Some(whole), None)).await
+}
+
+/// Builds the page with the forms of one part. `whole` is its case, if that has been read already.
+async fn at_part(
+    visit: &Visit,
+    of: OfRequest,
+    detail: RequestDetail,
+    mut whole: Option<WholeCase>,
+    open: Option<&OpenInput>,
+) -> Result<CasePage, PageError> {
+    let kept = kept_order(visit, &of).await?;
+    let own_arrival = (kept.as_ref().map(|kept| kept.arrival)).filter(|_| visit.is_clerk());
+    let mut alerts = Sheet::new(visit, case::TITLE);
+    let mut is_held_back = false;
+    let mut assignment = None;
+    if let Some(id) = own_arrival {
+        is_held_back = mailbox::add_obstacles(visit, &mut alerts, &of).await?;
+        assignment = assignment::read(visit, id).await?;
+        if whole.is_none() {
+            // Work on this part can go on while another part's vaults are away.
+            whole = WholeCase::read(visit, id).await.unwrap_or_else(|_| {
+                alerts.note(visit.say(cases::INCOMPLETE_LOOK));
+                None
+            });
+        }
+    } else if (kept.iter()).any(|kept| kept.has_unread_mail == Some(true)) {
+        alerts.note(visit.say(words::office::mail::UNREAD));
+    }
+    let assignee = assignment
+        .as_ref()
+        .and_then(|taken| taken.assignee.as_ref());
+    let request = ShownRequest::read(visit, of, detail, kept, assignee).await?;
+    let requests = match &whole {
+        Some(whole) if whole.has(of.request) => whole.case.requests.clone(),
+        Some(whole) => [vec![request.detail().clone()], whole.case.requests.clone()].concat(),
+        None => vec![request.detail().clone()],
+    };
+    let mail = whole.as_ref().and_then(|whole| whole.mail.as_ref());
+    let history = history::of_case(visit, &requests, mail).await;
+    let head = CaseHead::of_part(visit, &request, whole.as_ref());
+    let mut answer = Answer::read(visit, &requests, whole.as_ref()).await;
+    let has_original = request.has_original();
+    let mut part = PartView::new(visit, request, whole.as_ref(), open).await;
+    part.add_answer(visit, &of, &mut answer);
+    if let Some(whole) = whole.as_ref().filter(|_| !is_held_back) {
+        part.offer_sending(visit, &of, whole);
+    }
+    Ok(CasePage {
+        shell: Shell {
+            here: visit.case_link(of.jurisdiction, of.request),
+            ..Shell::in_section(visit, visit.say(case::TITLE), "/cases")
+        },
+        head,
+        entered: None,
+        alerts: alerts.into_parts(),
+        assignment: (own_arrival.zip(assignment))
+            .map(|(id, assignment)| AssignmentForm::new(visit, id, assignment)),
+        order: None,
+        part: Some(part),
+        parts: (whole.filter(|_| requests.len() > 1)).map_or_else(Vec::new, |whole| whole.rows),
+        answer,
+        history,
+        has_original,
+    })
+}

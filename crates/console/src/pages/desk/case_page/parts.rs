@@ -1,0 +1,213 @@
+//! Reads all parts of a case, and works out which of them one letter can answer.
+
+use axum::http::StatusCode;
+use bailiwick_answer::order::{Outcome, Outline, Status, outcomes};
+use bailiwick_api::cases::OrderCase;
+use bailiwick_api::desk::{OfRequest, RequestDetail, TaskKind};
+use bailiwick_casework::mail::CaseMail;
+use bailiwick_envelope::request::Purpose;
+use bailiwick_types::{Digest, RequestId, RequestState};
+
+use super::order_case;
+use super::steps::can_take;
+use crate::page_error::PageError;
+use crate::pages::desk::assignment;
+use crate::pages::desk::office::case_mail;
+use crate::pages::standing::{Deadline, Duty, Reader, RequestStatus};
+use crate::visit::Visit;
+use crate::words::codes::State;
+use crate::words::office::order_case as w;
+use crate::words::{arrival, case_page, cases, desk};
+
+/// All requests of an order that the desk keeps.
+pub(super) struct WholeCase {
+    pub(super) id: Digest,
+    pub(super) case: OrderCase,
+    pub(super) outline: Outline,
+    /// The correspondence, if the desk has a mail service.
+    pub(super) mail: Option<CaseMail>,
+    /// One row for each request.
+    pub(super) rows: Vec<PartRow>,
+}
+
+/// One part of a case, with its state and its next step.
+pub(super) struct PartRow {
+    pub(super) of: OfRequest,
+    pub(super) link: String,
+    pub(super) name: String,
+    pub(super) state: State,
+    pub(super) task: &'static str,
+    pub(super) in_charge: String,
+    /// Whether all that remains to be done is to send the letter.
+    pub(super) is_ready: bool,
+    /// Whether the visitor can do something other than send the letter.
+    pub(super) has_work: bool,
+    due: Option<Deadline>,
+}
+
+/// Returns the name by which a case's page calls one of its requests.
+pub(super) fn part_name(visit: &Visit, detail: &RequestDetail) -> String {
+    let name = match detail.purpose {
+        Purpose::Search => w::search_in,
+        _ => w::records_in,
+    };
+    name(visit.language, detail.jurisdiction.as_str())
+}
+
+/// Returns whether the letter would give some target this outcome.
+pub(super) fn has_outcome(outline: &Outline, wanted: &Outcome) -> bool {
+    outcomes(outline, &[])
+        .iter()
+        .flatten()
+        .any(|outcome| outcome == wanted)
+}
+
+impl WholeCase {
+    /// Reads the case of an arrival. Returns `None` if its order has not been entered, or has a part
+    /// that the visitor may not see.
+    pub(super) async fn read(visit: &Visit, id: Digest) -> Result<Option<Self>, PageError> {
+        let (case, outline) = match order_case::read(visit, id, None).await {
+            Err(PageError::NotFound) => return Ok(None),
+            Err(PageError::Refused { status, .. }) if status == StatusCode::FORBIDDEN => {
+                return Ok(None);
+            }
+            read => read?,
+        };
+        let assignment = assignment::read(visit, id).await?;
+        let assignee = assignment.and_then(|taken| taken.assignee);
+        let reader = Reader::new(visit, None);
+        let mut rows = Vec::new();
+        for detail in &case.requests {
+            let mut status = RequestStatus::new(&reader, detail);
+            assignment::assign_steps(&mut status, assignee.as_ref());
+            rows.push(row(visit, &outline, detail, &status));
+        }
+        Ok(Some(Self {
+            id,
+            rows,
+            mail: case_mail::read(visit, &case).await?,
+            case,
+            outline,
+        }))
+    }
+
+    pub(super) fn has(&self, request: RequestId) -> bool {
+        self.rows.iter().any(|row| row.of.request == request)
+    }
+
+    /// Returns whether the case has a further part, other than one that was withdrawn or replaced.
+    pub(super) fn has_other_than(&self, request: RequestId) -> bool {
+        let mut requests = self.case.requests.iter();
+        requests.any(|other| other.id != request && other.state != RequestState::Withdrawn)
+    }
+
+    /// Returns whether every request was withdrawn or wrongly entered, so that only a new one can
+    /// answer the order.
+    pub(super) fn needs_entry(&self) -> bool {
+        self.case.requests.iter().all(|detail| {
+            detail.state == RequestState::Withdrawn || detail.wrongly_entered == Some(true)
+        })
+    }
+
+    pub(super) fn is_partial(&self) -> bool {
+        has_outcome(&self.outline, &Outcome::Open)
+    }
+
+    /// Returns whether any part has been answered.
+    pub(super) fn has_sent(&self) -> bool {
+        let mut requests = self.case.requests.iter();
+        requests.any(|detail| detail.unsent == Some(false))
+    }
+
+    /// Returns the part whose forms the page shows: one with work for the visitor, or else one that
+    /// is still under way, or else one that waits for the letter, or else the latest.
+    pub(super) fn next_part(&self) -> Result<OfRequest, PageError> {
+        let rows = || self.rows.iter();
+        rows()
+            .find(|row| row.has_work)
+            .or_else(|| rows().find(|row| row.due.is_some() && !row.is_ready))
+            .or_else(|| rows().find(|row| row.is_ready))
+            .or(self.rows.last())
+            .map(|row| row.of)
+            .ok_or(PageError::NotFound)
+    }
+
+    /// Returns the earliest deadline of a part for which the authority still waits.
+    pub(super) fn due(&self) -> Option<Deadline> {
+        let deadlines = self.rows.iter().filter_map(|row| row.due.as_ref());
+        deadlines.min_by_key(|due| due.instant).cloned()
+    }
+
+    pub(super) fn state(&self, visit: &Visit) -> State {
+        let is_due = (self.case.requests.iter()).any(|detail| detail.unsent == Some(true));
+        let ([name, meaning], colour) = if self.is_partial() {
+            (w::OPEN, "open")
+        } else if self.has_sent() && !is_due {
+            ([cases::ANSWER_SENT, case_page::ANSWERED_MEANING], "yes")
+        } else {
+            (w::READY, "yes")
+        };
+        State {
+            name: visit.say(name),
+            meaning: visit.say(meaning),
+            colour,
+        }
+    }
+}
+
+fn row(
+    visit: &Visit,
+    outline: &Outline,
+    detail: &RequestDetail,
+    status: &RequestStatus,
+) -> PartRow {
+    let is_uncompared = awaits_comparison(outline, detail) && has_outcome(outline, &Outcome::Open);
+    let is_ready = !is_uncompared && awaits_letter(outline, detail, status);
+    let comparison = status.steps.iter().find(|step| step.duty == Duty::Compare);
+    let own = (status.steps.iter()).find(|step| can_take(visit, detail, step));
+    let step = comparison.or(own).or(status.steps.first());
+    PartRow {
+        of: OfRequest {
+            jurisdiction: detail.jurisdiction,
+            request: detail.id,
+        },
+        link: visit.case_link(detail.jurisdiction, detail.id),
+        name: part_name(visit, detail),
+        state: status.state,
+        task: if is_uncompared {
+            visit.say(arrival::COMPARE)
+        } else if is_ready {
+            visit.say(desk::SEND_ANSWER)
+        } else {
+            step.map_or("", |step| step.name)
+        },
+        in_charge: step.map(|step| step.in_charge.clone()).unwrap_or_default(),
+        is_ready,
+        has_work: !is_ready && own.is_some_and(|step| !step.duty.is_reply()),
+        due: status.due.clone(),
+    }
+}
+
+/// Returns whether all that remains to be done for a request is to send the letter.
+fn awaits_letter(outline: &Outline, detail: &RequestDetail, status: &RequestStatus) -> bool {
+    let names_nobody = outline.parts.iter().any(|part| {
+        part.request == detail.id
+            && matches!(&part.status, Status::Searched(report) if !report.matches.values().any(|found| found.names_somebody()))
+    });
+    // A request without records has ended, but the letter calls it open until the approvers have read the order.
+    let is_unread = detail.state == RequestState::NoData
+        && (outline.parts.iter())
+            .any(|part| part.request == detail.id && part.status == Status::Open);
+    status.asks(Duty::Send)
+        || (status.asks(Duty::Task(TaskKind::Letter)) && !is_unread)
+        || (status.asks(Duty::Find) && names_nobody)
+}
+
+/// Returns whether a request found no records, and no second person has seen its targets.
+fn awaits_comparison(outline: &Outline, detail: &RequestDetail) -> bool {
+    outline.parts.iter().any(|part| {
+        part.request == detail.id
+            && matches!(part.status, Status::NoData { .. })
+            && !part.is_compared
+    })
+}
