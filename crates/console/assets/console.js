@@ -117,19 +117,20 @@
   }
 
   // A page's other forms do not send what was typed into the order, so their buttons wait until it is saved.
-  for (const form of document.querySelectorAll("form[data-unsaved]")) {
+  const guardUnsaved = (form) => {
     const typed = () => new URLSearchParams(new FormData(form)).toString();
     const saved = typed();
-    form.addEventListener("input", () => {
+    const warn = () => {
       const warning = typed() === saved ? "" : form.dataset.unsaved;
       document.querySelectorAll("[data-needs-saved]").forEach((button) => button.setCustomValidity(warning));
-    });
-  }
+    };
+    form.addEventListener("input", warn);
+    warn();
+  };
 
   // A large register is not in the page, so the list of authorities gets the matches of what is typed above it.
-  for (const [field, list] of [["authority_name", "authority"], ["validator_name", "validator.authority"]]) {
-    const input = document.querySelector(`#${field}[type=search]`);
-    const select = document.getElementById(list);
+  const offerMatches = (input) => {
+    const select = document.getElementById(input.id === "authority_name" ? "authority" : "validator.authority");
     let timer;
     const find = async () => {
       const q = input.value;
@@ -142,11 +143,11 @@
       select.options[0].after(...others.map(([id, title]) => new Option(title, id)));
       select.size = Math.min(select.options.length, 8);
     };
-    input?.addEventListener("input", () => {
+    input.addEventListener("input", () => {
       clearTimeout(timer);
       timer = setTimeout(find, 200);
     });
-  }
+  };
 
   // The reader's own time, where it is not UTC.
   const own = (at) => {
@@ -154,13 +155,13 @@
     const form = { weekday: "short", hour: "2-digit", minute: "2-digit", hourCycle: "h23", timeZoneName: "short" };
     return ` (${at.toLocaleString(document.documentElement.lang, form)})`;
   };
-  for (const time of document.querySelectorAll("time")) {
+  const addOwnTime = (time) => {
     const said = own(new Date(time.dateTime));
     if (time.classList.contains("at")) time.append(said);
     else if (time.title) time.title += said;
-  }
+  };
   // Orders state local times, and forms take UTC unless they name a zone: whoever types one sees what it is here.
-  for (const input of document.querySelectorAll("input[type=datetime-local]")) {
+  const showOwnTime = (input) => {
     const shown = document.createElement("output");
     const zone = input.form?.elements.zone;
     const show = () => (shown.textContent = zone?.value ? "" : own(new Date(`${input.value}Z`)));
@@ -169,7 +170,92 @@
     input.addEventListener("input", show);
     zone?.addEventListener("input", show);
     show();
-  }
+  };
+
+  const focusField = (hash) => {
+    const field = document.getElementById(hash.slice(1));
+    if (!field?.closest("#open-step")) return false;
+    (field.querySelector("input") ?? field).focus();
+    return true;
+  };
+
+  // A step replaces only the form, so that the scan beside it stays at the page that the clerk is reading.
+  const keepScan = (form) => {
+    const typing = form.closest("#typing");
+    const button = form.querySelector("[name=step]");
+    const save = async (link) => {
+      const body = new URLSearchParams(new FormData(form));
+      if (!link) body.set(button.name, button.value);
+      button.disabled = true;
+      let answer = await fetch(form.getAttribute("action"), { method: "POST", body }).catch(() => null);
+      if (answer?.ok && answer.redirected && link) answer = await fetch(link.href).catch(() => null);
+      // The ordinary way of sending the form shows what went wrong.
+      if (!answer?.ok) return form.submit();
+      const page = new DOMParser().parseFromString(await answer.text(), "text/html");
+      if (!page.querySelector("#open-step")) return location.assign(answer.url);
+      for (const id of ["typing", "deadline"]) {
+        const part = page.getElementById(id);
+        if (!part) continue;
+        document.getElementById(id)?.replaceWith(part);
+        enhance(part);
+      }
+      history.pushState(null, "", answer.url);
+      onpopstate = () => location.hash || location.reload();
+      if (focusField(link?.hash ?? "")) return;
+      document.querySelector("#errors, #fill-in").focus({ preventScroll: true });
+      document.getElementById("typing").scrollIntoView();
+    };
+    form.addEventListener("submit", (event) => {
+      // The choice of the authority changes the whole page.
+      if (["start", "authority"].includes(button.value)) return;
+      event.preventDefault();
+      save();
+    });
+    typing.addEventListener("click", (event) => {
+      const link = event.target.closest("a");
+      if (!link) return;
+      event.preventDefault();
+      if (!focusField(link.hash) && form.reportValidity()) save(link);
+    });
+  };
+
+  // One tick gives the usual answers to the clerk's three findings, which stay visible.
+  const offerUsualFindings = (box) => {
+    const { dual, conflict } = box.form.elements;
+    const people = [...box.form.querySelectorAll("[name=protected]")];
+    box.parentElement.hidden = false;
+    box.form.addEventListener("change", ({ target }) => {
+      if (target === box) {
+        [dual.value, conflict.value] = box.checked ? ["both", "none"] : ["", ""];
+        people.forEach((choice) => (choice.checked = box.checked && choice.value === "none"));
+      }
+      box.checked = dual.value === "both" && conflict.value === "none" && people.every((choice) => choice.checked === (choice.value === "none"));
+    });
+  };
+
+  const offerBothKinds = (box) => {
+    const group = box.closest("fieldset");
+    const kinds = [...group.querySelectorAll("[name]")];
+    const follow = ({ target }) => {
+      if (target === box) kinds.forEach((kind) => (kind.checked = box.checked));
+      box.checked = kinds.every((kind) => kind.checked);
+    };
+    box.parentElement.hidden = false;
+    group.addEventListener("input", follow);
+    follow({});
+  };
+
+  const enhance = (part) => {
+    part.querySelectorAll("form[data-unsaved]").forEach(guardUnsaved);
+    part.querySelectorAll(":is(#authority_name, #validator_name)[type=search]").forEach(offerMatches);
+    part.querySelectorAll("time").forEach(addOwnTime);
+    part.querySelectorAll("input[type=datetime-local]").forEach(showOwnTime);
+    part.querySelectorAll("form:has(#open-step)").forEach(keepScan);
+    part.querySelectorAll("#usual-findings").forEach(offerUsualFindings);
+    part.querySelectorAll("#both-kinds").forEach(offerBothKinds);
+  };
+  enhance(document);
+  focusField(location.hash);
 
   addEventListener("beforeprint", () => document.querySelectorAll("details").forEach((one) => (one.open = true)));
 })();

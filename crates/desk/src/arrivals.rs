@@ -198,6 +198,7 @@ impl Desk {
             .filter(|entry| entry.findings.is_some())
             .map(|entry| sha256(entry.order.as_bytes()));
         detail.sender = arrival.mail.sole_sender();
+        detail.announced_as_urgent = arrival.mail.is_emergency().then_some(true);
         detail.notes = arrival.notes;
         detail.assignee = arrival.assignee;
         detail

@@ -268,7 +268,8 @@ impl Story<'_> {
         self.upload(scan).await?;
         self.browser.find(READY).await?;
         if let Some(fields) = changed {
-            self.click("details:has(#fill-in) summary").await?;
+            self.click("#correct").await?;
+            self.browser.find("#open-step").await?;
             self.browser.script(FILL_IN, json!([fields])).await?;
             self.submit(CHECK).await?;
         }

@@ -45,7 +45,8 @@ pub(super) const FILL_IN: &str = "
 for (const [name, value] of Object.entries(arguments[0])) {
   const fields = [...document.getElementsByName(name)];
   if (!fields.length) throw new Error(`the form does not ask for ${name}`);
-  if (Array.isArray(value)) fields.forEach((field) => (field.checked = value.includes(field.value)));
+  const ticks = Array.isArray(value) || fields[0].type === 'radio';
+  if (ticks) fields.forEach((field) => (field.checked = [value].flat().includes(field.value)));
   else fields[0].value = value;
 }";
 /// A script that returns the text of the frame with the original, and the SHA-256 of each file in
@@ -216,16 +217,16 @@ impl Story<'_> {
         pdf_text(&package, &cluster.layout.root().join("answer.pdf"))
     }
 
-    /// Chooses an authority on an order's page, and waits for the rest of the form.
+    /// Chooses an order's authority unless the form has it already, and waits for the next step.
     async fn choose_authority(&self, authority: &str) -> anyhow::Result<()> {
         let browser = self.browser;
-        browser
-            .find(&format!("#authority option[value='{authority}']"))
-            .await?
-            .click()
-            .await?;
-        self.use_by_keys(CHECK).await?;
-        browser.find("#officer").await.map(drop)
+        browser.find(CHECK).await?;
+        if browser.script(ADDRESSES, json!(["#prefilled"])).await? == json!([]) {
+            let option = format!("#authority option[value='{authority}']");
+            browser.find(&option).await?.click().await?;
+            self.use_by_keys(CHECK).await?;
+        }
+        browser.find("#open-step #reference").await.map(drop)
     }
 
     /// Transcribes the PDF's content into the form with the code of an offence, and enters the order.

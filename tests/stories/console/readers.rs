@@ -41,10 +41,11 @@ return field.nextElementSibling.textContent;";
 const SHOWN: &str = "
 return ['button, nav, header', 'footer', '.order pre'].map(
   (css) => [...document.querySelectorAll(css)].filter((element) => element.checkVisibility()).length);";
+/// A script that returns the target of the link with a text.
+const LINK_WITH: &str =
+    "return [...document.links].find((link) => link.text.includes(arguments[0]))?.href;";
 /// The selector of a problem that must be fixed before an order can be entered.
 const PROBLEM: &str = ".problem";
-/// The selector of the links to an order's missing fields.
-const TO_TYPE: &str = "#verdict a";
 const WRITE: &str = "form[action$='/letter'] button";
 const LETTER: &str = ".letter";
 /// The selector of the audit logs on the public front page.
@@ -58,7 +59,43 @@ impl Story<'_> {
         Box::pin(self.new_reviewer(cluster, case)).await?;
         Box::pin(self.reviewer_reads(case)).await?;
         Box::pin(self.clerk_reads(cluster)).await?;
+        Box::pin(self.newcomer_begins(cluster)).await?;
         Box::pin(self.public_reads(cluster)).await
+    }
+
+    /// The start page's e-mail reaches the clerk, whose form already knows the court.
+    async fn newcomer_begins(&mut self, cluster: &Development) -> anyhow::Result<()> {
+        let browser = self.browser;
+        browser.open(&cluster.address).await?;
+        self.use_by_keys("form[action='/order'] button").await?;
+        let subject = browser
+            .find("[data-stage^='Typing'] [aria-current] b")
+            .await?
+            .text()
+            .await?;
+        let tasks = format!("{}/{CLERK}", cluster.address);
+        let order = eventually("the court's e-mail", PATIENCE, || async {
+            browser.open(&tasks).await?;
+            let link = browser.script(LINK_WITH, json!([subject])).await?;
+            Ok(link.as_str().map(str::to_owned))
+        })
+        .await?;
+        browser.open(&order).await?;
+        let known = browser.find("#prefilled").await?.text().await?;
+        ensure!(known.contains("Amtsgericht Musterstadt"), "{known}");
+
+        // An error leads to its field, and the scan is not loaded again.
+        browser
+            .script("document.body.dataset.kept = 'yes';", json!([]))
+            .await?;
+        browser.find("button[name='step']").await?.click().await?;
+        browser
+            .find("[data-kept] #errors a[href='#reference']")
+            .await?
+            .click()
+            .await?;
+        browser.find("#reference:focus").await?;
+        self.inspect("step with errors").await
     }
 
     async fn reviewer_reads(&mut self, case: &str) -> anyhow::Result<()> {
@@ -100,7 +137,6 @@ impl Story<'_> {
         let scan = layout.root().join("scan.pdf");
         std::fs::write(&scan, b"%PDF-1.7 \xff")?;
         self.drop_file(&scan).await?;
-        browser.find(TO_TYPE).await?;
         browser
             .find("#authority option[value='amtsgericht-berlin']")
             .await?

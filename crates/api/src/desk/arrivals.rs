@@ -142,6 +142,9 @@ shapes! {
         /// The registered authority that has e-mailed the order, if the mail server vouches for that.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub sender: Option<Name>,
+        /// Present and true if that authority's e-mail calls itself urgent.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub announced_as_urgent: Option<bool>,
     }
 
     /// A correction of the time at which an arrival's files reached the provider.
@@ -300,6 +303,7 @@ impl ArrivalDetail {
             assignee: None,
             entered_order: None,
             sender: None,
+            announced_as_urgent: None,
         }
     }
 }

@@ -16,7 +16,8 @@ use crate::site::Site;
 pub const STYLE: &str = concat!(
     include_str!("../../../report/assets/base.css"),
     include_str!("../../assets/console.css"),
-    include_str!("../../assets/review.css")
+    include_str!("../../assets/review.css"),
+    include_str!("../../assets/form.css")
 );
 
 /// A static file that the pages refer to.

@@ -125,6 +125,27 @@ case_review-passed = Regeln ohne Einwand
 case_review-progress = Stand und Verlauf
 case_review-all-yes = Alles mit Ja beantworten (nur in einem Entwicklungscluster)
 
+## typing: The steps of the order's form, and the page with its answers.
+
+typing-steps = Schritte
+typing-authority = Behörde
+typing-order = Anordnung
+typing-data = Daten
+typing-offence = Straftat
+typing-check = Angaben prüfen
+typing-check-hint = Vergleichen Sie jede Zeile mit dem Original.
+typing-continue = Speichern und weiter
+typing-change = Ändern
+typing-not-given = Keine Angabe
+typing-both = Beides
+typing-called-urgent = Die E-Mail bezeichnet sich als dringend. Wählen Sie, was die Anordnung sagt.
+typing-fill-in = Füllen Sie dieses Feld aus.
+typing-choose = Wählen Sie eine Antwort.
+typing-save-first = Ihre Änderungen an der Anordnung sind nicht gespeichert. Wählen Sie zuerst „Speichern und weiter“.
+typing-usual-findings = Ich habe die nächsten drei Fragen geprüft. Die Tat ist an beiden Orten strafbar, kein Recht eines anderen Staates verbietet die Herausgabe, und die Person ist nicht besonders geschützt.
+
+typing-sender = Die Behörde ist der bestätigte Absender der E-Mail: { $authority }.
+
 ## call_back: The texts for a call-back that covers several requests.
 
 call_back-same-call = Derselbe Anruf kann auch diese Ersuchen abdecken. Sie öffnen sich nacheinander, und jedes braucht eine eigene Unterschrift.
@@ -692,9 +713,6 @@ desk-untried = Es wurde noch keine Regel geprüft: Es fehlen zu viele Angaben.
 desk-would-refuse = Würde abgelehnt
 desk-would-ask = Ein Mensch entscheidet
 desk-next = Was als Nächstes zu tun ist
-desk-fill-in = Fehlendes ergänzen
-desk-fill-in-hint = Prüfen Sie auch, was aus der Datei übernommen wurde.
-desk-check = Noch einmal prüfen
 desk-to-sign = Anordnung unterschreiben lassen
 desk-to-sign-hint = Die zuständige Person der Behörde unterschreibt diese Datei auf ihrem eigenen Gerät und schickt sie zurück:
 desk-take-order = Anordnung zum Unterschreiben herunterladen
@@ -1807,7 +1825,6 @@ team-time-not-saved = Der angegebene Zeitpunkt des Eingangs wurde nicht gespeich
 team-arrived-before-issue = Die Anordnung kann nicht vor ihrem Erlass eingegangen sein. Prüfen Sie beide Daten, denn die Frist der Ausschüsse läuft ab dem späteren.
 team-order-changed = Es wurde nichts eingetragen, denn die Anordnung wurde geändert, nachdem Sie ihre Seite geöffnet haben. Prüfen Sie sie noch einmal, bevor Sie fortfahren.
 team-differs-from-entered = Diese Anordnung wurde nach dem Eintragen geändert, und ihr Ersuchen enthält die Änderungen nicht. Um sie zu übernehmen, ersetzen Sie das Ersuchen auf dessen Seite.
-team-save-first = Ihre Änderungen an der Anordnung sind nicht gespeichert. Wählen Sie zuerst „Noch einmal prüfen“.
 team-previous-logged = Ihre Entscheidung zum vorigen Vorgang ist protokolliert
 team-next-is-open = Diese Seite zeigt Ihren nächsten Vorgang. Entschieden haben Sie über:
 

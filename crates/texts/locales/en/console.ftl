@@ -171,6 +171,28 @@ case_review-passed = Rules that raise no objection
 case_review-progress = Progress and timeline
 case_review-all-yes = Answer yes to all (only in a development cluster)
 
+## typing: The steps of the order's form, and the page with its answers.
+
+typing-steps = Steps
+typing-authority = Authority
+typing-order = Order
+typing-data = Data
+typing-offence = Offence
+typing-check = Check the answers
+typing-check-hint = Compare each line with the original.
+typing-continue = Save and continue
+typing-change = Change
+typing-not-given = Not given
+typing-both = Both
+typing-called-urgent = The e-mail calls itself urgent. Choose what the order says.
+typing-fill-in = Fill this in.
+typing-choose = Choose an answer.
+typing-save-first = Your changes to the order are not saved. Choose “Save and continue” first.
+typing-usual-findings = I have checked the next three questions. The conduct is an offence in both places, no other state's law forbids the disclosure, and the person is not specially protected.
+
+# Values: $authority
+typing-sender = The authority is the e-mail's verified sender: { $authority }.
+
 ## call_back: The texts for a call-back that covers several requests.
 
 call_back-same-call = The same call can cover these requests. Each opens in turn, and needs its own signature.
@@ -855,9 +877,6 @@ desk-untried = No rules have been checked yet: too much is missing.
 desk-would-refuse = Would be refused
 desk-would-ask = A person decides
 desk-next = What to do next
-desk-fill-in = Fill in what is missing
-desk-fill-in-hint = Also check what was taken from the file.
-desk-check = Check again
 desk-to-sign = Have the order signed
 desk-to-sign-hint = The authority's officer signs this file on their own device, and sends it back:
 desk-take-order = Download the order to sign
@@ -2127,7 +2146,6 @@ team-time-not-saved = The time of arrival that you gave was not saved. It is in 
 team-arrived-before-issue = The order cannot have arrived before it was issued. Check both dates, because the reviewers' deadline counts from the later one.
 team-order-changed = Nothing was entered, because the order was changed after you opened its page. Check it again before you go on.
 team-differs-from-entered = This order was changed after it was entered, and its request does not have the changes. To apply them, replace the request on its page.
-team-save-first = Your changes to the order are not saved. Choose “Check again” first.
 team-previous-logged = Your decision on the previous case is logged
 team-next-is-open = This page shows your next case. You have decided on:
 

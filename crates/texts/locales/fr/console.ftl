@@ -125,6 +125,27 @@ case_review-passed = Règles qui ne soulèvent aucune objection
 case_review-progress = Avancement et chronologie
 case_review-all-yes = Répondre oui à tout (seulement dans un cluster de développement)
 
+## typing: The steps of the order's form, and the page with its answers.
+
+typing-steps = Étapes
+typing-authority = Autorité
+typing-order = Injonction
+typing-data = Données
+typing-offence = Infraction
+typing-check = Vérifier les réponses
+typing-check-hint = Comparez chaque ligne avec l'original.
+typing-continue = Enregistrer et continuer
+typing-change = Modifier
+typing-not-given = Non indiqué
+typing-both = Les deux
+typing-called-urgent = Le courriel se dit urgent. Choisissez ce que dit l'injonction.
+typing-fill-in = Remplissez ce champ.
+typing-choose = Choisissez une réponse.
+typing-save-first = Vos modifications de l'injonction ne sont pas enregistrées. Choisissez d'abord « Enregistrer et continuer ».
+typing-usual-findings = J'ai vérifié les trois questions suivantes. Les faits sont une infraction aux deux endroits, le droit d'aucun autre État n'interdit la divulgation, et la personne n'est pas spécialement protégée.
+
+typing-sender = L'autorité est l'expéditeur vérifié du courriel : { $authority }.
+
 ## call_back: The texts for a call-back that covers several requests.
 
 call_back-same-call = Le même appel peut couvrir ces demandes. Chacune s'ouvre à son tour et demande sa propre signature.
@@ -688,9 +709,6 @@ desk-untried = Aucune règle n'a encore été contrôlée : il manque trop d'é
 desk-would-refuse = Serait refusée
 desk-would-ask = Une personne décide
 desk-next = Ce qu'il faut faire ensuite
-desk-fill-in = Compléter ce qui manque
-desk-fill-in-hint = Vérifiez aussi ce qui a été repris du fichier.
-desk-check = Vérifier à nouveau
 desk-to-sign = Faire signer l'injonction
 desk-to-sign-hint = La personne compétente de l'autorité signe ce fichier sur son propre appareil et le renvoie :
 desk-take-order = Télécharger l'injonction à signer
@@ -1803,7 +1821,6 @@ team-time-not-saved = La date de réception indiquée n'a pas été enregistrée
 team-arrived-before-issue = L'injonction ne peut pas être arrivée avant son émission. Vérifiez les deux dates, car le délai des comités court à partir de la plus tardive.
 team-order-changed = Rien n'a été saisi, car l'injonction a été modifiée après l'ouverture de sa page. Vérifiez-la de nouveau avant de continuer.
 team-differs-from-entered = Cette injonction a été modifiée après sa saisie, et sa demande ne contient pas les modifications. Pour les appliquer, remplacez la demande depuis sa page.
-team-save-first = Vos modifications de l'injonction ne sont pas enregistrées. Choisissez d'abord « Vérifier à nouveau ».
 team-previous-logged = Votre décision sur le dossier précédent est inscrite au journal
 team-next-is-open = Cette page montre votre dossier suivant. Vous avez statué sur :
 

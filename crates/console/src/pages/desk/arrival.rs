@@ -148,7 +148,7 @@ async fn save(visit: &Visit, id: Digest, mut draft: OrderDraft) -> Result<(), Pa
         .collect();
     notes.forum = stand.forum();
     notes.instrument = stand.instrument();
-    notes.emergency = stand.is_emergency();
+    notes.emergency = stand.is_emergency() || draft.awaits_urgency(&stand);
     notes.preservation = draft.is_preservation();
     let _: ArrivalDetail = visit.post(&format!("{}/notes", path(id)), &notes).await?;
     Ok(())

@@ -97,7 +97,7 @@ async fn two_clerks_who_save_at_the_same_moment_both_keep_their_typing() {
         world.post(&order, &forms[1], &mila)
     );
     let page = world.get(&order, &mila).await;
-    assert_says(&page, &["value=\"high\" selected", "Asia/Tokyo", "Иван"]);
+    assert_says(&page, &["value=\"high\" checked", "Asia/Tokyo", "Иван"]);
     assert!(page.value("name=\"seen\" value").contains("zone:"));
 }
 
@@ -267,9 +267,9 @@ async fn a_clerk_chooses_from_lists_and_types_only_what_the_order_needs() {
     assert_says(
         &page,
         &[
-            r#"<option value="european-production-order" selected>"#,
-            r#"<option value="judge-weber">"#,
-            r#"<option value="insult">"#,
+            r#"value="european-production-order" checked"#,
+            r#"name="officer" value="judge-weber">"#,
+            r#"name="offence.code" value="insult">"#,
             r#"id="issued_at-error""#,
         ],
     );
@@ -362,7 +362,7 @@ async fn a_preservation_needs_no_offence_and_no_period() {
     let fields = [("aim", "preserve"), ("authority", "amtsgericht-berlin")];
     world.post(&order, &fields, &mila).await;
     let page = world.get(&order, &mila).await;
-    assert_says(&page, &["5 details are missing"]);
+    assert!(asks_for(&page, "reference") && asks_for(&page, "scope.subjects"));
     assert!(!asks_for(&page, "offence.label") && !asks_for(&page, "scope.from"));
     assert_says(
         &world.get("/", &mila).await,
@@ -614,7 +614,7 @@ async fn offences_are_named_in_the_language_of_the_page() {
     assert_says(
         &page,
         &[
-            r#"<option value="insulting-the-state">Verunglimpfung des Staates<"#,
+            r#"value="insulting-the-state"> Verunglimpfung des Staates<"#,
             "(Beleidigung, bis zu 5 Jahre",
         ],
     );

@@ -210,7 +210,7 @@ impl OrderDraft {
             Source::Paper => self.scan_only(),
         };
         let (typed, mut wrong) = self.typed(&stated);
-        let filled = lists.complete(stated.clone().with(&typed));
+        let filled = lists.complete(self.prefilled().with(&stated).with(&typed));
         let forum = filled.value("forum").and_then(|forum| forum.parse().ok());
         let zone = self.typed_zone().and_then(Zone::parse);
         let instant = |key| Timestamp::parse_rfc3339(filled.value(key)?).ok();
@@ -235,6 +235,34 @@ impl OrderDraft {
             wrong,
             targets,
         }
+    }
+
+    /// Returns the registered authority that sent the order, if the mail server has verified that.
+    pub(super) fn sender(&self) -> Option<&Name> {
+        self.arrival.as_ref()?.sender.as_ref()
+    }
+
+    /// Returns whether the e-mail calls itself urgent, and the clerk has yet to say how urgent the
+    /// unfinished order is. The form then suggests no urgency.
+    pub(super) fn awaits_urgency(&self, stand: &DraftStatus) -> bool {
+        let is_stated = |stated: &Draft| stated.value("priority").is_some();
+        self.arrival
+            .as_ref()
+            .is_some_and(|arrival| arrival.announced_as_urgent == Some(true))
+            && self.typed_text("priority").is_none()
+            && !stand.stated.as_ref().is_some_and(is_stated)
+            && !self.missing(stand).is_empty()
+    }
+
+    /// Returns the fields that are known from the way in which the order arrived.
+    fn prefilled(&self) -> Draft {
+        let mut draft = Draft::default();
+        if let Some(sender) = self.sender() {
+            draft
+                .set("authority", sender.as_str())
+                .expect("an order takes an authority's id");
+        }
+        draft
     }
 
     /// Returns the draft of a paper order, in which only the digest of its scans is known.

@@ -17,14 +17,19 @@ use crate::capitalised;
 use crate::pages::case::facts::NOT_LISTED;
 use crate::words::desk::tables;
 use crate::words::office::waiting;
-use crate::words::{arrival, cases, codes, errors, offences};
+use crate::words::{arrival, cases, codes, errors, offences, typing};
+
+/// The kind of a field whose options are radio buttons.
+const RADIO: &str = "radio";
+/// The maximum number of radio buttons in a field.
+const MAX_RADIO_BUTTONS: usize = 30;
 
 /// The data for one form field, as `templates/desk/field.html` renders it.
 pub(super) struct Field {
     pub(super) name: String,
     pub(super) label: &'static str,
     pub(super) hint: String,
-    /// The `type` attribute of the HTML `input`.
+    /// The `type` attribute of the HTML `input`. Options are a drop-down list unless it is `radio`.
     pub(super) kind: &'static str,
     pub(super) value: String,
     /// The options to choose from, or empty for a free-text field.
@@ -98,6 +103,21 @@ impl Field {
         [until::PERIOD_START, until::PERIOD_END].contains(&self.name.as_str())
     }
 
+    /// Returns whether the options are check boxes or radio buttons.
+    pub(super) fn is_group(&self) -> bool {
+        self.is_many || self.kind == RADIO
+    }
+
+    /// Returns whether there is nothing to choose, because the only option is chosen already.
+    pub(super) fn is_settled(&self) -> bool {
+        self.kind == RADIO && matches!(&self.options[..], [only] if only.is_chosen)
+    }
+
+    /// Returns whether this is the first of the clerk's three findings about an order.
+    pub(super) fn begins_findings(&self) -> bool {
+        self.name == "dual"
+    }
+
     /// Returns the ids of the field's hint and error elements, which screen readers read together
     /// with its label.
     pub(super) fn described_by(&self) -> String {
@@ -129,6 +149,7 @@ const ASKED: [&str; 25] = [
     "legal_basis",
     "issued_at",
     "scope.subjects",
+    "subject_role",
     "scope.kinds",
     "scope.purpose",
     "scope.from",
@@ -137,7 +158,6 @@ const ASKED: [&str; 25] = [
     "offence.code",
     "offence.maximum_years",
     "case_type",
-    "subject_role",
     "terms_violation",
     "threat.victim",
     "threat.statement",
@@ -183,8 +203,10 @@ impl OrderForm<'_> {
             Choice::new(PRESERVE, self.language.of(arrival::PRESERVE), preserves),
         ];
         let is_paper = matches!(*self.draft.source, Source::Paper);
-        let aim =
-            is_paper.then(|| Field::chosen(AIM, self.language.of(arrival::AIM), "", aims, false));
+        let aim = is_paper.then(|| Field {
+            kind: RADIO,
+            ..Field::chosen(AIM, self.language.of(arrival::AIM), "", aims, false)
+        });
         let asked = ASKED
             .into_iter()
             .chain([GAG])
@@ -264,7 +286,7 @@ impl OrderForm<'_> {
 
     /// Returns the reason why a field's value was assumed, if the file does not state it
     /// explicitly.
-    fn assumption(&self, key: &str) -> Option<&'static str> {
+    pub(super) fn assumption(&self, key: &str) -> Option<&'static str> {
         let assumed = self.stand.stated.as_ref()?.assumptions();
         assumed
             .iter()
@@ -386,7 +408,9 @@ impl OrderForm<'_> {
         } else {
             tables::field(language, key)?
         };
+        let awaits_urgency = key == "priority" && self.draft.awaits_urgency(self.stand);
         let hint = match key {
+            _ if awaits_urgency => language.of(typing::CALLED_URGENT),
             "authority" => language.of(arrival::AUTHORITY_HINT),
             "legal_basis" => language.of(arrival::LEGAL_BASIS_HINT),
             "offence.code" => language.of(arrival::OFFENCE_HINT),
@@ -399,9 +423,9 @@ impl OrderForm<'_> {
         let assumption = self.assumption(key);
         // Do not prefill a value that is derived from other fields. It would be submitted as typed,
         // and would then no longer be updated with them.
-        let value = if typed.is_empty()
-            && (assumption.is_some() || ["priority", "instrument"].contains(&key))
-        {
+        let is_prefilled =
+            ["authority", "priority", "instrument", "officer"].contains(&key) && !awaits_urgency;
+        let value = if typed.is_empty() && (assumption.is_some() || is_prefilled) {
             self.stand.filled.texts(key).join("\n")
         } else {
             typed.join("\n")
@@ -459,6 +483,13 @@ impl OrderForm<'_> {
                 field.value = value;
             }
             Input::Text => field.value = value,
+        }
+        // A radio button cannot be cleared, and the script fills the lists of authorities.
+        if !field.is_many
+            && (1..=MAX_RADIO_BUTTONS).contains(&field.options.len())
+            && !["authority", "validator.authority", "validator.kind"].contains(&key)
+        {
+            field.kind = RADIO;
         }
         // The script fills this list, so it must be one even before anything has matched.
         if key == "validator.authority"

@@ -16,6 +16,7 @@ use super::authority_search::{self, SEARCHES};
 use super::citation::with_listed_spelling;
 use super::draft::OrderDraft;
 use crate::page_error::PageError;
+use crate::pages::case::facts::NOT_LISTED;
 use crate::pages::cases::query;
 use crate::visit::Visit;
 
@@ -135,6 +136,12 @@ impl Lists {
 
         let mut usual = Draft::default();
         imply(&mut usual, "priority", "routine");
+        if self
+            .authority(order.value("authority"))
+            .is_some_and(|card| card.officers.is_empty())
+        {
+            imply(&mut usual, "officer", NOT_LISTED);
+        }
         if let [(only, _)] = self.instruments().collect::<Vec<_>>()[..] {
             imply(&mut usual, "instrument", only);
         }

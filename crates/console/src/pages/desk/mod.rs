@@ -42,6 +42,7 @@ mod sheet;
 mod signer;
 mod statement;
 mod tasks;
+mod typing;
 mod until;
 mod upload;
 
@@ -52,6 +53,8 @@ mod register_tests;
 mod targets;
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod typing_tests;
 
 use std::sync::Arc;
 

@@ -25,13 +25,13 @@ use super::authority_search::is_search;
 use super::case_page::{self, OrderHead};
 use super::draft::{AIM, DraftStatus, OrderDraft, ReplacedRequest, ZONE};
 use super::entry::{EntryForm, accounts_of};
-use super::fields::{Field, OrderForm};
 use super::found::{self, SearchResults};
 use super::merge::{self, Merged};
 use super::office::waiting::Wait;
 use super::plan;
 use super::rules::{self, RuleTrial};
 use super::said;
+use super::typing::{self, TypingForm};
 use crate::page_error::PageError;
 use crate::pages::Shell;
 use crate::pages::case::facts::{Fact, instant};
@@ -74,11 +74,18 @@ pub(super) struct OrderSection {
     rules: Option<RuleTrial>,
     places: Vec<String>,
     remarks: Vec<LocalisedReason>,
-    fields: Vec<Field>,
+    typing: Option<TypingForm>,
     /// The fingerprints of the saved fields, which the form sends back.
     seen: String,
     is_to_sign: bool,
     entry: Option<EntryForm>,
+}
+
+impl OrderSection {
+    /// Returns whether the page shows a step of the form.
+    fn is_typing(&self) -> bool {
+        self.typing.as_ref().is_some_and(TypingForm::is_open)
+    }
 }
 
 /// The template has escaped every value.
@@ -91,8 +98,6 @@ struct Problem {
     detail: Option<String>,
     /// A command that solves the problem.
     command: Option<String>,
-    /// Whether the clerk can fix this problem with the order in the form on the order's page.
-    is_typed: bool,
 }
 
 fn problem(text: impl Into<String>) -> Problem {
@@ -100,7 +105,6 @@ fn problem(text: impl Into<String>) -> Problem {
         text: text.into(),
         detail: None,
         command: None,
-        is_typed: false,
     }
 }
 
@@ -201,20 +205,7 @@ pub(super) async fn section(
     {
         search.clear();
     }
-    let form = OrderForm {
-        language: visit.language,
-        draft: &draft,
-        stand: &stand,
-    };
-    let fields = form.fields();
-    let mut problems = if stand.order.is_none() && form.lacks_authority() {
-        vec![Problem {
-            is_typed: true,
-            ..problem(visit.say(words::arrival::CHOOSE_AUTHORITY))
-        }]
-    } else {
-        problems(visit, &draft, &stand, &evidence)
-    };
+    let mut problems = problems(visit, &draft, &stand, &evidence);
     let wait =
         Wait::of(&draft, &stand).filter(|wait| wait.is_known() || evidence != Evidence::Signature);
     let obstacle =
@@ -222,14 +213,6 @@ pub(super) async fn section(
     if !draft.is_preservation() || stand.is_unregistered() {
         problems.extend(obstacle(&search));
     }
-    problems.extend(unsaved.iter().map(|(name, value)| {
-        let field = fields.iter().find(|field| field.name == *name);
-        let label = field.map_or(name.as_str(), |field| field.label);
-        Problem {
-            is_typed: true,
-            ..problem(desk::changed_meanwhile(visit.language, label, value))
-        }
-    }));
     let rules = rules::try_rules(visit, &draft, &stand, !search.is_empty()).unwrap_or_else(
         |jurisdiction| {
             problems.push(problem(desk::no_policy(
@@ -315,7 +298,7 @@ pub(super) async fn section(
         rules,
         places,
         remarks: said::remarks(visit.language, &draft),
-        fields,
+        typing: TypingForm::new(visit, &draft, &stand, query, unsaved),
         seen: merge::fingerprints(&draft.typed),
         is_to_sign: matches!(&stand.order, Some(Ok(_))) && evidence == Evidence::Missing,
         entry,
@@ -453,22 +436,9 @@ fn problems(
             let open = missing.iter().filter(|gap| is_typed(gap.field)).count();
             let open = open + stand.wrong.len();
             let lacks_paper = missing.iter().any(|gap| !is_typed(gap.field));
-            let to_type = || Problem {
-                is_typed: true,
-                ..problem(desk::missing(visit.language, open))
-            };
-            let questions = stand
-                .targets
-                .iter()
-                .filter_map(|target| target.question(visit.language))
-                .map(|question| Problem {
-                    is_typed: true,
-                    ..problem(question)
-                });
             (open > 0)
-                .then(to_type)
+                .then(|| problem(desk::missing(visit.language, open)))
                 .into_iter()
-                .chain(questions)
                 .chain(lacks_paper.then(|| problem(visit.say(desk::NO_PAPER))))
                 .collect()
         }
@@ -528,6 +498,7 @@ pub(crate) async fn fill_in(
             && (key == AIM || key == ZONE || is_search(key) || input(key).is_some())
     };
     let seen = typed.iter().find(|(key, _)| key == merge::SEEN).cloned();
+    let query = typing::after_saving(&typed);
     let submitted: Vec<_> = typed.into_iter().filter(is_given).collect();
     let unsaved = arrival::retype(&visit, id, |saved| {
         let seen = seen.map_or_else(|| merge::fingerprints(saved), |(_, it)| it);
@@ -539,7 +510,7 @@ pub(crate) async fn fill_in(
     if !unsaved.is_empty() {
         return order_page(visit, id, &unsaved, "").await;
     }
-    let next = visit.console.address(&format!("/orders/{id}"));
+    let next = visit.console.address(&format!("/orders/{id}{query}"));
     Ok(Redirect::to(&next).into_response())
 }
 

@@ -12,7 +12,7 @@ use serde_json::json;
 use super::upload::DISCARDED;
 use crate::testing::desk::Desk;
 use crate::testing::{CASE, Page, World};
-use crate::words::{case, case_page, desk, queue};
+use crate::words::{case, case_page, desk, queue, typing};
 
 const ORDER: &str = include_str!("../../../../../config/order.json");
 /// A European Production Order Certificate, as a clerk has typed it in from paper.
@@ -402,7 +402,7 @@ async fn every_page_of_the_desk_is_small_and_in_every_language() {
             ("/orders", language.of(desk::DROP)),
             (replacing.as_str(), language.of(desk::DROP_AGAIN)),
             (order.as_str(), language.of(desk::READY)),
-            (paper.as_str(), language.of(desk::FILL_IN)),
+            (paper.as_str(), language.of(typing::CONTINUE)),
             (REQUEST, language.of(desk::REPLACE_HINT)),
             (SEARCHED, language.of(desk::FOUND_FILES)),
             (OPENED, language.of(case_page::BY_HAND)),

@@ -1,0 +1,140 @@
+//! Tests the steps of the order's form, its errors, and the page with the answers.
+
+use bailiwick_api::desk::AuthorityCard;
+
+use super::arrival_tests::{desk, type_in};
+use super::tests::{assert_says, dropped};
+use crate::testing::{Page, World, name};
+
+/// Returns the heading of the step that is shown, which is empty on the page with the answers.
+fn step(page: &Page) -> &str {
+    let (_, rest) = page
+        .text
+        .split_once("id=\"fill-in\" tabindex=\"-1\">")
+        .expect("the form");
+    rest.split('<').next().unwrap_or_default()
+}
+
+/// Presses the button of the step on `page`, and returns the next page.
+async fn save(world: &World, order: &str, page: &Page, typed: &[(&str, &str)]) -> Page {
+    let cookie = world.cookie();
+    let button = page.value("name=\"step\" value");
+    let form = [typed, &[("step", button.as_str())]].concat();
+    let saved = world.post(order, &form, &cookie).await;
+    world.get(saved.location(), &cookie).await
+}
+
+#[tokio::test]
+async fn the_steps_lead_to_the_answers_and_stop_at_a_missing_field() {
+    let world = World::at(&desk("accepts_call_backs = true"));
+    let (order, mut page) = dropped(&world, &[b"%PDF-1.7"], &world.cookie()).await;
+    assert!(step(&page) == "Authority" && !page.text.contains("id=\"errors\""));
+    let mut typed = Vec::new();
+    for (more, next, errors) in [
+        (&[][..], "Authority", &["authority"][..]),
+        (&[("authority", "amtsgericht-berlin")], "Order", &[]),
+        (
+            &[("officer", "judge-weber"), ("legal_basis", "Article 5")],
+            "Order",
+            &["reference", "issued_at"],
+        ),
+        (
+            &[("reference", "1 Gs <7>"), ("issued_at", "2021-03-02T08:00")],
+            "Data",
+            &[],
+        ),
+        (
+            &[("scope.subjects", "Иван"), ("subject_role", "suspect")],
+            "Data",
+            &["scope.kinds"],
+        ),
+        (&[("scope.kinds", "phone")], "Offence", &[]),
+        (
+            &[
+                ("offence.label", "sold goods that never existed"),
+                ("offence.code", "other"),
+                ("offence.maximum_years", "5"),
+                ("case_type", "fraud"),
+                ("terms_violation", "true"),
+            ],
+            "",
+            &[],
+        ),
+    ] {
+        typed.extend_from_slice(more);
+        page = save(&world, &order, &page, &typed).await;
+        assert_eq!(step(&page), next, "{more:?}");
+        assert_eq!(page.text.matches("class=\"error\"").count(), errors.len());
+        for field in errors {
+            assert_says(&page, &[&format!("<li><a href=\"#{field}\">")]);
+        }
+        assert_eq!(page.text.contains("/enter\""), next.is_empty());
+    }
+    let change = format!("{order}?step=data#scope.subjects");
+    assert_says(
+        &page,
+        &["<bdi>1 Gs &#60;7&#62;</bdi>", "2021-03-02 08:00", &change],
+    );
+
+    // A change returns straight to the answers.
+    let page = world
+        .get(&format!("{order}?step=order"), &world.cookie())
+        .await;
+    assert!(step(&page) == "Order" && !page.text.contains("/enter\""));
+    assert_eq!(step(&save(&world, &order, &page, &typed).await), "");
+}
+
+#[tokio::test]
+async fn an_error_leads_to_its_step_and_field() {
+    let world = World::at(&desk("accepts_call_backs = true"));
+    let mila = world.cookie();
+    let (order, _) = dropped(&world, &[b"%PDF-1.7"], &mila).await;
+    let wrong = [("gag_until", "soon"), ("offence.maximum_years", "five")];
+    let page = type_in(&world, &order, &wrong, &mila).await;
+    assert_eq!(step(&page), "Order");
+    let elsewhere = format!("{order}?step=offence#offence.maximum_years");
+    assert_says(&page, &["href=\"#gag_until\"", &elsewhere]);
+}
+
+#[tokio::test]
+async fn a_verified_sender_is_filled_in_and_can_be_changed() {
+    let desk = desk("accepts_call_backs = true");
+    let (sender, forum) = (name("sta-kiel"), "DE".parse().expect("a state"));
+    let card = AuthorityCard::new(sender.clone(), forum, "prosecutor".to_owned());
+    *desk.inbox.others.lock().expect("unpoisoned") = vec![card];
+    let world = World::at(&desk);
+    let mila = world.cookie();
+    let (order, _) = dropped(&world, &[b"%PDF-1.7"], &mila).await;
+    desk.inbox.arrivals.lock().expect("unpoisoned")[0].0.sender = Some(sender);
+    let page = world.get(&order, &mila).await;
+    assert_eq!(step(&page), "Order");
+    assert_says(
+        &page,
+        &[
+            "id=\"prefilled\"",
+            "value=\"sta-kiel\" selected",
+            "name=\"officer\" value=\"not-listed\" checked",
+        ],
+    );
+    let page = type_in(&world, &order, &[], &mila).await;
+    assert_says(&page, &["value=\"amtsgericht-berlin\" selected"]);
+    assert!(!page.text.contains("id=\"prefilled\""));
+}
+
+#[tokio::test]
+async fn an_urgent_e_mail_stays_an_emergency_until_the_clerk_chooses() {
+    let desk = desk("accepts_call_backs = true");
+    let world = World::at(&desk);
+    let (order, page) = dropped(&world, &[b"%PDF-1.7"], &world.cookie()).await;
+    let arrivals = || desk.inbox.arrivals.lock().expect("unpoisoned");
+    arrivals()[0].0.announced_as_urgent = Some(true);
+    let mut typed = vec![("authority", "amtsgericht-berlin")];
+    let page = save(&world, &order, &page, &typed).await;
+    assert!(!page.text.contains("value=\"routine\" checked"));
+    let page = save(&world, &order, &page, &typed).await;
+    assert_says(&page, &["id=\"priority-error\""]);
+    assert!(arrivals()[0].0.notes.emergency);
+    typed.push(("priority", "routine"));
+    save(&world, &order, &page, &typed).await;
+    assert!(!arrivals()[0].0.notes.emergency);
+}
