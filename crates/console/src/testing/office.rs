@@ -54,6 +54,8 @@ impl Office {
             "/v1/requests/{jurisdiction}/{request}/accounts",
             "/v1/requests/{jurisdiction}/{request}/mail",
             "/v1/arrivals/{arrival}/letter",
+            "/v1/arrivals/{arrival}/messages",
+            "/v1/arrivals/{arrival}/filing",
             "/v1/register/{jurisdiction}",
             "/v1/changes/{*rest}",
             "/v1/erasures/{jurisdiction}",

@@ -149,7 +149,10 @@ impl Case {
 
     /// Describes this message, whose id is `id`, as part of a case or on its own.
     pub(super) fn describe(&self, id: Digest, case: Option<(Digest, &Self)>) -> Message {
-        let is_closed = self.closed_at.is_some() && self.entries.is_empty();
+        // A preservation is closed once its holds are placed.
+        let is_closed = self.closed_at.is_some()
+            && self.entries.is_empty()
+            && (self.mail.is_aside || !self.notes.preservation);
         Message {
             id,
             title: self.subject().to_owned(),

@@ -234,6 +234,8 @@ table! {
     "POST /orders/{order}/confirmation/mail", Clerk, Always;
     "GET /mail", Clerk, Always;
     "POST /mail", Clerk, Always;
+    "GET /mail/{message}", Clerk, Always;
+    "POST /mail/{message}", Clerk, Jurisdiction;
     "GET /requests/{jurisdiction}/{request}", Clerk | Panel, Jurisdiction;
     "GET /requests/{jurisdiction}/{request}/original", Clerk | Panel, BeforePanel;
     "GET /requests/{jurisdiction}/{request}/original/{file}/{item}", Clerk | Panel, BeforePanel;

@@ -86,7 +86,12 @@ pub(super) async fn add(
 /// Loads the draft of the arrival `id`, including the fields that any clerk has typed so far.
 pub(super) async fn load(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, PageError> {
     let kept: ArrivalDetail = visit.get(&path(id)).await?;
-    let mut draft = match visit.session.order(id) {
+    // A correction gives the case other files.
+    let known = visit
+        .session
+        .order(id)
+        .filter(|known| known.dropped == kept.files);
+    let mut draft = match known {
         Some(known) => OrderDraft::clone(&known),
         None => {
             let mut files = Vec::new();

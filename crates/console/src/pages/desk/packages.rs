@@ -5,7 +5,7 @@
 use axum::extract::multipart::{Multipart, MultipartRejection};
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse, Redirect, Response};
-use bailiwick_api::desk::OfRequest;
+use bailiwick_api::desk::{OfRequest, OfficeDetail};
 use bailiwick_api::packages::{PackageLine, PackageList, ToOpen};
 use bailiwick_types::RequestId;
 
@@ -116,6 +116,17 @@ pub(crate) async fn take(
     PathParameters(request): PathParameters<RequestId>,
 ) -> Result<Response, PageError> {
     let upstream = upstream(&visit.console)?;
+    // A package does not name its jurisdiction.
+    let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
+    for jurisdiction in office.jurisdictions {
+        let of = OfRequest {
+            jurisdiction,
+            request,
+        };
+        if let Some(refusal) = mailbox::refuse_while_held_back(&visit, &of).await? {
+            return Ok(refusal);
+        }
+    }
     let path = format!("/v1/packages/{request}");
     let file = upstream.download(&visit.person, &path).await?;
     let disposition = format!("attachment; filename=\"{}\"", name(&request));

@@ -1,7 +1,7 @@
 //! The translated texts for a case's correspondence by e-mail, and for the e-mails to be sorted.
 
 use bailiwick_answer::Language;
-use bailiwick_casework::mail::messages::SenderCheck;
+use bailiwick_casework::mail::messages::{MessageState, SenderCheck};
 use bailiwick_casework::mail::{Delivery, ItemKind, MailKind};
 
 pub(crate) use crate::texts::case_mail::*;
@@ -16,6 +16,17 @@ pub(crate) fn item(kind: ItemKind) -> Text {
         ItemKind::Reply => ITEM_REPLY,
         ItemKind::Bounce => ITEM_BOUNCE,
         ItemKind::Failure => delivery(Delivery::Failed),
+    }
+}
+
+pub(crate) fn state(state: MessageState) -> Text {
+    match state {
+        MessageState::Order => STATE_ORDER,
+        MessageState::Unsorted => STATE_UNSORTED,
+        MessageState::Suggested => STATE_SUGGESTED,
+        MessageState::Unread => STATE_UNREAD,
+        MessageState::Read => STATE_READ,
+        MessageState::Discarded => STATE_DISCARDED,
     }
 }
 

@@ -9,12 +9,13 @@ use super::parts::WholeCase;
 use crate::pages::case::facts::{Value, instant};
 use crate::pages::cases::case_number;
 use crate::pages::desk::fields::local;
+use crate::pages::desk::office::messages::Messages;
 use crate::pages::sign::confirmation_texts;
 use crate::pages::standing::Deadline;
 use crate::session::PreviousCase;
 use crate::visit::Visit;
 use crate::words::codes::State;
-use crate::words::{case_page as w, queue};
+use crate::words::{case_page as w, office, queue};
 
 /// What the order's form tells the page around it.
 pub(in crate::pages::desk) struct OrderHead {
@@ -80,6 +81,18 @@ impl CaseHead {
             correctable_time: arrival
                 .filter(|arrival| arrival.entered_order.is_none())
                 .map(|arrival| local(&arrival.received_at.0.to_string())),
+        }
+    }
+
+    /// A withdrawn order has no deadline, whatever became of its requests.
+    pub(super) fn note_withdrawal(&mut self, visit: &Visit, messages: &Messages) {
+        if messages.is_withdrawn() {
+            self.state = State {
+                name: visit.say(office::mail::STATE_WITHDRAWN),
+                meaning: visit.say(office::mail::WITHDRAWN),
+                colour: "no",
+            };
+            (self.due, self.reason, self.correctable_time) = (None, None, None);
         }
     }
 

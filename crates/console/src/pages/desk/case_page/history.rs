@@ -1,7 +1,6 @@
 //! Merges the timelines of a case's requests and its e-mails into one history, oldest first.
 
 use bailiwick_api::desk::{OfRequest, RequestDetail};
-use bailiwick_casework::mail::CaseMail;
 use bailiwick_service::clock;
 use bailiwick_types::Timestamp;
 use futures::future::join_all;
@@ -12,7 +11,7 @@ use super::parts::part_name;
 use crate::moments;
 use crate::pages::case::facts::{Value, instant};
 use crate::pages::case::timeline::timeline;
-use crate::pages::desk::office::mailbox::original;
+use crate::pages::desk::office::messages::{MessageLine, Messages};
 use crate::visit::Visit;
 use crate::words::cases;
 use crate::words::office::mail as w;
@@ -47,18 +46,26 @@ impl Entry {
 }
 
 /// Returns the history of an order that has not been entered.
-pub(super) fn of_arrival(visit: &Visit, order: &OrderHead) -> Vec<Entry> {
-    let what = || visit.say(cases::ARRIVED).to_owned();
-    (order.arrival.iter())
-        .map(|arrival| Entry::new(visit, arrival.received_at.0, what()))
-        .collect()
+pub(super) fn of_arrival(visit: &Visit, order: &OrderHead, messages: &Messages) -> Vec<Entry> {
+    // After a correction, the form has the time of the corrected order.
+    let arrived_at = match &messages.own {
+        Some(_) => Some(messages.conversation.own.at),
+        None => order.arrival.as_ref().map(|arrival| arrival.received_at.0),
+    };
+    let arrived = arrived_at.map(|at| Entry::new(visit, at, visit.say(cases::ARRIVED).to_owned()));
+    let mut entries: Vec<Entry> = arrived
+        .into_iter()
+        .chain(mail_entries(visit, messages))
+        .collect();
+    entries.sort_by_key(|entry| entry.at);
+    entries
 }
 
 /// Reads the history of a case with these requests.
 pub(super) async fn of_case(
     visit: &Visit,
     requests: &[RequestDetail],
-    mail: Option<&CaseMail>,
+    messages: &Messages,
 ) -> Vec<Entry> {
     let reads: Vec<_> = requests
         .iter()
@@ -76,7 +83,7 @@ pub(super) async fn of_case(
             None => entries.push(entry),
         }
     }
-    entries.extend(mail.into_iter().flat_map(|mail| mail_entries(visit, mail)));
+    entries.extend(mail_entries(visit, messages));
     entries.sort_by_key(|entry| entry.at);
     entries
 }
@@ -100,9 +107,9 @@ async fn of_request(visit: &Visit, detail: &RequestDetail, has_siblings: bool) -
     entries.collect()
 }
 
-fn mail_entries(visit: &Visit, mail: &CaseMail) -> Vec<Entry> {
-    let language = visit.language;
-    let sent = mail.sent.iter().map(|sent| {
+fn mail_entries(visit: &Visit, messages: &Messages) -> Vec<Entry> {
+    let (language, conversation) = (visit.language, &messages.conversation);
+    let sent = conversation.sent.iter().map(|sent| {
         let by = sent.by.as_ref().map(|by| format!(" ({by})"));
         let what = w::sent(language, sent.kind, &sent.to) + &by.unwrap_or_default();
         let delivery = visit.say(w::delivery(sent.delivery));
@@ -114,10 +121,34 @@ fn mail_entries(visit: &Visit, mail: &CaseMail) -> Vec<Entry> {
             ..Entry::new(visit, sent.at, what)
         }
     });
-    let replies = mail.replies.iter().map(|reply| Entry {
-        link: Some(original(visit, reply)),
-        note: Some(visit.say(w::item(reply.kind)).to_owned()),
-        ..Entry::new(visit, reply.at, reply.title.clone())
+    let received = conversation.messages.iter().map(|message| {
+        let line = MessageLine::new(visit, message);
+        let note = if message.is_bounce {
+            visit.say(w::ITEM_BOUNCE).to_owned()
+        } else {
+            format!("{}. {}", visit.say(w::state(message.state)), line.sender)
+        };
+        Entry {
+            link: Some(line.link),
+            note: Some(note),
+            ..Entry::new(visit, message.at, line.title)
+        }
     });
-    sent.chain(replies).collect()
+    let changes = conversation
+        .corrections
+        .iter()
+        .map(|change| (change, w::EVENT_CORRECTED))
+        .chain(
+            conversation
+                .withdrawal
+                .iter()
+                .map(|change| (change, w::EVENT_WITHDRAWN)),
+        )
+        .map(|(change, what)| Entry {
+            who: change.by.to_string(),
+            link: Some(visit.console.address(&format!("/mail/{}", change.message))),
+            colour: "open",
+            ..Entry::new(visit, change.at, visit.say(what).to_owned())
+        });
+    received.chain(sent).chain(changes).collect()
 }

@@ -30,6 +30,7 @@ pub(super) use head::OrderHead;
 
 use super::assignment::{self, AssignmentForm};
 use super::entry::{EntryResult, entered_page};
+use super::office::messages::Messages;
 use super::office::{mailbox, order_case};
 use super::order::{self, OrderSection};
 use super::request::kept_order;
@@ -57,7 +58,8 @@ struct CasePage {
     shell: Shell,
     head: CaseHead,
     entered: Option<Entered>,
-    /// The reasons for which the case is held back, each with its remedy.
+    messages: Messages,
+    /// The other reasons for which the case is held back, each with its remedy.
     alerts: SheetParts,
     assignment: Option<AssignmentForm>,
     /// The order's form. It is the next step if there is no `part`, and is folded away otherwise.
@@ -174,14 +176,17 @@ async fn at_order(
 ) -> Result<CasePage, PageError> {
     let mut alerts = Sheet::new(visit, case::TITLE);
     let assignment = assignment::read(visit, id).await?;
-    let mut history = history::of_arrival(visit, &section.head);
+    let messages = Messages::read(visit, id).await?;
+    let mut history = history::of_arrival(visit, &section.head, &messages);
     if let Some(whole) = &whole {
         mailbox::add_obstacles(visit, &mut alerts, &whole.next_part()?).await?;
-        history = history::of_case(visit, &whole.case.requests, whole.mail.as_ref()).await;
+        history = history::of_case(visit, &whole.case.requests, &messages).await;
     }
+    let mut head = CaseHead::of_order(visit, id, &section.head, whole.as_ref());
+    head.note_withdrawal(visit, &messages);
     Ok(CasePage {
         shell: Shell::in_section(visit, visit.say(case::TITLE), "/cases"),
-        head: CaseHead::of_order(visit, id, &section.head, whole.as_ref()),
+        head,
         entered: None,
         alerts: alerts.into_parts(),
         assignment: assignment.map(|assignment| AssignmentForm::new(visit, id, assignment)),
@@ -190,7 +195,8 @@ async fn at_order(
         answer: None,
         history,
         has_original: section.head.has_original,
-        order: Some(section),
+        order: (!messages.is_withdrawn()).then_some(section),
+        messages,
     })
 }
 
@@ -213,7 +219,9 @@ async fn at_part(
     let mut alerts = Sheet::new(visit, case::TITLE);
     let mut is_held_back = false;
     let mut assignment = None;
+    let mut messages = Messages::default();
     if let Some(id) = own_arrival {
+        messages = Messages::read(visit, id).await?;
         is_held_back = mailbox::add_obstacles(visit, &mut alerts, &of).await?;
         assignment = assignment::read(visit, id).await?;
         if whole.is_none() {
@@ -235,9 +243,9 @@ async fn at_part(
         Some(whole) => [vec![request.detail().clone()], whole.case.requests.clone()].concat(),
         None => vec![request.detail().clone()],
     };
-    let mail = whole.as_ref().and_then(|whole| whole.mail.as_ref());
-    let history = history::of_case(visit, &requests, mail).await;
-    let head = CaseHead::of_part(visit, &request, whole.as_ref());
+    let history = history::of_case(visit, &requests, &messages).await;
+    let mut head = CaseHead::of_part(visit, &request, whole.as_ref());
+    head.note_withdrawal(visit, &messages);
     let mut answer = Answer::read(visit, &requests, whole.as_ref()).await;
     let has_original = request.has_original();
     let mut part = PartView::new(visit, request, whole.as_ref(), open).await;
@@ -261,5 +269,6 @@ async fn at_part(
         answer,
         history,
         has_original,
+        messages,
     })
 }

@@ -12,6 +12,7 @@ use bailiwick_service::clock;
 use bailiwick_types::Digest;
 use serde::Deserialize;
 
+use super::messages::Messages;
 use super::restored;
 use super::sheet::{Part, Sheet, link};
 use crate::page_error::PageError;
@@ -24,6 +25,8 @@ use crate::words::{self, Text};
 
 /// The maximum number of e-mails in each of the two lists.
 const ROWS: usize = 40;
+/// The maximum number of discarded e-mails that are listed. The search finds the others.
+const DISCARDED_ROWS: usize = 200;
 /// How soon an e-mail must be sorted. It may be an emergency order, which has eight hours.
 const PATIENCE: Duration = Duration::from_secs(4 * 3600);
 
@@ -33,6 +36,7 @@ struct MailboxPage {
     shell: Shell,
     faults: Vec<String>,
     lists: Vec<List>,
+    discarded: Vec<Row>,
 }
 
 struct List {
@@ -55,11 +59,8 @@ struct Row {
     /// The URL of the case to which the e-mail belongs.
     case: Option<String>,
     can_be_order: bool,
-}
-
-/// Returns the URL at which an e-mail is shown as it was sent.
-pub(in crate::pages::desk) fn original(visit: &Visit, item: &MailItem) -> String {
-    (visit.console).address(&format!("/orders/{}/original", item.arrival))
+    /// Whether the e-mail can leave the list unopened. A reply to a case cannot.
+    can_dismiss: bool,
 }
 
 fn row(visit: &Visit, number: usize, item: &MailItem) -> Row {
@@ -71,12 +72,14 @@ fn row(visit: &Visit, number: usize, item: &MailItem) -> Row {
     Row {
         number,
         arrival: item.arrival,
-        link: failed_case.unwrap_or_else(|| original(visit, item)),
+        link: failed_case
+            .unwrap_or_else(|| visit.console.address(&format!("/mail/{}", item.arrival))),
         title: item.title.clone(),
         kind: visit.say(w::item(item.kind)),
         at: instant(visit.language, item.at),
         case,
-        can_be_order: matches!(item.kind, ItemKind::Unknown | ItemKind::Reply),
+        can_be_order: item.kind == ItemKind::Unknown,
+        can_dismiss: item.kind != ItemKind::Reply,
     }
 }
 
@@ -101,6 +104,13 @@ pub(super) async fn show(visit: Visit) -> Result<Response, PageError> {
     lists.retain(|list| !list.rows.is_empty());
     Ok(page(&MailboxPage {
         shell: Shell::in_section(&visit, visit.say(w::TITLE), "/"),
+        discarded: mailbox
+            .discarded
+            .iter()
+            .take(DISCARDED_ROWS)
+            .zip(mailbox.items.len()..)
+            .map(|(item, number)| row(&visit, number, item))
+            .collect(),
         faults: mailbox.faults,
         lists,
     }))
@@ -128,8 +138,8 @@ pub(super) async fn sort(
     Ok(Redirect::to(&visit.console.address(&next)).into_response())
 }
 
-/// Adds the reasons for which a request's records are held back, each with its remedy. Returns
-/// whether there is any.
+/// Returns whether a request's records are held back, and adds the check that a restored case needs.
+/// The case's page shows its unread messages itself.
 pub(in crate::pages::desk) async fn add_obstacles(
     visit: &Visit,
     sheet: &mut Sheet,
@@ -139,10 +149,6 @@ pub(in crate::pages::desk) async fn add_obstacles(
         return Ok(false);
     };
     let has_unread = kept.has_unread_mail == Some(true);
-    if has_unread {
-        sheet.note(visit.say(w::UNREAD));
-        sheet.add(Part::Links(vec![link(visit, "/mail", visit.say(w::SORT))]));
-    }
     if let Some(taken_at) = kept.restored_from {
         restored::add_check(visit, sheet, kept.arrival, taken_at);
     }
@@ -154,8 +160,27 @@ pub(in crate::pages::desk) async fn refuse_while_held_back(
     visit: &Visit,
     of: &OfRequest,
 ) -> Result<Option<Response>, PageError> {
+    let Some(kept) = kept_order(visit, of).await? else {
+        return Ok(None);
+    };
+    let reason = if kept.has_unread_mail == Some(true) {
+        Some(w::UNREAD)
+    } else {
+        let messages = Messages::read(visit, kept.arrival).await?;
+        messages
+            .is_stopping(of.request)
+            .then_some(w::STILL_STOPPING)
+    };
     let mut sheet = Sheet::below(visit, w::HELD_BACK, "/");
-    let is_held_back = add_obstacles(visit, &mut sheet, of).await?;
+    if let Some(reason) = reason {
+        sheet.note(visit.say(reason));
+        let case = format!("/orders/{}/case", kept.arrival);
+        sheet.add(Part::Links(vec![link(visit, &case, visit.say(w::TO_CASE))]));
+    }
+    if let Some(taken_at) = kept.restored_from {
+        restored::add_check(visit, &mut sheet, kept.arrival, taken_at);
+    }
+    let is_held_back = reason.is_some() || kept.restored_from.is_some();
     Ok(is_held_back.then(|| (StatusCode::CONFLICT, sheet.show()).into_response()))
 }
 

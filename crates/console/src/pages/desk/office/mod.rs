@@ -8,7 +8,7 @@
 //! /orders/<id>/notice           the notice to the users, and extensions of the order's secrecy
 //! /orders/<id>/waiting          a hold and a letter, while an order's authority waits to be registered
 //! /orders/<id>/confirmation     the letter that tells an authority what is preserved
-//! /mail                         replies, and the e-mails of unknown senders
+//! /mail                         replies, and the e-mails of unknown senders; /mail/<id> shows one message
 //! /report                       the quarterly transparency report, and the yearly sheet
 //! /requests/<state>/<id>/search the result of an approved search
 //! /requests/<state>/<id>/accounts   names the accounts of the people found, and opens their records
@@ -21,6 +21,8 @@ mod confirmation;
 mod erasure;
 pub(super) mod holds;
 pub(super) mod mailbox;
+mod message_page;
+pub(super) mod messages;
 mod moderation;
 pub(super) mod order_case;
 mod register;
@@ -33,6 +35,8 @@ mod user_notice;
 pub(super) mod waiting;
 mod yearly_report;
 
+#[cfg(test)]
+mod message_tests;
 #[cfg(test)]
 pub(super) mod tests;
 
@@ -107,6 +111,10 @@ pub(super) fn routes() -> Router<Arc<Console>> {
             post(confirmation::send),
         )
         .route("/mail", get(mailbox::show).post(mailbox::sort))
+        .route(
+            "/mail/{message}",
+            get(message_page::show).post(message_page::file),
+        )
         .route(
             "/requests/{jurisdiction}/{request}/mail",
             post(super::letter::send),

@@ -11,6 +11,7 @@ use bailiwick_api::packages::SearchOutcome;
 use bailiwick_policy::Order;
 
 use super::erasure::languages;
+use super::mailbox;
 use super::sheet::{Form, Part, Sheet, link};
 use crate::page_error::PageError;
 use crate::pages::desk::draft::OrderDraft;
@@ -25,6 +26,9 @@ use crate::words::{desk, layout};
 /// `POST /requests/{jurisdiction}/{request}/search`: runs the search, or fetches its kept result.
 pub(super) async fn run(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
     let recipient = visit.console.packages.as_ref().ok_or(PageError::NotFound)?;
+    if let Some(refusal) = mailbox::refuse_while_held_back(&visit, &of).await? {
+        return Ok(refusal);
+    }
     let kept: KeptOrder = visit
         .get(&format!("{}/order", visit.upstream_path(&of)))
         .await?;

@@ -1,0 +1,122 @@
+//! Tests what the pages show of a case's messages, and what they refuse because of them.
+
+use std::sync::Arc;
+
+use axum::http::StatusCode;
+use bailiwick_api::desk::KeptOrder;
+use bailiwick_casework::mail::messages::{
+    Conversation, Filing, FilingAction, FilingResult, Message, MessageState, OrderChange,
+    SenderCheck,
+};
+use bailiwick_service::clock;
+use bailiwick_types::{Digest, RequestId};
+
+use crate::testing::{World, name};
+
+const CASE: Digest = Digest([1; 32]);
+const MESSAGE: Digest = Digest([3; 32]);
+/// A request whose records the mock desk has released.
+const REQUEST: RequestId = RequestId([2; 32]);
+
+/// Makes the desk describe an unverified order with one message, and returns the path of its request.
+fn serve(world: &World, state: MessageState, change: impl FnOnce(&mut Conversation)) -> String {
+    let message = Message {
+        id: MESSAGE,
+        title: "<b>Wrong account".to_owned(),
+        state,
+        case: Some(CASE),
+        ..Message::default()
+    };
+    let own = Conversation {
+        own: message.clone(),
+        ..Conversation::default()
+    };
+    world
+        .office
+        .answer(&format!("/v1/arrivals/{MESSAGE}/messages"), &own);
+    let mut case = Conversation::default();
+    (case.own.id, case.own.sender) = (CASE, SenderCheck::Unverified);
+    case.messages.push(message);
+    change(&mut case);
+    world
+        .office
+        .answer(&format!("/v1/arrivals/{CASE}/messages"), &case);
+    let order = include_str!("../../../../../../config/order.json");
+    let mut kept = KeptOrder::new(order.to_owned(), CASE);
+    kept.has_unread_mail = Some(state != MessageState::Read);
+    let path = format!("/requests/DE/{REQUEST}");
+    world.office.answer(&format!("/v1{path}/order"), &kept);
+    path
+}
+
+#[tokio::test]
+async fn no_route_gives_out_records_until_a_message_is_settled() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    for (state, is_stopping, part) in [
+        (MessageState::Unread, false, Some(r#"id="unread""#)),
+        (MessageState::Suggested, false, Some(r#"value="dismiss""#)),
+        (MessageState::Read, true, Some("have not confirmed yet")),
+        (MessageState::Read, false, None),
+    ] {
+        let request = serve(&world, state, |case| {
+            case.is_withdrawing = is_stopping;
+            case.replaced.push(REQUEST);
+        });
+        let page = world.get(&request, &ada).await.text;
+        assert!(page.contains("Unverified sender") && !page.contains("<b>Wrong"));
+        assert!(part.is_none_or(|part| page.contains(part)), "{state:?}");
+        for reply in [
+            world.drop(&format!("{request}/answer"), &[], &ada).await,
+            world.post(&format!("{request}/search"), &[], &ada).await,
+            world.get(&format!("/packages/{REQUEST}"), &ada).await,
+        ] {
+            assert_eq!(
+                reply.status == StatusCode::CONFLICT,
+                part.is_some(),
+                "{state:?}"
+            );
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_message_offers_only_the_decisions_that_fit_it() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let path = format!("/mail/{MESSAGE}");
+    let all = [
+        "read",
+        "correct",
+        "withdraw",
+        "new-order",
+        "dismiss",
+        "move",
+    ];
+    for (state, is_order, offered) in [
+        (MessageState::Unread, false, &all[..]),
+        (MessageState::Read, false, &all[1..]),
+        (MessageState::Read, true, &["withdraw"][..]),
+    ] {
+        serve(&world, state, |case| {
+            case.corrections.extend(is_order.then(|| OrderChange {
+                message: MESSAGE,
+                by: name("ada"),
+                at: clock::now(),
+            }));
+        });
+        let page = world.get(&path, &ada).await.text;
+        for action in all {
+            let is_offered = page.contains(&format!(r#"<button id="{action}""#));
+            assert_eq!(is_offered, offered.contains(&action), "{state:?} {action}");
+        }
+    }
+    let filing = format!("/v1/arrivals/{MESSAGE}/filing");
+    world
+        .office
+        .answer(&filing, &FilingResult { case: Some(CASE) });
+    let reply = world.post(&path, &[("action", "correct")], &ada).await;
+    assert_eq!(reply.location(), format!("/orders/{CASE}"));
+    let posted: Vec<Filing> = world.office.posted(&filing);
+    assert!(matches!(&posted[..], [filing] if filing.action == FilingAction::Correct));
+}

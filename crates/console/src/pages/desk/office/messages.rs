@@ -1,0 +1,113 @@
+//! The parts of a case's page that concern its messages: the unread ones, those that may belong to it,
+//! the sender of its order, and a correction or withdrawal. Each part is a template `desk/messages_*.html`.
+
+use bailiwick_casework::mail::messages::{Conversation, Message, MessageState, SenderCheck};
+use bailiwick_types::{Digest, RequestId};
+
+use crate::page_error::PageError;
+use crate::pages::case::facts::{Value, instant};
+use crate::visit::Visit;
+use crate::words::office::mail as w;
+
+/// What a case's page shows of its messages. The default shows nothing.
+#[derive(Default)]
+pub(in crate::pages::desk) struct Messages {
+    pub(in crate::pages::desk) conversation: Conversation,
+    pub(in crate::pages::desk) unread: Vec<MessageLine>,
+    pub(in crate::pages::desk) suggested: Vec<MessageLine>,
+    /// The sentences about the order's present version, each after its CSS class.
+    pub(in crate::pages::desk) notes: Vec<(&'static str, &'static str)>,
+    /// The message that has the order, if that is an e-mail.
+    pub(in crate::pages::desk) order: Option<MessageLine>,
+    /// The arrival itself, unless the desk has not described it.
+    pub(in crate::pages::desk) own: Option<MessageLine>,
+}
+
+/// One message, as a page shows it.
+pub(in crate::pages::desk) struct MessageLine {
+    /// The URL of the message's page.
+    pub(in crate::pages::desk) link: String,
+    /// The URL to which decisions about it are posted.
+    pub(in crate::pages::desk) action: String,
+    pub(in crate::pages::desk) title: String,
+    pub(in crate::pages::desk) at: Value,
+    /// The sender's address, or an empty string.
+    pub(in crate::pages::desk) address: String,
+    pub(in crate::pages::desk) sender: &'static str,
+    pub(in crate::pages::desk) is_doubtful: bool,
+    pub(in crate::pages::desk) is_emergency: bool,
+}
+
+impl MessageLine {
+    pub(in crate::pages::desk) fn new(visit: &Visit, message: &Message) -> Self {
+        let action = visit.console.address(&format!("/mail/{}", message.id));
+        Self {
+            link: match message.case {
+                Some(case) => format!("{action}?case={case}"),
+                None => action.clone(),
+            },
+            action,
+            title: message.title.clone(),
+            at: instant(visit.language, message.at),
+            address: message.address.clone().unwrap_or_default(),
+            sender: visit.say(w::sender(message.sender)),
+            is_doubtful: message.sender.is_doubtful(),
+            is_emergency: message.is_emergency,
+        }
+    }
+}
+
+/// Reads the messages of the arrival `id`.
+pub(super) async fn conversation(visit: &Visit, id: Digest) -> Result<Conversation, PageError> {
+    visit.get(&format!("/v1/arrivals/{id}/messages")).await
+}
+
+impl Messages {
+    /// Reads the messages of the case `id`. A desk of an earlier release describes none.
+    pub(in crate::pages::desk) async fn read(visit: &Visit, id: Digest) -> Result<Self, PageError> {
+        let conversation = match conversation(visit, id).await {
+            Err(PageError::NotFound) => return Ok(Self::default()),
+            conversation => conversation?,
+        };
+        let in_state = |state: MessageState| -> Vec<MessageLine> {
+            conversation
+                .messages
+                .iter()
+                .filter(|message| message.state == state && !message.is_bounce)
+                .map(|message| MessageLine::new(visit, message))
+                .collect()
+        };
+        let order = conversation.order();
+        let notes = [
+            (conversation.awaits_entry, "note", w::CORRECTED),
+            (conversation.is_withdrawing, "problem", w::STILL_STOPPING),
+            (
+                conversation.own.state != MessageState::Order,
+                "note",
+                w::NO_ORDER,
+            ),
+        ];
+        Ok(Self {
+            unread: in_state(MessageState::Unread),
+            suggested: in_state(MessageState::Suggested),
+            notes: notes
+                .into_iter()
+                .filter(|(is_so, ..)| *is_so)
+                .map(|(_, class, text)| (class, visit.say(text)))
+                .collect(),
+            order: (order.sender != SenderCheck::Uploaded).then(|| MessageLine::new(visit, order)),
+            own: Some(MessageLine::new(visit, &conversation.own)),
+            conversation,
+        })
+    }
+
+    pub(in crate::pages::desk) fn is_withdrawn(&self) -> bool {
+        self.conversation.withdrawal.is_some()
+    }
+
+    /// Returns whether a request has lost its order, and the vaults may not know that yet.
+    pub(super) fn is_stopping(&self, request: RequestId) -> bool {
+        self.conversation.is_withdrawing
+            && (self.is_withdrawn() || self.conversation.replaced.contains(&request))
+    }
+}
