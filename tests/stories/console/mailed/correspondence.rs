@@ -20,7 +20,7 @@ use serde_json::json;
 use super::super::legal_team::{ALL_YES, page_of};
 use super::super::{ADDRESSES, APPROVE, PACKAGE, PATIENCE, REQUEST, Story, TAKE_ANSWER};
 use super::mail_system::{MailSystem, run};
-use super::{CHECK, CONFIRMED, FILL_IN, TRANSCRIBED, import_users, pdf_text};
+use super::{CHECK, CONFIRMED, FILL_IN, REVIEWERS, TRANSCRIBED, import_users, pdf_text};
 
 const NUMBER: &str = "+49 331 2017 000";
 const ADDRESS: &str = "poststelle@ag.example.org";
@@ -28,6 +28,7 @@ const FORGERS_NUMBER: &str = "+49 331 2017 666";
 const FORGERS_ADDRESS: &str = "eildienst@forger.example";
 const SEND: &str = "form[action$='/mail'] button";
 const DENIED: &str = "button[value='denied']";
+const UNREAD: &str = "has an unread message about this order, which";
 const STRANGER: &str = "From: post@new-court.example\nSubject: A first order\n\nSee below.\n";
 /// A PNG picture of one pixel, in base64.
 const PHOTO: &str =
@@ -170,6 +171,7 @@ impl Story<'_> {
         self.one_call(&requests).await?;
         let [request, urgent_request, _] = &requests;
 
+        Box::pin(self.reads_a_reminder(mail, request, vouched, &number)).await?;
         self.all_approve(request).await?;
         for (_, member) in &PANEL[..2] {
             self.wait_for(&page_of(member, urgent_request), APPROVE)
@@ -278,6 +280,11 @@ impl Story<'_> {
                 shown == json!([page, format!("{NUMBER}, {ADDRESS}")]),
                 "{shown}"
             );
+            let sender = browser.find(".sender").await?.text().await?;
+            ensure!(
+                sender.contains("Unverified") == (page == &forged),
+                "{sender}"
+            );
             if let Some(contact) = called {
                 browser
                     .script(FILL_IN, json!([{"contact": contact}]))
@@ -294,6 +301,35 @@ impl Story<'_> {
         self.wait_for(&forged, "h1 + .lead .tag.no + .tag.no")
             .await?;
         self.stands("Refused").await
+    }
+
+    /// The court asks about the order with this case number. A reviewer is told of the e-mail, but not of
+    /// its text, until the clerk has read it.
+    async fn reads_a_reminder(
+        &mut self,
+        mail: &MailSystem,
+        request: &str,
+        vouched: &str,
+        number: &str,
+    ) -> anyhow::Result<()> {
+        let browser = self.browser;
+        let review = page_of(REVIEWERS[0], request);
+        mail.deliver(&[&format!(
+            "{vouched}\nFrom: {ADDRESS}\nSubject: Sachstand {number}\n\nWhen will you answer?\n"
+        )])?;
+        self.shows_text(&review, UNREAD).await?;
+        let shown = browser.find("main").await?.text().await?;
+        ensure!(shown.contains("not found in the register") && !shown.contains("Sachstand"));
+        self.wait_for(request, "#unread a").await?;
+        browser.open(&self.address("#unread a").await?).await?;
+        self.inspect("message").await?;
+        self.submit("button#read").await?;
+        eventually("the end of the reviewer's warning", PATIENCE, || async {
+            browser.open(&review).await?;
+            let shown = browser.find("main").await?.text().await?;
+            Ok((!shown.contains(UNREAD)).then_some(()))
+        })
+        .await
     }
 
     /// Opens an approved request's records, and goes on to its case. Returns the URL of the case.
