@@ -4,9 +4,9 @@ use askama::Template;
 use axum::extract::Query;
 use axum::extract::rejection::QueryRejection;
 use axum::response::Response;
-use bailiwick_api::cases::{CaseList, OrderPart};
+use bailiwick_api::cases::CaseList;
 use bailiwick_api::desk::{ArrivalDetail, RequestDetail};
-use bailiwick_types::{RequestId, RequestState};
+use bailiwick_types::{Digest, RequestId, RequestState};
 use serde::Deserialize;
 
 use super::case::facts::{Value, instant};
@@ -65,6 +65,7 @@ pub(super) struct CaseRow {
     pub(super) reference: String,
     /// The case number and the jurisdiction.
     pub(super) number: String,
+    arrival: Option<Digest>,
     pub(super) received: String,
     pub(super) clerk: String,
     pub(super) standing: RequestStatus,
@@ -84,12 +85,20 @@ pub(super) fn case_number(id: RequestId) -> String {
 }
 
 impl CaseRow {
-    pub(super) fn new(visit: &Visit, detail: &RequestDetail, standing: RequestStatus) -> Self {
+    /// `arrival` is the request's case at the desk, whose number the row then has.
+    pub(super) fn new(
+        visit: &Visit,
+        detail: &RequestDetail,
+        standing: RequestStatus,
+        arrival: Option<Digest>,
+    ) -> Self {
+        let number = arrival.map_or_else(|| case_number(detail.id), |id| id.short());
         Self {
             link: visit.case_link(detail.jurisdiction, detail.id),
             authority: visit.console.authority(&detail.authority),
             reference: detail.reference.clone(),
-            number: format!("{} · {}", case_number(detail.id), detail.jurisdiction),
+            number: format!("{number} · {}", detail.jurisdiction),
+            arrival,
             received: moments::day(visit.language, detail.received_at.0),
             clerk: detail.entered_by.to_string(),
             standing,
@@ -97,28 +106,25 @@ impl CaseRow {
     }
 }
 
-/// Returns the URL of the case of a request's order, if that order has several requests.
-pub(super) fn order_link(visit: &Visit, parts: &[OrderPart], request: RequestId) -> Option<String> {
-    let part = parts.iter().find(|part| part.request == request)?;
-    Some(
-        visit
-            .console
-            .address(&format!("/orders/{}/case", part.arrival)),
-    )
-}
-
-/// Adds a request's row to a list with one row for each order. `order` is the URL of its order's case, if it has
-/// further requests. That row has the numbers of all parts, and the state of the first part that is not finished.
-pub(super) fn add_row(rows: &mut Vec<CaseRow>, mut row: CaseRow, order: Option<String>) {
-    row.link = order.unwrap_or(row.link);
-    match rows.iter_mut().find(|known| known.link == row.link) {
-        None => rows.push(row),
-        Some(known) => {
-            known.number = format!("{}, {}", known.number, row.number);
-            if known.standing.steps.is_empty() && !row.standing.steps.is_empty() {
-                known.standing = row.standing;
-            }
-        }
+/// Adds a request to a list with one row for each case. The row of a case with several requests has the
+/// state of the first one that is not finished.
+fn add_row(
+    visit: &Visit,
+    rows: &mut Vec<CaseRow>,
+    detail: &RequestDetail,
+    arrival: Option<Digest>,
+) {
+    let standing = RequestStatus::new(&Reader::new(visit, None), detail);
+    let known = rows.iter_mut().find(|row| row.arrival == arrival);
+    let Some((row, id)) = known.zip(arrival) else {
+        return rows.push(CaseRow::new(visit, detail, standing, arrival));
+    };
+    row.link = visit.console.address(&format!("/orders/{id}/case"));
+    if !row.number.contains(detail.jurisdiction.as_str()) {
+        row.number = format!("{}, {}", row.number, detail.jurisdiction);
+    }
+    if row.standing.steps.is_empty() && !standing.steps.is_empty() {
+        row.standing = standing;
     }
 }
 
@@ -212,11 +218,10 @@ fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage 
     let page_link = |name: &str, cursor: &Option<String>| -> Option<String> {
         Some(link(&asked.state, (name, cursor.as_deref()?)))
     };
-    let reader = Reader::new(visit, None);
     let mut rows = Vec::new();
     for detail in &list.requests {
-        let row = CaseRow::new(visit, detail, RequestStatus::new(&reader, detail));
-        add_row(&mut rows, row, order_link(visit, &list.parts, detail.id));
+        let part = list.arrivals.iter().find(|part| part.request == detail.id);
+        add_row(visit, &mut rows, detail, part.map(|part| part.arrival));
     }
     let waiting = list.waiting_arrivals.iter().map(|arrival| (arrival, true));
     let closed = list.closed_arrivals.iter().map(|arrival| (arrival, false));

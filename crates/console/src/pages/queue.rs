@@ -6,13 +6,14 @@ use axum::response::Response;
 use bailiwick_api::console::SeatDetail;
 use bailiwick_api::desk::{OfRequest, QueueReply};
 use bailiwick_api::queue::{QueueEntry, Seat};
+use bailiwick_casework::tasks::Actor;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_service::clock;
 use bailiwick_types::{RequestId, Timestamp};
 use serde::Deserialize;
 
 use super::desk::office::reminders::{Reminder, reminders};
-use super::standing::{Deadline, Duty, Reader, RequestStatus};
+use super::standing::{Deadline, Reader, RequestStatus};
 use super::{Shell, jurisdiction_sentence, page};
 use crate::page_error::PageError;
 use crate::visit::Visit;
@@ -152,7 +153,7 @@ fn row(visit: &Visit, entry: &QueueEntry, now: Timestamp) -> Row {
         approvals: standing
             .steps
             .iter()
-            .filter(|step| matches!(step.duty, Duty::Approve(..)))
+            .filter(|step| matches!(step.duty.actor(), Actor::Reviewers(_)))
             .map(|step| step.in_charge.clone())
             .collect(),
         standing,

@@ -1,21 +1,21 @@
-//! Works out where a request stands: its label, its deadline, and the next steps with the people
-//! who must take them. The to-do list, the reviewers' queue, the list of cases and the case pages
-//! all show this one result, so they cannot contradict each other.
+//! Describes where a request stands for one reader: its label, its deadline, and its tasks with the
+//! people who must do them. `bailiwick_casework::tasks` decides what the tasks are.
 
 use bailiwick_answer::Language;
-use bailiwick_api::desk::{RequestDetail, TaskKind};
+use bailiwick_api::desk::RequestDetail;
 use bailiwick_api::queue::QueueEntry;
-use bailiwick_envelope::case::{Awaited, PendingStep};
+use bailiwick_casework::tasks::{Actor, CaseTask, Duty, RequestStanding, request_tasks};
+use bailiwick_envelope::case::PendingStep;
 use bailiwick_envelope::request::Purpose;
-use bailiwick_envelope::ticket::TicketPriority;
-use bailiwick_policy::RuleId;
 use bailiwick_service::clock;
-use bailiwick_types::{Name, RequestState, Role, Slot, Timestamp};
+use bailiwick_types::{Name, RequestState, Slot, Timestamp};
 
 use crate::moments;
+use crate::texts::confirmation;
 use crate::visit::Visit;
 use crate::words::desk::tables;
-use crate::words::{arrival, case, cases, codes, desk, rules};
+use crate::words::office::{mail, user_notice};
+use crate::words::{arrival, case, cases, codes, desk, rules, todo};
 
 /// The person who reads a page, and the time at which they read it.
 #[derive(Clone, Copy)]
@@ -43,40 +43,19 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// The facts from which a request's standing follows.
+/// The facts from which a request's status follows.
 pub(crate) struct RequestFacts<'a> {
-    state: RequestState,
-    purpose: Purpose,
+    standing: RequestStanding,
     count: u32,
-    /// The legal deadline.
-    deadline: Timestamp,
-    lapses: Timestamp,
-    is_emergency: bool,
-    steps: Vec<PendingStep>,
-    unsent: Option<bool>,
-    is_wrongly_entered: bool,
     /// The whole request. An entry of the reviewers' queue lacks it.
     whole: Option<&'a RequestDetail>,
 }
 
 impl<'a> From<&'a RequestDetail> for RequestFacts<'a> {
     fn from(detail: &'a RequestDetail) -> Self {
-        let case = detail.case.as_ref();
         Self {
-            state: detail.state,
-            purpose: detail.purpose,
+            standing: detail.into(),
             count: detail.count,
-            deadline: detail
-                .reply_due
-                .or(case.and_then(|case| case.due))
-                .map_or(detail.lapses, |due| due.min(detail.lapses))
-                .0,
-            lapses: detail.lapses.0,
-            is_emergency: case
-                .is_some_and(|case| case.priority == TicketPriority::Emergency.as_str()),
-            steps: detail.steps(),
-            unsent: detail.unsent,
-            is_wrongly_entered: detail.wrongly_entered == Some(true),
             whole: Some(detail),
         }
     }
@@ -85,124 +64,144 @@ impl<'a> From<&'a RequestDetail> for RequestFacts<'a> {
 impl<'a> From<&'a QueueEntry> for RequestFacts<'a> {
     fn from(entry: &'a QueueEntry) -> Self {
         Self {
-            state: entry.state,
-            purpose: entry.purpose,
+            standing: entry.into(),
             count: entry.count,
-            deadline: entry.due.0,
-            lapses: entry.lapses.0,
-            is_emergency: entry.priority == Some(TicketPriority::Emergency),
-            steps: entry.steps(),
-            unsent: None,
-            is_wrongly_entered: false,
             whole: None,
         }
     }
 }
 
-/// Something that must happen before a request is finished.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Duty {
-    /// A clerk opens the records.
-    Open,
-    /// A clerk has the search run, and enters the order for the subjects found.
-    Find,
-    /// A clerk sends the answer.
-    Send,
-    /// A clerk enters the order again, because the approvers refused how it was entered.
-    EnterAgain,
-    /// A clerk deals with a request that expired before its records were opened.
-    Missed,
-    /// A clerk answers a question that was left open when the order was entered.
-    Findings,
-    /// A second clerk compares the order of a request without records with its original.
-    Compare,
-    /// A call, letter or notification, or a decision of the rights panel that is not the reader's.
-    Task(TaskKind),
-    /// The reader decides for the rights panel.
-    Decide,
-    /// The reader has decided for the rights panel, and its other members have not.
-    Decided,
-    /// The approvers check the order against the rules.
-    Check,
-    /// This many more reviewers of a committee approve.
-    Approve(Role, u8),
-    /// The approvers release their shares.
-    Release,
-    /// The recipient opens the records or runs the search, outside this console.
-    Recipient,
-    /// The provider informs the user.
-    Notice,
-}
-
-impl Duty {
-    /// Returns whether the request waits for the rights panel.
-    pub(crate) fn is_panel(self) -> bool {
-        matches!(
-            self,
-            Self::Task(TaskKind::Panel) | Self::Decide | Self::Decided
-        )
-    }
-
-    /// Returns whether the duty moves to another clerk when the case is handed over. The clerk who
-    /// entered a request must still sign its transcription.
-    pub(crate) fn can_be_assigned(self) -> bool {
-        match self {
-            Self::Task(TaskKind::Panel | TaskKind::CallBack | TaskKind::Transcription)
-            | Self::Compare
-            | Self::Decide
-            | Self::Decided
-            | Self::Check
-            | Self::Approve(..)
-            | Self::Release
-            | Self::Recipient => false,
-            Self::Open
-            | Self::Find
-            | Self::Send
-            | Self::EnterAgain
-            | Self::Missed
-            | Self::Findings
-            | Self::Task(_)
-            | Self::Notice => true,
-        }
-    }
-
-    /// Returns whether the duty is only to send the authority an answer or a letter.
-    pub(crate) fn is_reply(self) -> bool {
-        matches!(self, Self::Send | Self::Task(TaskKind::Letter))
-    }
-
-    fn name(self, language: Language) -> &'static str {
-        match self {
-            Self::Open => language.of(desk::OPEN_ANSWER),
-            Self::Find => language.of(desk::FIND),
-            Self::Send => language.of(desk::SEND_ANSWER),
-            Self::EnterAgain => language.of(desk::ENTER_AGAIN),
-            Self::Missed => language.of(cases::MISSED_TASK),
-            Self::Findings => language.of(desk::FINDINGS),
-            Self::Compare => language.of(arrival::COMPARE),
-            Self::Task(kind) => tables::task(language, kind),
-            Self::Decide => tables::panel_task(language, false),
-            Self::Decided => tables::panel_task(language, true),
-            Self::Check => language.of(cases::CHECK_TASK),
-            Self::Approve(..) => language.of(cases::APPROVE_TASK),
-            Self::Release => language.of(cases::RELEASE_TASK),
-            Self::Recipient => language.of(cases::RECIPIENT_TASK),
-            Self::Notice => language.of(cases::NOTICE_TASK),
-        }
-    }
-}
-
-/// One of a request's next steps.
+/// A task, described for one reader.
 pub(crate) struct NextStep {
     pub(crate) duty: Duty,
     pub(crate) name: &'static str,
     /// The person or body that must act.
     pub(crate) in_charge: String,
     pub(crate) due: Option<Deadline>,
-    /// Whether the step is on the reader's to-do list.
+    /// Whether the step is on the reader's to-do list. All clerks share one list.
     pub(crate) is_yours: bool,
+    /// Whether the reader can take the step. Only the clerk who entered a request can sign its
+    /// transcription, and only a different person can check it with the authority or the original.
+    pub(crate) can_take: bool,
+    /// Whether the reader has decided for the rights panel, and its other members have not.
+    pub(crate) has_decided: bool,
     /// The request's own step from which this one comes, if any.
     pub(crate) awaited: Option<PendingStep>,
+}
+
+impl NextStep {
+    /// `request` is the request that the task is about, if the reader has all of it.
+    pub(crate) fn new(
+        reader: &Reader<'_>,
+        task: &CaseTask,
+        request: Option<&RequestDetail>,
+    ) -> Self {
+        let (language, duty) = (reader.language, task.duty);
+        let has_entered = request.is_some_and(|request| request.entered_by == *reader.person);
+        let seat = reader
+            .seat
+            .filter(|_| duty == Duty::Panel && request.is_some() && !has_entered);
+        let has_decided = (request.and_then(|request| request.case.as_ref())).is_some_and(|case| {
+            case.panel
+                .iter()
+                .any(|decision| Some(decision.seat) == seat)
+        });
+        let is_yours = match duty {
+            Duty::Panel => seat.is_some() && !has_decided,
+            Duty::Open => reader.is_clerk && reader.has_answers,
+            _ => reader.is_clerk && duty.actor() == Actor::Clerk,
+        };
+        // The recipient opens the records or runs the search outside this console.
+        let recipient = request.map(|request| request.recipient.to_string());
+        let is_recipients = !is_yours && matches!(duty, Duty::Open | Duty::Find);
+        Self {
+            duty,
+            name: match seat {
+                Some(_) => tables::panel_task(language, has_decided),
+                None if is_recipients => language.of(cases::RECIPIENT_TASK),
+                None => duty_name(language, duty),
+            },
+            in_charge: match recipient.filter(|_| is_recipients) {
+                Some(recipient) => recipient,
+                None if is_yours && duty == Duty::Panel => reader.person.to_string(),
+                None => in_charge(language, task, request),
+            },
+            due: task
+                .due
+                .map(|due| Deadline::new(language, due.0, reader.now)),
+            is_yours,
+            can_take: is_yours
+                && match duty {
+                    Duty::Transcription => has_entered,
+                    Duty::CallBack | Duty::Compare => !has_entered,
+                    _ => true,
+                },
+            has_decided,
+            awaited: task.step.clone(),
+        }
+    }
+
+    /// Gives `assignee` the step, if it would otherwise fall to the clerk who entered the request.
+    pub(crate) fn assign(&mut self, assignee: Option<&Name>) {
+        let is_recipients = !self.is_yours && matches!(self.duty, Duty::Open | Duty::Find);
+        if let Some(assignee) = assignee.filter(|_| self.duty.can_be_assigned() && !is_recipients) {
+            self.in_charge = assignee.to_string();
+        }
+    }
+}
+
+fn duty_name(language: Language, duty: Duty) -> &'static str {
+    language.of(match duty {
+        Duty::ReadMessage => todo::READ_MESSAGE,
+        Duty::CheckRestored => todo::CHECK_RESTORED,
+        Duty::MailFailed => todo::MAIL_FAILED,
+        Duty::SortMail => mail::SORT,
+        Duty::Enter => arrival::TO_ENTER,
+        Duty::Preserve => arrival::TO_PRESERVE,
+        Duty::ConfirmHolds => confirmation::TITLE,
+        Duty::Open => desk::OPEN_ANSWER,
+        Duty::Find => desk::FIND,
+        Duty::Send => desk::SEND_ANSWER,
+        Duty::EnterAgain => desk::ENTER_AGAIN,
+        Duty::Missed => cases::MISSED_TASK,
+        Duty::Findings => desk::FINDINGS,
+        Duty::Compare => arrival::COMPARE,
+        Duty::Check => cases::CHECK_TASK,
+        Duty::ApproveWorkflow | Duty::ApproveLegal => cases::APPROVE_TASK,
+        Duty::Release => cases::RELEASE_TASK,
+        Duty::Notice => cases::NOTICE_TASK,
+        Duty::TellUsers => user_notice::TELL,
+        Duty::ChaseNotice => user_notice::CHASE,
+        Duty::SettleNotice => user_notice::SETTLE,
+        Duty::CallBack
+        | Duty::Correction
+        | Duty::Signature
+        | Duty::Notification
+        | Duty::Clearance
+        | Duty::Panel
+        | Duty::Validation
+        | Duty::Letter
+        | Duty::Transcription => {
+            return duty.kind().map_or("", |kind| tables::task(language, kind));
+        }
+    })
+}
+
+fn in_charge(language: Language, task: &CaseTask, request: Option<&RequestDetail>) -> String {
+    match (task.duty.actor(), request) {
+        (Actor::Panel, _) => language.of(desk::PANEL).to_owned(),
+        (Actor::Servers, _) => language.of(cases::SERVERS).to_owned(),
+        (Actor::Reviewers(role), _) => {
+            let more = task.approvals.unwrap_or_default();
+            let needed = case::needed(language, codes::committee(language, role), more);
+            needed.trim_end_matches('.').to_owned()
+        }
+        (_, None) => language.of(cases::ANY_CLERK).to_owned(),
+        (_, Some(request)) if matches!(task.duty, Duty::CallBack | Duty::Compare) => {
+            cases::colleague_of(language, request.entered_by.as_str())
+        }
+        (_, Some(request)) => request.entered_by.to_string(),
+    }
 }
 
 /// A deadline, formatted for display.
@@ -243,34 +242,11 @@ impl RequestStatus {
     pub(crate) fn new<'a>(reader: &Reader<'_>, request: impl Into<RequestFacts<'a>>) -> Self {
         let detail: &RequestFacts<'a> = &request.into();
         let language = reader.language;
-        let deadline = detail.deadline;
-        let remaining = duty_after_review(reader, detail);
-        let is_waiting = detail.state.is_open() || remaining.is_some();
-        let after_review = remaining.map(|duty| (duty, None, None));
-        let awaited = detail.steps.iter().filter_map(|step| {
-            let (duty, by) = awaited_duty(reader, detail, step)?;
-            Some((duty, by, Some(step)))
-        });
-        let mut steps: Vec<NextStep> = Vec::new();
-        for (duty, by, step) in after_review.into_iter().chain(awaited) {
-            if steps.iter().any(|known| known.duty == duty) {
-                continue;
-            }
-            let due = match duty {
-                // The provider's own deadline does not shorten another authority's time.
-                Duty::Task(TaskKind::Clearance | TaskKind::Validation) => by,
-                Duty::Notice => None,
-                _ => Some(by.map_or(deadline, |by| by.min(deadline))),
-            };
-            steps.push(NextStep {
-                duty,
-                name: duty.name(language),
-                in_charge: in_charge(reader, detail, duty),
-                due: due.map(|due| Deadline::new(language, due, reader.now)),
-                is_yours: is_yours(reader, duty),
-                awaited: step.cloned(),
-            });
-        }
+        let standing = &detail.standing;
+        let mut steps: Vec<NextStep> = request_tasks(standing, reader.now)
+            .iter()
+            .map(|task| NextStep::new(reader, task, detail.whole))
+            .collect();
         steps.sort_by_key(|step| !step.is_yours);
         Self {
             state: label(reader, detail),
@@ -279,9 +255,11 @@ impl RequestStatus {
                 .filter(|_| shown_state(detail) == RequestState::Refused)
                 .and_then(|whole| rules::refusal_of_request(language, whole))
                 .map(|reason| cases::refusal_reason(language, reason)),
-            is_emergency: detail.is_emergency,
-            due: is_waiting.then(|| Deadline::new(language, deadline, reader.now)),
-            due_label: if detail.state.is_pending() {
+            is_emergency: standing.is_emergency,
+            due: standing
+                .is_awaited(reader.now)
+                .then(|| Deadline::new(language, standing.deadline, reader.now)),
+            due_label: if standing.state.is_pending() {
                 language.of(case::DUE)
             } else {
                 language.of(desk::ANSWER_DUE)
@@ -307,32 +285,30 @@ impl RequestStatus {
     }
 }
 
-/// Returns whether a request's records were released, but not opened before it expired.
-fn is_missed(detail: &RequestFacts<'_>, now: Timestamp) -> bool {
-    detail.state == RequestState::Disclosed && detail.lapses <= now
-}
-
 /// Returns the state whose name is displayed. The vaults refuse a search that can examine no
 /// records, but that is not a refusal of the order.
 fn shown_state(detail: &RequestFacts<'_>) -> RequestState {
-    match (detail.purpose, detail.state) {
+    match (detail.standing.purpose, detail.standing.state) {
         (Purpose::Search, RequestState::Refused) if detail.count == 0 => RequestState::NoData,
         // The case is not closed for the desk until its answer has been sent.
-        (_, RequestState::Closed) if detail.unsent == Some(true) => RequestState::Delivered,
+        (_, RequestState::Closed) if detail.standing.unsent == Some(true) => {
+            RequestState::Delivered
+        }
         (_, state) => state,
     }
 }
 
 fn label(reader: &Reader<'_>, detail: &RequestFacts<'_>) -> codes::State {
     let state = shown_state(detail);
-    let is_sent = detail.unsent == Some(false) && detail.purpose != Purpose::Search;
+    let standing = &detail.standing;
+    let is_sent = standing.unsent == Some(false) && standing.purpose != Purpose::Search;
     let (name, meaning, colour) = match state {
-        _ if is_missed(detail, reader.now) => (
+        _ if standing.is_missed(reader.now) => (
             reader.language.of(cases::MISSED),
             reader.language.of(cases::MISSED_MEANING),
             "no",
         ),
-        RequestState::Refused if detail.is_wrongly_entered => (
+        RequestState::Refused if standing.is_wrongly_entered => (
             reader.language.of(cases::WRONGLY_ENTERED),
             reader.language.of(cases::WRONGLY_ENTERED_MEANING),
             "no",
@@ -342,134 +318,12 @@ fn label(reader: &Reader<'_>, detail: &RequestFacts<'_>) -> codes::State {
             reader.language.of(cases::ANSWER_SENT_MEANING),
             "yes",
         ),
-        _ => return codes::state_of(reader.language, detail.purpose, state),
+        _ => return codes::state_of(reader.language, standing.purpose, state),
     };
     codes::State {
         name,
         meaning,
         colour,
-    }
-}
-
-/// Returns the work that remains on a request after it was released or has ended.
-fn duty_after_review(reader: &Reader<'_>, detail: &RequestFacts<'_>) -> Option<Duty> {
-    let is_search = detail.purpose == Purpose::Search;
-    let is_unsent = detail.unsent == Some(true);
-    match detail.state {
-        _ if is_missed(detail, reader.now) => is_unsent.then_some(Duty::Missed),
-        RequestState::Disclosed if reader.is_clerk && is_search => Some(Duty::Find),
-        RequestState::Disclosed if reader.is_clerk && reader.has_answers => Some(Duty::Open),
-        RequestState::Disclosed => Some(Duty::Recipient),
-        _ if !is_unsent => None,
-        RequestState::Delivered | RequestState::Closed if is_search => Some(Duty::Find),
-        RequestState::Delivered | RequestState::Closed => Some(Duty::Send),
-        RequestState::Refused if detail.is_wrongly_entered => Some(Duty::EnterAgain),
-        RequestState::Refused | RequestState::NoData | RequestState::Lapsed => {
-            Some(Duty::Task(TaskKind::Letter))
-        }
-        _ => None,
-    }
-}
-
-/// Translates one of a request's steps into a duty and its own deadline.
-fn awaited_duty(
-    reader: &Reader<'_>,
-    detail: &RequestFacts<'_>,
-    step: &PendingStep,
-) -> Option<(Duty, Option<Timestamp>)> {
-    if *step == PendingStep::Comparison {
-        return (detail.unsent != Some(false)).then_some((Duty::Compare, None));
-    }
-    if let Some((kind, by)) = TaskKind::for_step(step) {
-        let whole = detail.whole;
-        let seat = reader
-            .seat
-            .filter(|_| whole.is_some_and(|whole| whole.entered_by != *reader.person));
-        let duty = match (kind, seat) {
-            (TaskKind::Correction, _)
-                if whole
-                    .into_iter()
-                    .flat_map(open_rules)
-                    .any(|rule| rule.finding().is_some()) =>
-            {
-                Duty::Findings
-            }
-            (TaskKind::Panel, Some(seat)) => {
-                let mut decided = whole
-                    .iter()
-                    .flat_map(|whole| &whole.case)
-                    .flat_map(|case| &case.panel);
-                if decided.any(|decision| decision.seat == seat) {
-                    Duty::Decided
-                } else {
-                    Duty::Decide
-                }
-            }
-            _ => Duty::Task(kind),
-        };
-        return Some((duty, by.map(|by| by.0)));
-    }
-    let PendingStep::Action(action) = *step else {
-        return None;
-    };
-    let duty = match action {
-        Awaited::Assessment(..) => Duty::Check,
-        Awaited::Approvals(role, more) => Duty::Approve(role, more),
-        Awaited::Releases(..) => Duty::Release,
-        Awaited::Notice => Duty::Notice,
-        _ => return None,
-    };
-    Some((duty, None))
-}
-
-/// Returns the rules under which approvers found the request incomplete.
-pub(crate) fn open_rules(detail: &RequestDetail) -> impl Iterator<Item = RuleId> {
-    detail
-        .case
-        .iter()
-        .flat_map(|case| &case.assessments)
-        .filter(|said| said.disposition == "incomplete")
-        .filter_map(|said| said.rule.as_ref()?.parse::<RuleId>().ok())
-}
-
-/// Returns whether a duty is on the reader's to-do list. All clerks share one list.
-fn is_yours(reader: &Reader<'_>, duty: Duty) -> bool {
-    match duty {
-        Duty::Decide => true,
-        Duty::Task(TaskKind::Panel) => false,
-        Duty::Open
-        | Duty::Find
-        | Duty::Send
-        | Duty::EnterAgain
-        | Duty::Missed
-        | Duty::Findings
-        | Duty::Compare
-        | Duty::Task(_) => reader.is_clerk,
-        Duty::Decided
-        | Duty::Check
-        | Duty::Approve(..)
-        | Duty::Release
-        | Duty::Recipient
-        | Duty::Notice => false,
-    }
-}
-
-fn in_charge(reader: &Reader<'_>, detail: &RequestFacts<'_>, duty: Duty) -> String {
-    let language = reader.language;
-    match (duty, detail.whole) {
-        (Duty::Task(TaskKind::Panel) | Duty::Decided, _) => language.of(desk::PANEL).to_owned(),
-        (Duty::Decide, _) => reader.person.to_string(),
-        (Duty::Check | Duty::Release, _) => language.of(cases::SERVERS).to_owned(),
-        (Duty::Approve(role, more), _) => {
-            let needed = case::needed(language, codes::committee(language, role), more);
-            needed.trim_end_matches('.').to_owned()
-        }
-        (_, None) => language.of(cases::ANY_CLERK).to_owned(),
-        (Duty::Task(TaskKind::CallBack) | Duty::Compare, Some(whole)) => {
-            cases::colleague_of(language, whole.entered_by.as_str())
-        }
-        (Duty::Recipient, Some(whole)) => whole.recipient.to_string(),
-        (_, Some(whole)) => whole.entered_by.to_string(),
     }
 }
 
@@ -518,7 +372,7 @@ mod tests {
     #[test]
     fn a_label_says_only_what_has_happened() {
         use RequestState::{Closed, Delivered, Disclosed, Refused, Releasing};
-        let letter = Duty::Task(TaskKind::Letter);
+        let letter = Duty::Letter;
         for (state, unsent, is_late, label, duty) in [
             (Releasing, Some(true), false, "Being released", None),
             (

@@ -8,12 +8,11 @@ use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Json, Router};
-use bailiwick_api::cases::{ReadRequests, WantedRequests};
 use bailiwick_api::desk::{
-    AskedFound, AskedHoldings, AssessmentDetail, EnterFound, EnterRequest, EnteredRequest, FoundBy,
-    FoundPeople, HoldDetail, LetterPart, LetterText, Nothing, OfJurisdiction, OfRequest,
-    OfficeDetail, OrderPackage, PanelDetail, PersonFound, PlaceHold, PolicyText, RequestDetail,
-    SignedObject, SignerDetail, Task, TaskKind, TaskList, ToSign, Withdrawal,
+    AskedFound, AskedHoldings, AssessmentDetail, EnterFound, EnterRequest, FoundBy, FoundPeople,
+    HoldDetail, LetterPart, LetterText, Nothing, OfJurisdiction, OfRequest, OfficeDetail,
+    OrderPackage, PanelDetail, PersonFound, PlaceHold, PolicyText, RequestDetail, SignedObject,
+    SignerDetail, ToSign, Withdrawal,
 };
 use bailiwick_api::edge::{ErrorBody, FieldError};
 use bailiwick_api::objection::{ObjectionList, OpenedObjection};
@@ -23,12 +22,14 @@ use bailiwick_casework::entry::read_package;
 use bailiwick_casework::found::FoundFile;
 use bailiwick_casework::lookup::{LookupReply, Spellings};
 use bailiwick_casework::order_summary;
+use bailiwick_casework::tasks::{CaseStanding, CaseTasks, Duty, TodoList, UnenteredOrder, Urgency};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_policy::Policy;
+use bailiwick_service::clock;
 use bailiwick_service::http::Problem;
 use bailiwick_types::account::number_or_address;
 use bailiwick_types::{HoldId, Jurisdiction, RequestId, RequestState, Role, Slot};
@@ -70,6 +71,8 @@ const IN_REVIEW: RequestId = RequestId([9; 32]);
 pub(crate) struct Desk {
     /// The desk's inbox of arrivals.
     pub(crate) inbox: Arc<Inbox>,
+    /// A request that takes the place of the fixed one with its id.
+    pub(crate) changed: Mutex<Option<RequestDetail>>,
     /// Every hold that was placed.
     pub(crate) holds: Mutex<Vec<PlaceHold>>,
     /// The code with which holds are refused, if any.
@@ -102,7 +105,7 @@ impl Desk {
         let of = "/v1/requests/{jurisdiction}/{request}";
         Router::new()
             .route("/v1/office", get(|| async { Json(office()) }))
-            .route("/v1/tasks", get(|| async { Json(tasks()) }))
+            .route("/v1/todo", get(todo))
             .route("/v1/policies/{jurisdiction}", get(policy))
             .route("/v1/orders/check", post(check))
             .route("/v1/holds/{jurisdiction}", post(hold))
@@ -111,7 +114,6 @@ impl Desk {
             .route("/v1/found/{jurisdiction}", post(found))
             .route("/v1/found/{jurisdiction}/requests", post(enter_found))
             .route(of, get(read))
-            .route("/v1/cases/read", post(read_several))
             .route(&format!("{of}/history"), get(|| async { Json(history()) }))
             .route(&format!("{of}/call"), get(call))
             .route(&format!("{of}/withdrawal"), post(withdraw))
@@ -137,53 +139,71 @@ fn office() -> OfficeDetail {
     }
 }
 
-fn tasks() -> TaskList {
-    let task = |kind: TaskKind| Task {
-        kind,
-        jurisdiction: germany(),
-        request: match kind {
-            TaskKind::Panel => ESCALATED,
-            TaskKind::Letter => REFUSED,
-            _ => RequestId([1; 32]),
-        },
-        forum: germany(),
-        authority: name("amtsgericht-berlin"),
-        reference: "2026/4711".to_owned(),
-        due: moment("2026-12-03T09:00:00Z"),
-        overdue: kind == TaskKind::CallBack,
-        emergency: kind == TaskKind::CallBack,
-        contact: (kind == TaskKind::CallBack).then(|| "+49 30 1234567".to_owned()),
-    };
-    let entered = |request, state| EnteredRequest {
-        jurisdiction: germany(),
-        request,
-        authority: name("amtsgericht-berlin"),
-        reference: "2026/4711".to_owned(),
-        state,
-        lapses: moment("2026-12-23T09:00:00Z"),
-        purpose: (request == SEARCHED).then_some(Purpose::Search),
-        due: Some(moment("2026-12-04T17:00:00Z")),
-        emergency: Some(request == OPENED),
-    };
-    TaskList {
-        tasks: TaskKind::all()
-            .map(task)
-            .chain([Task {
-                request: WRONGLY_ENTERED,
-                ..task(TaskKind::Letter)
-            }])
-            .collect(),
-        more: true,
-        more_panel: false,
-        missing: vec!["FR".parse().expect("a state")],
-        entered: vec![
-            entered(DISCLOSED, RequestState::Disclosed),
-            entered(SEARCHED, RequestState::Disclosed),
-            entered(OPENED, RequestState::Delivered),
-            entered(RequestId([1; 32]), RequestState::Incomplete),
-            entered(IN_REVIEW, RequestState::InReview),
-        ],
+/// Lists each of the fixed requests and each arrival as a case.
+async fn todo(State(desk): State<Arc<Desk>>) -> Json<TodoList> {
+    let mut cases = Vec::new();
+    let incomplete = RequestId([1; 32]);
+    for request in [
+        incomplete,
+        DISCLOSED,
+        ESCALATED,
+        SEARCHED,
+        OPENED,
+        WRONGLY_ENTERED,
+        REFUSED,
+        IN_REVIEW,
+    ] {
+        let of = OfRequest {
+            jurisdiction: germany(),
+            request,
+        };
+        let Json(detail) = read(State(desk.clone()), Path(of)).await;
+        let standing = CaseStanding {
+            requests: vec![(&detail).into()],
+            ..CaseStanding::default()
+        };
+        let mut case = CaseTasks::new(detail.received_at);
+        case.set_tasks(&standing, clock::now());
+        for task in &mut case.tasks {
+            task.contact.clone_from(&detail.contact);
+        }
+        case.number = hex::encode(&request.0[..4]);
+        case.authority = Some(detail.authority.clone());
+        case.reference.clone_from(&detail.reference);
+        case.requests.push(detail);
+        cases.push(case);
     }
+    for (arrival, _) in desk.inbox.arrivals.lock().expect("unpoisoned").iter() {
+        let unentered = UnenteredOrder {
+            duty: if arrival.notes.preservation {
+                Duty::Preserve
+            } else {
+                Duty::Enter
+            },
+            urgency: if arrival.notes.emergency {
+                Urgency::Emergency
+            } else {
+                Urgency::Routine
+            },
+            due: arrival.due.0,
+        };
+        let standing = CaseStanding {
+            unentered: Some(unentered),
+            ..CaseStanding::default()
+        };
+        let mut case = CaseTasks::new(arrival.received_at);
+        case.set_tasks(&standing, clock::now());
+        case.arrival = Some(arrival.arrival);
+        case.number = arrival.arrival.short();
+        case.title.clone_from(&arrival.title);
+        case.assignee.clone_from(&arrival.assignee);
+        cases.push(case);
+    }
+    Json(TodoList {
+        more: true,
+        missing: vec!["FR".parse().expect("a state")],
+        ..TodoList::new(cases)
+    })
 }
 
 async fn policy(State(desk): State<Arc<Desk>>, Path(of): Path<OfJurisdiction>) -> Response {
@@ -319,20 +339,11 @@ async fn enter_found(
     })
 }
 
-async fn read_several(
-    State(desk): State<Arc<Desk>>,
-    Json(wanted): Json<WantedRequests>,
-) -> Json<ReadRequests> {
-    let mut several = ReadRequests::default();
-    for of in wanted.requests {
-        several
-            .requests
-            .push(read(State(desk.clone()), Path(of)).await.0);
-    }
-    Json(several)
-}
-
 async fn read(State(desk): State<Arc<Desk>>, Path(of): Path<OfRequest>) -> Json<RequestDetail> {
+    let changed = desk.changed.lock().expect("unpoisoned").clone();
+    if let Some(changed) = changed.filter(|detail| detail.id == of.request) {
+        return Json(changed);
+    }
     Json(match of.request {
         DISCLOSED => disclosed(),
         ESCALATED => escalated(&desk),
@@ -372,7 +383,7 @@ async fn read(State(desk): State<Arc<Desk>>, Path(of): Path<OfRequest>) -> Json<
             id: IN_REVIEW,
             ..request()
         },
-        _ => incomplete(),
+        id => RequestDetail { id, ..incomplete() },
     })
 }
 

@@ -8,8 +8,8 @@ use axum::http::StatusCode;
 use axum::routing::{get, post};
 use axum::{Json, Router};
 use bailiwick_api::desk::{
-    ArrivalDetail, ArrivalList, ArrivalNotes, ArrivalTime, Assignment, AuthorityCard,
-    AuthorityCards, CardSearch, Handover, NewArrival, Nothing, OfArrival, OfArrivalFile, OrderFile,
+    ArrivalDetail, ArrivalNotes, ArrivalTime, Assignment, AuthorityCard, AuthorityCards,
+    CardSearch, Handover, NewArrival, Nothing, OfArrival, OfArrivalFile, OrderFile,
 };
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::sha256;
@@ -34,7 +34,7 @@ impl Inbox {
     pub(super) fn router(self: &Arc<Self>) -> Router {
         Router::new()
             .route("/v1/register", get(register))
-            .route("/v1/arrivals", get(list).post(add))
+            .route("/v1/arrivals", post(add))
             .route("/v1/arrivals/{arrival}", get(read))
             .route("/v1/arrivals/{arrival}/notes", post(note))
             .route("/v1/arrivals/{arrival}/time", post(correct_time))
@@ -107,14 +107,6 @@ async fn add(State(inbox): State<Arc<Inbox>>, Json(new): Json<NewArrival>) -> Js
         .expect("unpoisoned")
         .push((detail.clone(), new.files));
     Json(detail)
-}
-
-async fn list(State(inbox): State<Arc<Inbox>>) -> Json<ArrivalList> {
-    let mut list = ArrivalList::default();
-    let arrivals = inbox.arrivals.lock().expect("unpoisoned");
-    list.arrivals
-        .extend(arrivals.iter().map(|(detail, _)| detail.clone()));
-    Json(list)
 }
 
 async fn read(

@@ -47,6 +47,8 @@ impl Office {
         [
             "/v1/pending",
             "/v1/arrivals/{arrival}/notice",
+            "/v1/arrivals/{arrival}/case",
+            "/v1/arrivals/{arrival}/tasks",
             "/v1/preservations",
             "/v1/preservations/{*rest}",
             "/v1/holds/{jurisdiction}/{hold}/{step}",

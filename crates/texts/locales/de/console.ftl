@@ -726,7 +726,7 @@ desk-no-tasks = Es ist nichts zu erledigen.
 desk-no-panel = Kein Vorgang wartet auf das Grundrechtsgremium.
 desk-panel-hint = Jedes Mitglied öffnet das Ersuchen hier, liest die Anordnung und entscheidet. Wurde die Anordnung nicht in dieser Konsole eingetragen, zeigt ein Ausschussmitglied sie Ihnen.
 desk-more = Diese Liste zeigt nur die dringendsten Aufgaben. Es gibt weitere.
-desk-going-on = Laufende Ersuchen
+desk-going-on = Vorgänge, die auf andere warten
 desk-drop = Legen Sie die Datei ab, die die Behörde geschickt hat, mit allen Anlagen.
 desk-drop-again = Legen Sie die Anordnung zu diesem Ersuchen noch einmal ab, oder die berichtigte. Wählen Sie dann, was noch verlangt wird.
 desk-unreadable = Diese Dateien enthalten keine Anordnung, die das Programm lesen kann
@@ -1864,6 +1864,25 @@ team-order-changed = Es wurde nichts eingetragen, denn die Anordnung wurde geän
 team-differs-from-entered = Diese Anordnung wurde nach dem Eintragen geändert, und ihr Ersuchen enthält die Änderungen nicht. Um sie zu übernehmen, ersetzen Sie das Ersuchen auf dessen Seite.
 team-previous-logged = Ihre Entscheidung zum vorigen Vorgang ist protokolliert
 team-next-is-open = Diese Seite zeigt Ihren nächsten Vorgang. Entschieden haben Sie über:
+
+## todo
+
+todo-read-message = Nachricht lesen
+todo-check-restored = Wiederhergestellten Vorgang prüfen
+todo-mail-failed = Nicht gesendete E-Mail klären
+todo-search = Vorgangsnummer, Behörde, Aktenzeichen oder Person
+todo-show = Anzeigen
+todo-show-all = Alle Aufgaben anzeigen
+todo-none-found = Keine Aufgabe passt dazu.
+todo-all = Alle Aufgaben
+todo-mine = Aufgaben für mich
+todo-emergencies = Notfälle
+todo-overdue = Überfällig
+todo-mail = E-Mails zu lesen
+todo-orders = Anordnungen einzutragen oder zu prüfen
+todo-calls = Behörden zu kontaktieren
+todo-answers = Antworten zu senden
+todo-mailbox = Unsortierte und verworfene E-Mails anzeigen
 
 ## user_notice: The texts for the page about the notice to a case's users.
 

@@ -883,7 +883,7 @@ desk-panel-hint = Each member opens the request here, reads the order and decide
 desk-more = This list shows only the most urgent tasks. There are more.
 
 # The heading of the list of requests in progress.
-desk-going-on = Requests in progress
+desk-going-on = Cases that wait for others
 
 desk-drop = Drop the file that the authority sent, with everything that came with it.
 desk-drop-again = Drop the order of this request again, or the corrected one. Then choose what is still asked for.
@@ -2185,6 +2185,25 @@ team-order-changed = Nothing was entered, because the order was changed after yo
 team-differs-from-entered = This order was changed after it was entered, and its request does not have the changes. To apply them, replace the request on its page.
 team-previous-logged = Your decision on the previous case is logged
 team-next-is-open = This page shows your next case. You have decided on:
+
+## todo: The texts of the to-do list.
+
+todo-read-message = Read the message
+todo-check-restored = Check the restored case
+todo-mail-failed = Deal with the e-mail that was not sent
+todo-search = Case number, authority, reference or clerk
+todo-show = Show
+todo-show-all = Show all tasks
+todo-none-found = No task matches.
+todo-all = All tasks
+todo-mine = Tasks for me
+todo-emergencies = Emergencies
+todo-overdue = Overdue
+todo-mail = E-mails to read
+todo-orders = Orders to enter or check
+todo-calls = Authorities to contact
+todo-answers = Answers to send
+todo-mailbox = See unsorted and discarded e-mails
 
 ## user_notice: The texts for the page about the notice to a case's users.
 

@@ -722,7 +722,7 @@ desk-no-tasks = Il n'y a rien à faire.
 desk-no-panel = Aucun dossier n'attend le collège des droits fondamentaux.
 desk-panel-hint = Chaque membre ouvre la demande ici, lit l'injonction et décide. Si l'injonction n'a pas été saisie dans cette console, un membre d'un comité vous la montre.
 desk-more = Cette liste ne montre que les tâches les plus urgentes. Il y en a d'autres.
-desk-going-on = Demandes en cours
+desk-going-on = Dossiers en attente d'autres personnes
 desk-drop = Déposez le fichier que l'autorité a envoyé, avec toutes les pièces jointes.
 desk-drop-again = Déposez à nouveau l'injonction de cette demande, ou l'injonction corrigée. Choisissez ensuite ce qui reste demandé.
 desk-unreadable = Ces fichiers ne contiennent aucune injonction que ce programme sache lire
@@ -1860,6 +1860,25 @@ team-order-changed = Rien n'a été saisi, car l'injonction a été modifiée ap
 team-differs-from-entered = Cette injonction a été modifiée après sa saisie, et sa demande ne contient pas les modifications. Pour les appliquer, remplacez la demande depuis sa page.
 team-previous-logged = Votre décision sur le dossier précédent est inscrite au journal
 team-next-is-open = Cette page montre votre dossier suivant. Vous avez statué sur :
+
+## todo
+
+todo-read-message = Lire le message
+todo-check-restored = Vérifier le dossier restauré
+todo-mail-failed = Traiter le courriel qui n'est pas parti
+todo-search = Numéro de dossier, autorité, référence ou responsable
+todo-show = Afficher
+todo-show-all = Afficher toutes les tâches
+todo-none-found = Aucune tâche ne correspond.
+todo-all = Toutes les tâches
+todo-mine = Tâches pour moi
+todo-emergencies = Urgences
+todo-overdue = En retard
+todo-mail = Courriels à lire
+todo-orders = Injonctions à saisir ou à vérifier
+todo-calls = Autorités à contacter
+todo-answers = Réponses à envoyer
+todo-mailbox = Voir les courriels non triés ou écartés
 
 ## user_notice: The texts for the page about the notice to a case's users.
 

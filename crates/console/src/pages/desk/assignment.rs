@@ -64,11 +64,8 @@ pub(super) async fn read(visit: &Visit, id: Digest) -> Result<Option<Assignment>
 
 /// Gives `assignee` the steps of a request that would otherwise fall to the clerk who entered it.
 pub(super) fn assign_steps(status: &mut RequestStatus, assignee: Option<&Name>) {
-    let Some(assignee) = assignee else { return };
     for step in &mut status.steps {
-        if step.duty.can_be_assigned() {
-            step.in_charge = assignee.to_string();
-        }
+        step.assign(assignee);
     }
 }
 

@@ -42,7 +42,7 @@ pub(super) async fn kept(visit: &Visit) -> Vec<PackageLine> {
 
 /// `GET /packages`: leads to the cases whose answer is to be sent.
 pub(crate) async fn show(visit: Visit) -> Redirect {
-    Redirect::to(&format!("{}?task=answer", visit.console.address("/")))
+    Redirect::to(&format!("{}?filter=answers", visit.console.address("/")))
 }
 
 /// `POST /requests/{jurisdiction}/{request}/answer`: has the recipient open the request's records,

@@ -229,7 +229,9 @@ mod tests {
                 assert!(!page.contains(text), "{text}: {page}");
             }
         }
-        assert!(!world.get("/", &ada).await.text.contains(REQUEST));
+        let list = world.get("/", &ada).await.text;
+        let (tasks, waiting) = list.split_once("id=\"going-on\"").expect("two lists");
+        assert!(!tasks.contains(REQUEST) && waiting.contains(REQUEST));
     }
 
     #[tokio::test]

@@ -427,7 +427,7 @@ async fn every_page_of_the_desk_is_small_and_in_every_language() {
 async fn a_clerk_is_told_that_records_wait_to_be_opened() {
     let world = World::at(&Arc::default());
     let mila = world.cookie();
-    let to_open = "<td data-label=\"What to do\">Open the records</td>";
+    let to_open = "<b>Open the records</b>";
     let page = world.get("/", &mila).await;
     let (tasks, in_progress) = page.text.split_once("id=\"going-on\"").expect("two lists");
     assert!(
@@ -584,6 +584,39 @@ async fn an_emergency_keeps_its_mark_and_deadline_until_its_answer_is_sent() {
 }
 
 #[tokio::test]
+async fn the_to_do_list_is_filtered_and_searched() {
+    let world = World::at(&Arc::default());
+    let mila = world.cookie();
+    let requests = [REQUEST, DISCLOSED, SEARCHED, OPENED, WRONGLY_ENTERED];
+    for (query, listed) in [
+        ("q=&filter=all", &requests[..]),
+        ("filter=emergencies", &[OPENED]),
+        ("filter=calls", &[REQUEST]),
+        ("filter=answers", &[DISCLOSED, OPENED]),
+        ("filter=orders", &[SEARCHED, WRONGLY_ENTERED]),
+        ("q=04040404", &[SEARCHED]),
+        ("q=B%C3%89RLIN+2026%2F4711&filter=calls", &[REQUEST]),
+        ("q=berlin+potsdam", &[]),
+    ] {
+        let page = world.get(&format!("/?{query}"), &mila).await.text;
+        let found: Vec<&str> = requests
+            .into_iter()
+            .filter(|link| page.contains(link))
+            .collect();
+        assert_eq!(found, listed, "{query}");
+    }
+    assert_eq!(world.get("/?filter=lost", &mila).await.status, 400);
+
+    // The address of the former list of answers leads to those that are still to be sent.
+    let moved = world.get("/packages", &mila).await;
+    let download = OPENED.replace("/requests/DE", "/packages");
+    assert_says(
+        &world.get(moved.location(), &mila).await,
+        &[OPENED, &download],
+    );
+}
+
+#[tokio::test]
 async fn a_task_is_the_next_step_on_its_requests_page() {
     let world = World::at(&Arc::default());
     let mila = world.cookie();
@@ -601,7 +634,7 @@ async fn a_task_is_the_next_step_on_its_requests_page() {
             let request = format!("/requests/DE/{}", id.repeat(32));
             let is_listed = list
                 .split("<tr>")
-                .any(|row| row.contains(&request) && row.contains(&format!(">{duty}</td>")));
+                .any(|row| row.contains(&request) && row.contains(&format!("<b>{duty}</b>")));
             let page = world.get(&request, &mila).await.text;
             let is_step = page.contains(&format!("<h2 id=\"next\">{duty}</h2>"));
             assert_eq!(

@@ -1,6 +1,7 @@
 //! Builds the top of a case's page: its name, its one number, its state and its deadline.
 
 use bailiwick_api::desk::ArrivalDetail;
+use bailiwick_casework::tasks::{CaseTasks, Duty};
 use bailiwick_service::clock;
 use bailiwick_types::Digest;
 
@@ -15,7 +16,7 @@ use crate::pages::standing::Deadline;
 use crate::session::PreviousCase;
 use crate::visit::Visit;
 use crate::words::codes::State;
-use crate::words::{case_page as w, office, queue};
+use crate::words::{case_page as w, cases, office, queue};
 
 /// What the order's form tells the page around it.
 pub(in crate::pages::desk) struct OrderHead {
@@ -50,6 +51,8 @@ pub(super) struct CaseHead {
     pub(super) clerk: Option<String>,
     /// The time of arrival as the value of a form field, if it can still be corrected.
     pub(super) correctable_time: Option<String>,
+    /// Whether the case is a preservation whose confirmation can be sent again.
+    pub(super) can_confirm_holds: bool,
 }
 
 impl CaseHead {
@@ -78,6 +81,7 @@ impl CaseHead {
             due: arrival.map(|arrival| Deadline::new(language, arrival.due.0, clock::now())),
             expires: order.expires.as_ref().map(|at| at.text.clone()),
             clerk: None,
+            can_confirm_holds: false,
             correctable_time: arrival
                 .filter(|arrival| arrival.entered_order.is_none())
                 .map(|arrival| local(&arrival.received_at.0.to_string())),
@@ -94,6 +98,22 @@ impl CaseHead {
             };
             (self.due, self.reason, self.correctable_time) = (None, None, None);
         }
+    }
+
+    /// Corrects the state of a case without requests that no longer waits to be entered.
+    pub(super) fn note_closing(&mut self, visit: &Visit, order: &OrderHead, case: &CaseTasks) {
+        let has = |duty| case.tasks.iter().any(|task| task.duty == duty);
+        if has(Duty::Enter) || has(Duty::Preserve) || has(Duty::SortMail) {
+            return;
+        }
+        let is_preservation = (order.arrival.iter()).any(|arrival| arrival.notes.preservation);
+        self.can_confirm_holds = is_preservation && !has(Duty::ConfirmHolds);
+        self.due = None;
+        (self.state.name, self.state.colour) = if has(Duty::ConfirmHolds) {
+            (visit.say(cases::OPEN), "open")
+        } else {
+            (visit.say(cases::CLOSED_ARRIVAL), "")
+        };
     }
 
     /// A case with one part has that part's state.
@@ -120,6 +140,7 @@ impl CaseHead {
             due: several.map_or_else(|| status.due.clone(), WholeCase::due),
             expires: None,
             clerk: whole.is_none().then(|| detail.entered_by.to_string()),
+            can_confirm_holds: false,
             correctable_time: None,
         }
     }

@@ -13,9 +13,12 @@
 mod answer;
 mod head;
 mod history;
+mod leads;
 mod part;
 mod parts;
 mod steps;
+#[cfg(test)]
+mod tests;
 
 use std::time::{Duration, Instant};
 
@@ -34,7 +37,7 @@ use super::office::messages::Messages;
 use super::office::{mailbox, order_case};
 use super::order::{self, OrderSection};
 use super::request::kept_order;
-use super::sheet::{Sheet, SheetParts};
+use super::sheet::{Link, Sheet, SheetParts};
 use crate::page_error::PageError;
 use crate::pages::case::OpenInput;
 use crate::pages::{Shell, page};
@@ -65,12 +68,25 @@ struct CasePage {
     /// The order's form. It is the next step if there is no `part`, and is folded away otherwise.
     order: Option<OrderSection>,
     part: Option<PartView>,
+    /// Whether the case is held back, so that its next step is at the top of the page.
+    is_held_back: bool,
+    /// The tasks that are done elsewhere.
+    leads: Vec<Link>,
     /// The table of parts, unless the page shows the only one.
     parts: Vec<PartRow>,
     /// The answer, if sending it is not the next step.
     answer: Option<Answer>,
     history: Vec<Entry>,
     has_original: bool,
+}
+
+impl CasePage {
+    /// Returns whether the next step is one of the part's own.
+    fn has_own_step(&self) -> bool {
+        self.part
+            .as_ref()
+            .is_some_and(|part| !part.steps.is_empty())
+    }
 }
 
 /// What became of an order that the visitor has just entered.
@@ -183,6 +199,10 @@ async fn at_order(
         history = history::of_case(visit, &whole.case.requests, &messages).await;
     }
     let mut head = CaseHead::of_order(visit, id, &section.head, whole.as_ref());
+    let tasks = leads::read(visit, id).await;
+    if let Some(tasks) = tasks.as_ref().filter(|_| whole.is_none()) {
+        head.note_closing(visit, &section.head, tasks);
+    }
     head.note_withdrawal(visit, &messages);
     Ok(CasePage {
         shell: Shell::in_section(visit, visit.say(case::TITLE), "/cases"),
@@ -191,6 +211,8 @@ async fn at_order(
         alerts: alerts.into_parts(),
         assignment: assignment.map(|assignment| AssignmentForm::new(visit, id, assignment)),
         part: None,
+        is_held_back: false,
+        leads: tasks.map_or_else(Vec::new, |tasks| leads::links(visit, &tasks, None)),
         parts: whole.map_or_else(Vec::new, |whole| whole.rows),
         answer: None,
         history,
@@ -219,11 +241,13 @@ async fn at_part(
     let mut alerts = Sheet::new(visit, case::TITLE);
     let mut is_held_back = false;
     let mut assignment = None;
+    let mut tasks = None;
     let mut messages = Messages::default();
     if let Some(id) = own_arrival {
         messages = Messages::read(visit, id).await?;
         is_held_back = mailbox::add_obstacles(visit, &mut alerts, &of).await?;
         assignment = assignment::read(visit, id).await?;
+        tasks = leads::read(visit, id).await;
         if whole.is_none() {
             // Work on this part can go on while another part's vaults are away.
             whole = WholeCase::read(visit, id).await.unwrap_or_else(|_| {
@@ -248,7 +272,7 @@ async fn at_part(
     head.note_withdrawal(visit, &messages);
     let mut answer = Answer::read(visit, &requests, whole.as_ref()).await;
     let has_original = request.has_original();
-    let mut part = PartView::new(visit, request, whole.as_ref(), open).await;
+    let mut part = PartView::new(visit, request, open).await;
     part.add_answer(visit, &of, &mut answer);
     if let Some(whole) = whole.as_ref().filter(|_| !is_held_back) {
         part.offer_sending(visit, &of, whole);
@@ -265,6 +289,8 @@ async fn at_part(
             .map(|(id, assignment)| AssignmentForm::new(visit, id, assignment)),
         order: None,
         part: Some(part),
+        is_held_back,
+        leads: tasks.map_or_else(Vec::new, |tasks| leads::links(visit, &tasks, Some(of))),
         parts: (whole.filter(|_| requests.len() > 1)).map_or_else(Vec::new, |whole| whole.rows),
         answer,
         history,

@@ -5,7 +5,8 @@ use bailiwick_answer::Language;
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_answer::questions::question;
 use bailiwick_api::console::{CaseFile, OrderSheet, Possible};
-use bailiwick_api::desk::{KeptOrder, OfRequest, RequestDetail, SignerDetail, TaskKind};
+use bailiwick_api::desk::{KeptOrder, OfRequest, RequestDetail, SignerDetail};
+use bailiwick_casework::tasks::{Duty, open_rules};
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_policy::Order;
 use bailiwick_types::account::number_or_address;
@@ -13,7 +14,7 @@ use bailiwick_types::{Digest, Name, RequestState};
 
 use super::answer::{Answer, sending_form};
 use super::parts::WholeCase;
-use super::steps::{Step, StepContext, can_take};
+use super::steps::{Step, StepContext};
 use crate::page_error::PageError;
 use crate::pages::case::facts::{Section, order, sections};
 use crate::pages::case::head::summary;
@@ -21,11 +22,12 @@ use crate::pages::case::{Form, OpenInput};
 use crate::pages::cases::case_number;
 use crate::pages::desk::assignment::assign_steps;
 use crate::pages::desk::objections::{self, Objection};
+use crate::pages::desk::office::user_notice;
 use crate::pages::desk::panel::{panel_form, signed_answers};
 use crate::pages::desk::rules::{self, RuleObjection};
 use crate::pages::desk::signer::signer;
 use crate::pages::desk::statement::{StateForm, facts_in, state_form};
-use crate::pages::standing::{Duty, Reader, RequestStatus, open_rules};
+use crate::pages::standing::{Reader, RequestStatus};
 use crate::visit::Visit;
 use crate::words::desk;
 
@@ -98,8 +100,6 @@ pub(super) struct PartView {
     pub(super) steps: Vec<Step>,
     /// The steps of other people.
     pub(super) waiting: Vec<Step>,
-    /// The URL and the label of another part's step, if this part has none for the visitor.
-    pub(super) elsewhere: Option<(String, String)>,
     /// The rules that the approvers cited against the order.
     pub(super) failed: Vec<RuleObjection>,
     /// The order in words, if the visitor may read it.
@@ -128,7 +128,6 @@ impl PartView {
     pub(super) async fn new(
         visit: &Visit,
         request: ShownRequest,
-        whole: Option<&WholeCase>,
         open: Option<&OpenInput>,
     ) -> Self {
         let (of, file, detail) = (request.of, &request.file, request.detail());
@@ -148,17 +147,14 @@ impl PartView {
         };
         let (mut steps, mut waiting): (Vec<Step>, Vec<Step>) = (Vec::new(), Vec::new());
         for next in &request.status.steps {
-            if can_take(visit, detail, next) {
+            if next.can_take {
                 steps.push(context.own_step(next).await);
             } else {
                 waiting.push(context.others_step(next));
             }
         }
         // A second clerk compares the order before the authority is told that there are no records.
-        steps.sort_by_key(|step| !matches!(step.duty, Duty::Compare | Duty::Decide));
-        let elsewhere = whole
-            .filter(|_| steps.is_empty())
-            .and_then(|whole| whole.rows.iter().find(|row| row.has_work));
+        steps.sort_by_key(|step| !matches!(step.duty, Duty::Compare | Duty::Panel));
         let replace = format!(
             "/orders?jurisdiction={}&request={}",
             of.jurisdiction, of.request
@@ -166,8 +162,6 @@ impl PartView {
         let instrument = detail.case.as_ref().map(|case| &case.instrument);
         let authority = visit.console.authority(&detail.authority);
         Self {
-            elsewhere: elsewhere
-                .map(|row| (row.link.clone(), format!("{} ({})", row.task, row.name))),
             failed: rules::explain_cited_rules(visit, file).await,
             summary: order(file)
                 .map(|order| summary(visit.language, &authority, detail.purpose, &order)),
@@ -178,7 +172,7 @@ impl PartView {
             signed_answers: signed_answers(visit, detail, &request.signer),
             replace: (is_clerk && detail.state.is_open()).then(|| visit.console.address(&replace)),
             user_notice: (request.arrival.filter(|_| is_clerk))
-                .map(|id| visit.console.address(&format!("/orders/{id}/notice"))),
+                .map(|id| visit.console.address(&user_notice::path(id))),
             has_spare_letter: context.has_letter && steps.iter().all(|step| !step.has_letter),
             is_european: instrument.is_some_and(|name| Certificate::of(name).is_some()),
             stating: state_form(visit, detail, &request.signer, &facts_in(detail)),
@@ -199,7 +193,7 @@ impl PartView {
         let is_ready = (answer.iter()).any(|answer| answer.ready.contains(&of.request));
         let sends = |step: &&mut Step| match step.duty {
             Duty::Send => true,
-            Duty::Task(TaskKind::Letter) | Duty::Find => is_ready,
+            Duty::Letter | Duty::Find => is_ready,
             _ => false,
         };
         if let Some(step) = self.steps.iter_mut().find(sends) {

@@ -3,17 +3,17 @@
 use axum::http::StatusCode;
 use bailiwick_answer::order::{Outcome, Outline, Status, outcomes};
 use bailiwick_api::cases::OrderCase;
-use bailiwick_api::desk::{OfRequest, RequestDetail, TaskKind};
+use bailiwick_api::desk::{OfRequest, RequestDetail};
 use bailiwick_casework::mail::CaseMail;
+use bailiwick_casework::tasks::Duty;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Digest, RequestId, RequestState};
 
 use super::order_case;
-use super::steps::can_take;
 use crate::page_error::PageError;
 use crate::pages::desk::assignment;
 use crate::pages::desk::office::case_mail;
-use crate::pages::standing::{Deadline, Duty, Reader, RequestStatus};
+use crate::pages::standing::{Deadline, Reader, RequestStatus};
 use crate::visit::Visit;
 use crate::words::codes::State;
 use crate::words::office::order_case as w;
@@ -164,7 +164,7 @@ fn row(
     let is_uncompared = awaits_comparison(outline, detail) && has_outcome(outline, &Outcome::Open);
     let is_ready = !is_uncompared && awaits_letter(outline, detail, status);
     let comparison = status.steps.iter().find(|step| step.duty == Duty::Compare);
-    let own = (status.steps.iter()).find(|step| can_take(visit, detail, step));
+    let own = status.steps.iter().find(|step| step.can_take);
     let step = comparison.or(own).or(status.steps.first());
     PartRow {
         of: OfRequest {
@@ -199,7 +199,7 @@ fn awaits_letter(outline: &Outline, detail: &RequestDetail, status: &RequestStat
         && (outline.parts.iter())
             .any(|part| part.request == detail.id && part.status == Status::Open);
     status.asks(Duty::Send)
-        || (status.asks(Duty::Task(TaskKind::Letter)) && !is_unread)
+        || (status.asks(Duty::Letter) && !is_unread)
         || (status.asks(Duty::Find) && names_nobody)
 }
 

@@ -2,6 +2,7 @@
 
 use bailiwick_answer::Language;
 use bailiwick_api::desk::{OfRequest, RequestDetail, SignerDetail, TaskKind};
+use bailiwick_casework::tasks::Duty;
 use bailiwick_envelope::case::PendingStep;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_types::RequestState;
@@ -12,7 +13,7 @@ use crate::pages::desk::call_back::{self, CallNotes};
 use crate::pages::desk::sheet::SheetParts;
 use crate::pages::desk::statement::{self, StateForm, facts_of, state_form};
 use crate::pages::sign::SignatureOffer;
-use crate::pages::standing::{Deadline, Duty, NextStep};
+use crate::pages::standing::{Deadline, NextStep};
 use crate::visit::Visit;
 use crate::words::desk::facts::Fact;
 use crate::words::desk::tables;
@@ -97,18 +98,6 @@ fn is_used(detail: &RequestDetail) -> bool {
     matches!(detail.state, RequestState::Delivered | RequestState::Closed)
 }
 
-/// Returns whether the visitor can take a step. Only the clerk who entered a request can sign its
-/// transcription, and only a different person can check it with the authority or the original.
-pub(super) fn can_take(visit: &Visit, detail: &RequestDetail, step: &NextStep) -> bool {
-    let has_entered = detail.entered_by == visit.person;
-    step.is_yours
-        && match step.duty {
-            Duty::Task(TaskKind::Transcription) => has_entered,
-            Duty::Task(TaskKind::CallBack) | Duty::Compare => !has_entered,
-            _ => true,
-        }
-}
-
 /// What decides the forms of a request's steps.
 pub(super) struct StepContext<'a> {
     pub(super) visit: &'a Visit,
@@ -127,10 +116,10 @@ impl StepContext<'_> {
     pub(super) fn others_step(&self, next: &NextStep) -> Step {
         let language = self.visit.language;
         let mut step = Step::new(next);
-        match next.duty {
-            Duty::Task(TaskKind::Panel) => self.add_task(&mut step, TaskKind::Panel, None),
-            Duty::Decided => step.how = tables::panel_how(language, true).to_owned(),
-            _ => {}
+        if next.has_decided {
+            step.how = tables::panel_how(language, true).to_owned();
+        } else if next.duty == Duty::Panel {
+            self.add_task(&mut step, TaskKind::Panel, None);
         }
         step
     }
@@ -142,12 +131,11 @@ impl StepContext<'_> {
         let mut step = Step::new(next);
         let how = |text| language.of(text).to_owned();
         match next.duty {
-            Duty::Decide => {
+            Duty::Panel => {
                 step.how = tables::panel_how(language, false).to_owned();
                 step.commands = self.commands(TaskKind::Panel).filter(|_| !self.decides);
                 step.shows_order = true;
             }
-            Duty::Task(kind) => self.add_task(&mut step, kind, next.awaited.as_ref()),
             Duty::Open => {
                 step.how = cases::how_to_open(language, &moments::at(language, detail.lapses.0));
                 step.opens = true;
@@ -172,10 +160,14 @@ impl StepContext<'_> {
                 step.shows_order = true;
             }
             Duty::Findings => step.how = how(desk::FINDINGS_HINT),
-            _ => {}
+            duty => {
+                if let Some(kind) = duty.kind() {
+                    self.add_task(&mut step, kind, next.awaited.as_ref());
+                }
+            }
         }
         step.mark = match next.duty {
-            Duty::Send | Duty::Task(TaskKind::Letter) => Some(visit.say(desk::SENT)),
+            Duty::Send | Duty::Letter => Some(visit.say(desk::SENT)),
             Duty::EnterAgain | Duty::Missed => Some(visit.say(desk::DONE)),
             Duty::Find if detail.state != RequestState::Disclosed => Some(visit.say(desk::DONE)),
             _ => None,
@@ -252,6 +244,8 @@ mod tests {
                 in_charge: String::new(),
                 due: None,
                 is_yours: true,
+                can_take: true,
+                has_decided: false,
                 awaited: None,
             });
             step.find_by_command(Language::English, &RequestDetail { state, ..request() });

@@ -1,14 +1,11 @@
 //! The page with the e-mails that are not known to be orders: replies to cases, e-mails that could
 //! not be delivered, and those of unknown senders.
 
-use std::time::Duration;
-
 use askama::Template;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
-use bailiwick_api::desk::{ArrivalDetail, Nothing, OfRequest};
+use bailiwick_api::desk::{Nothing, OfRequest};
 use bailiwick_casework::mail::{ItemKind, MailItem, Mailbox, Sorting};
-use bailiwick_service::clock;
 use bailiwick_types::Digest;
 use serde::Deserialize;
 
@@ -27,8 +24,6 @@ use crate::words::{self, Text};
 const ROWS: usize = 40;
 /// The maximum number of discarded e-mails that are listed. The search finds the others.
 const DISCARDED_ROWS: usize = 200;
-/// How soon an e-mail must be sorted. It may be an emergency order, which has eight hours.
-const PATIENCE: Duration = Duration::from_secs(4 * 3600);
 
 #[derive(Template)]
 #[template(path = "desk/mailbox.html")]
@@ -182,26 +177,4 @@ pub(in crate::pages::desk) async fn refuse_while_held_back(
     }
     let is_held_back = reason.is_some() || kept.restored_from.is_some();
     Ok(is_held_back.then(|| (StatusCode::CONFLICT, sheet.show()).into_response()))
-}
-
-/// Describes all e-mails to be sorted as one arrival, for a row of the task list. Returns `None` if
-/// there are none and e-mail works, or if the desk has no mail service.
-pub(crate) async fn as_one_arrival(visit: &Visit) -> Option<ArrivalDetail> {
-    let mailbox: Mailbox = visit.get("/v1/mail").await.ok()?;
-    let oldest = mailbox.items.first().map(|item| item.at);
-    let (title, since) = match oldest {
-        _ if !mailbox.faults.is_empty() => {
-            (visit.say(w::NOT_WORKING), oldest.unwrap_or(clock::now()))
-        }
-        oldest => (visit.say(w::TITLE), oldest?),
-    };
-    let mut all = ArrivalDetail::new(
-        Digest::default(),
-        format!("{title} ({})", mailbox.items.len()),
-        since.into(),
-        since.plus(PATIENCE).into(),
-        Vec::new(),
-    );
-    all.notes.emergency = mailbox.items.iter().any(|item| item.is_emergency);
-    Some(all)
 }

@@ -31,7 +31,7 @@ mod report;
 mod restored;
 mod search;
 mod signing;
-mod user_notice;
+pub(super) mod user_notice;
 pub(super) mod waiting;
 mod yearly_report;
 

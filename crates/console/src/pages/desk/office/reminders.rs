@@ -1,8 +1,8 @@
-//! Finds the holds, the notices and the changes to a register that belong on a user's list of things to do.
+//! Finds the holds and the changes to a register that belong on a user's list of things to do.
 
 use std::time::Duration;
 
-use bailiwick_api::desk::{HoldCase, HoldDetail, NoticeStage, Pending};
+use bailiwick_api::desk::{HoldCase, HoldDetail, Pending};
 use bailiwick_service::clock;
 use bailiwick_types::{Jurisdiction, Timestamp};
 
@@ -10,7 +10,7 @@ use super::holds::{WAITING, asked_by, is_active, offers, path};
 use crate::Serves;
 use crate::visit::Visit;
 use crate::words::Text;
-use crate::words::office::{holds as w, register, user_notice};
+use crate::words::office::{holds as w, register};
 use crate::words::{cases, desk};
 
 /// How long before its end a hold is listed.
@@ -18,7 +18,7 @@ const NOTICE: Duration = Duration::from_secs(7 * 24 * 3600);
 /// How long a hold may wait for reviewers before clerks are asked to remind them.
 const PATIENCE: Duration = Duration::from_secs(3600);
 
-/// A hold, a notice or a change that needs the user's attention.
+/// A hold or a change that needs the user's attention.
 pub(crate) struct Reminder {
     pub(crate) link: String,
     pub(crate) authority: String,
@@ -100,23 +100,7 @@ pub(crate) async fn reminders(visit: &Visit) -> (Vec<Reminder>, Option<String>) 
                 due: proposal.change.due.0,
             })
         });
-    let notices = pending.notices.iter().map(|notice| Reminder {
-        link: console.address(&super::user_notice::path(notice.arrival)),
-        authority: console.authority(&notice.authority),
-        reference: notice.reference.clone(),
-        jurisdiction: notice.jurisdiction,
-        task: visit.say(match notice.stage {
-            NoticeStage::Confirmed => user_notice::CHASE,
-            NoticeStage::Reported => user_notice::SETTLE,
-            _ => user_notice::TELL,
-        }),
-        in_charge: (notice.assignee.as_ref()).map_or_else(
-            || visit.say(cases::ANY_CLERK).to_owned(),
-            ToString::to_string,
-        ),
-        due: notice.due.0,
-    });
-    let mut reminders: Vec<Reminder> = holds.chain(changes).chain(notices).collect();
+    let mut reminders: Vec<Reminder> = holds.chain(changes).collect();
     reminders.sort_by_key(|reminder| reminder.due);
     let missing: Vec<&str> = pending
         .missing

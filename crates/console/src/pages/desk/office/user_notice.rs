@@ -37,7 +37,7 @@ fn end_of_day(text: &str) -> Option<Timestamp> {
     Some(end.plus(LAST_ZONE))
 }
 
-pub(super) fn path(id: Digest) -> String {
+pub(in crate::pages::desk) fn path(id: Digest) -> String {
     format!("/orders/{id}/notice")
 }
 

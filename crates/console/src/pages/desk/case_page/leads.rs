@@ -1,0 +1,50 @@
+//! The tasks of a case that are done elsewhere: on another part, or on a page of their own.
+
+use bailiwick_api::desk::OfRequest;
+use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty};
+use bailiwick_types::Digest;
+
+use super::parts::part_name;
+use crate::pages::desk::sheet::Link;
+use crate::pages::desk::tasks::task_link;
+use crate::pages::standing::{NextStep, Reader};
+use crate::visit::Visit;
+
+/// Reads the tasks of the case `id`. A failure is ignored, because the to-do list has them too.
+pub(super) async fn read(visit: &Visit, id: Digest) -> Option<CaseTasks> {
+    visit.get(&format!("/v1/arrivals/{id}/tasks")).await.ok()
+}
+
+/// Returns a link for each task that the visitor can do, and for which the page has no form. `part` is
+/// the request whose forms the page shows. Without one, it shows the order's form.
+pub(super) fn links(visit: &Visit, case: &CaseTasks, part: Option<OfRequest>) -> Vec<Link> {
+    let reader = Reader::new(visit, None);
+    let is_elsewhere = |task: &&CaseTask| match task.duty {
+        Duty::ReadMessage | Duty::CheckRestored | Duty::SortMail => false,
+        Duty::Enter | Duty::Preserve => part.is_some(),
+        // One answer settles all parts.
+        duty => {
+            task.request.is_none() || (part.is_some() && task.request != part && !duty.is_reply())
+        }
+    };
+    let link = |task: &CaseTask| {
+        let id = task.request.map(|of| of.request);
+        let request = case.requests.iter().find(|detail| Some(detail.id) == id);
+        let step = NextStep::new(&reader, task, request);
+        step.can_take.then(|| Link {
+            url: match task.duty {
+                Duty::MailFailed => visit.console.address("/mail"),
+                _ => task_link(visit, case, task),
+            },
+            text: match request {
+                Some(detail) => format!("{} ({})", step.name, part_name(visit, detail)),
+                None => step.name.to_owned(),
+            },
+        })
+    };
+    case.tasks
+        .iter()
+        .filter(is_elsewhere)
+        .filter_map(link)
+        .collect()
+}

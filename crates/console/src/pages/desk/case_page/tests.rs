@@ -1,0 +1,192 @@
+//! Tests the page of a case whose order has an approved part and a refused one.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_answer::Language;
+use bailiwick_answer::order::Status;
+use bailiwick_api::cases::OrderCase;
+use bailiwick_api::desk::{KeptOrder, RequestDetail, SignerDetail};
+use bailiwick_casework::mail::{CaseMail, NewMail};
+use bailiwick_envelope::case::{Correction, PendingStep};
+use bailiwick_envelope::statement::Stated;
+use bailiwick_service::clock;
+use bailiwick_types::{Digest, RequestId, RequestState};
+use serde_json::json;
+
+use crate::pages::desk::tests::{assert_says, dropped, signed};
+use crate::testing::desk::Desk;
+use crate::testing::{World, name, request};
+use crate::words::{case_page, desk};
+
+const ORDER: &str = include_str!("../../../../../../config/order.json");
+/// Two of the mock desk's requests. The records of the first are ready to be opened.
+const APPROVED: RequestId = RequestId([2; 32]);
+const REFUSED: RequestId = RequestId([8; 32]);
+
+fn path(request: RequestId) -> String {
+    format!("/requests/DE/{request}")
+}
+
+/// Makes both requests the parts of one case, and returns its id. `second` is what the letter says
+/// about the refused part.
+async fn two_parts(world: &World, cookie: &str, second: Status) -> Digest {
+    let (order, _) = dropped(world, &[signed(ORDER).as_bytes()], cookie).await;
+    let id: Digest = order["/orders/".len()..].parse().expect("an id");
+    let mut case = OrderCase::default();
+    let mut parts = Vec::new();
+    for (part, state, status) in [
+        (APPROVED, RequestState::Disclosed, Status::Open),
+        (REFUSED, RequestState::Refused, second),
+    ] {
+        case.requests.push(RequestDetail {
+            id: part,
+            state,
+            waits_for: Vec::new(),
+            lapses: clock::now().plus(Duration::from_secs(3600)).into(),
+            unsent: Some(true),
+            ..request()
+        });
+        parts.push(json!({
+            "jurisdiction": "DE", "request": part, "is_search": false, "targets": [0], "status": status,
+            "is_narrowed": false, "is_narrower_repeat": false, "is_compared": true,
+        }));
+        let kept = KeptOrder::new(ORDER.to_owned(), id);
+        world
+            .office
+            .answer(&format!("/v1{}/order", path(part)), &kept);
+    }
+    let heading = json!({
+        "sender": [], "signatory": [], "authority": "", "reference": "", "case": "",
+        "received_at": clock::now(), "written_at": clock::now(),
+    });
+    let outline = json!({
+        "heading": heading, "language": Language::English, "legal_basis": "", "parts": parts,
+        "targets": [{"name": "account-4711", "ports": []}],
+    });
+    case.outline = outline.to_string();
+    world
+        .office
+        .answer(&format!("/v1/arrivals/{id}/case"), &case);
+    let mail = CaseMail {
+        arrival: id,
+        address: Some("post@ag.example".to_owned()),
+        ..CaseMail::default()
+    };
+    world
+        .office
+        .answer(&format!("/v1{}/mail", path(APPROVED)), &mail);
+    id
+}
+
+#[tokio::test]
+async fn every_address_of_a_case_shows_its_state_its_next_step_and_its_history() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let id = two_parts(&world, &ada, Status::Refused(Vec::new())).await;
+    for address in [
+        format!("/orders/{id}"),
+        format!("/orders/{id}/case"),
+        path(APPROVED),
+    ] {
+        let page = world.get(&address, &ada).await.text;
+        let mut rest = page.as_str();
+        for text in [
+            format!("Case number <b>{}</b>", id.short()).as_str(),
+            "In progress</b>",
+            r#"<h2 id="next">Open the records</h2>"#,
+            &format!("href=\"{}\"", path(REFUSED)),
+            r#"id="history""#,
+            "entered the request",
+            "stopped the request",
+        ] {
+            let found = rest.split_once(text);
+            (_, rest) = found.unwrap_or_else(|| panic!("{address} lacks {text}: {page}"));
+        }
+        assert_eq!(page.matches(r#"id="next""#).count(), 1, "{page}");
+    }
+    let refused = world.get(&path(REFUSED), &ada).await;
+    assert_says(
+        &refused,
+        &[&id.short(), &format!("{}/letter\"", path(REFUSED))],
+    );
+    assert!(
+        !refused
+            .text
+            .contains(&format!("{}/answer\"", path(APPROVED)))
+    );
+}
+
+#[tokio::test]
+async fn one_button_opens_and_sends_only_a_whole_answer() {
+    let send = format!("{}/send", path(APPROVED));
+    for (second, is_offered) in [(Status::Refused(Vec::new()), true), (Status::Open, false)] {
+        let desk = Arc::new(Desk::default());
+        let world = World::at(&desk);
+        let ada = world.cookie();
+        two_parts(&world, &ada, second).await;
+        let page = world.get(&path(APPROVED), &ada).await.text;
+        let button = Language::English.of(case_page::OPEN_AND_SEND);
+        assert_eq!(
+            page.contains(button) && page.contains(&send),
+            is_offered,
+            "{page}"
+        );
+
+        // The mock's outline still calls the part open afterwards, so the letter would lack the records.
+        let (id, part) = (Digest([3; 32]).to_string(), APPROVED.to_string());
+        let form = [
+            ("id", id.as_str()),
+            ("to", "post@ag.example"),
+            ("part", &part),
+        ];
+        assert_eq!(
+            world.post(&send, &form, &ada).await.location(),
+            path(APPROVED)
+        );
+        assert_eq!(desk.opened.lock().expect("unpoisoned").len(), 1);
+        let mail = format!("/v1{}/mail", path(APPROVED));
+        assert!(world.office.posted::<NewMail>(&mail).is_empty());
+    }
+}
+
+#[tokio::test]
+async fn a_clerk_signs_her_transcription_on_the_page_of_the_case() {
+    let desk = Arc::new(Desk::default());
+    *desk.signer.lock().expect("unpoisoned") = Some(SignerDetail {
+        ready: true,
+        seat: None,
+        states: vec!["transcribed".to_owned()],
+    });
+    let world = World::at(&desk);
+    let ada = world.cookie();
+    let address = path(RequestId([1; 32]));
+    for (clerk, is_offered) in [("noah", false), ("ada", true)] {
+        let mut typed = RequestDetail {
+            state: RequestState::Incomplete,
+            entered_by: name(clerk),
+            ..request()
+        };
+        let lacking = Correction::Transcription(name(clerk));
+        typed.set_steps(&[PendingStep::Correction(lacking, clock::now())]);
+        *desk.changed.lock().expect("unpoisoned") = Some(typed);
+        let page = world.get(&address, &ada).await;
+        assert_eq!(
+            page.text.contains("data-challenge"),
+            is_offered,
+            "{}",
+            page.text
+        );
+        assert_eq!(
+            page.text
+                .contains(Language::English.of(desk::NOTHING_TO_DO)),
+            !is_offered
+        );
+        if is_offered {
+            world.sign_here(&address, &page, &ada).await;
+        }
+    }
+    let signed = desk.statements.lock().expect("unpoisoned");
+    let stated: Vec<_> = signed.iter().map(|statement| &statement.what).collect();
+    assert_eq!(stated, [&Stated::Transcribed]);
+}

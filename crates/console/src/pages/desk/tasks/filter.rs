@@ -1,0 +1,100 @@
+//! The search and the filters of the to-do list.
+
+use bailiwick_casework::review::cases::unaccented;
+use bailiwick_casework::tasks::Duty;
+use serde::Deserialize;
+
+use super::rows::Row;
+use crate::pages::desk::fields::Choice;
+use crate::visit::Visit;
+use crate::words::{Text, todo};
+
+/// The query parameters that select tasks.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct TaskQuery {
+    /// `panel` for the rights panel's list. Any other value selects the clerks' list.
+    pub(super) show: String,
+    pub(super) q: String,
+    pub(super) filter: Filter,
+}
+
+/// A part of the to-do list.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum Filter {
+    #[default]
+    All,
+    Mine,
+    Emergencies,
+    Overdue,
+    Mail,
+    Orders,
+    Calls,
+    Answers,
+}
+
+/// Each filter with its value in a URL and its label.
+const FILTERS: [(Filter, &str, Text); 8] = [
+    (Filter::All, "all", todo::ALL),
+    (Filter::Mine, "mine", todo::MINE),
+    (Filter::Emergencies, "emergencies", todo::EMERGENCIES),
+    (Filter::Overdue, "overdue", todo::OVERDUE),
+    (Filter::Mail, "mail", todo::MAIL),
+    (Filter::Orders, "orders", todo::ORDERS),
+    (Filter::Calls, "calls", todo::CALLS),
+    (Filter::Answers, "answers", todo::ANSWERS),
+];
+
+impl Filter {
+    pub(super) fn includes(self, row: &Row) -> bool {
+        let has = |wanted: &[Duty]| row.duties.iter().any(|duty| wanted.contains(duty));
+        match self {
+            Self::All => true,
+            Self::Mine => row.is_mine,
+            Self::Emergencies => row.is_emergency(),
+            Self::Overdue => row.due.as_ref().is_some_and(|due| due.is_overdue),
+            Self::Mail => has(&[Duty::ReadMessage, Duty::MailFailed, Duty::SortMail]),
+            Self::Orders => has(&[
+                Duty::Enter,
+                Duty::Preserve,
+                Duty::EnterAgain,
+                Duty::Findings,
+                Duty::Transcription,
+                Duty::Compare,
+                Duty::Find,
+            ]),
+            Self::Calls => has(&[
+                Duty::CallBack,
+                Duty::Correction,
+                Duty::Signature,
+                Duty::Validation,
+                Duty::Notification,
+                Duty::Clearance,
+            ]),
+            Self::Answers => has(&[Duty::Open, Duty::Send, Duty::Letter, Duty::ConfirmHolds]),
+        }
+    }
+}
+
+impl TaskQuery {
+    /// Returns whether `text` has every word of the search. Letter case and accents are ignored.
+    pub(super) fn finds(&self, text: &str) -> bool {
+        let mut words = self.q.split_whitespace().peekable();
+        if words.peek().is_none() {
+            return true;
+        }
+        let text = unaccented(text);
+        words.all(|word| text.contains(&unaccented(word)))
+    }
+
+    /// Lists the filters, each with the number of `rows` that it includes.
+    pub(super) fn choices(&self, visit: &Visit, rows: &[Row]) -> Vec<Choice> {
+        let choice = |(filter, value, label): (Filter, &str, Text)| {
+            let count = rows.iter().filter(|row| filter.includes(row)).count();
+            let label = format!("{} ({count})", visit.say(label));
+            Choice::new(value, label, filter == self.filter)
+        };
+        FILTERS.map(choice).into()
+    }
+}

@@ -1,0 +1,230 @@
+//! Builds the rows of the to-do list from the desk's tasks.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use bailiwick_api::desk::RequestDetail;
+use bailiwick_api::packages::PackageLine;
+use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty, TodoList, Urgency};
+use bailiwick_service::clock;
+use bailiwick_types::{Jurisdiction, Name, Slot, Timestamp};
+
+use crate::moments;
+use crate::pages::cases::CaseRow;
+use crate::pages::desk::office::reminders::Reminder;
+use crate::pages::desk::office::user_notice;
+use crate::pages::desk::packages;
+use crate::pages::standing::{Deadline, NextStep, Reader, RequestStatus};
+use crate::visit::Visit;
+use crate::words::office::mail;
+
+/// How soon a stranger's e-mail must be sorted. It may be an emergency order, which has eight hours.
+const SORTING_TIME: Duration = Duration::from_secs(4 * 3600);
+
+/// The visitor's seat on the rights panel of each jurisdiction.
+pub(super) type Seats = BTreeMap<Jurisdiction, Slot>;
+
+/// One row of the to-do list.
+pub(super) struct Row {
+    pub(super) link: String,
+    pub(super) title: String,
+    /// The case number, or the jurisdiction of a hold or a register.
+    pub(super) number: String,
+    pub(super) task: &'static str,
+    pub(super) contact: String,
+    /// The URL and the name of each package with the case's records.
+    pub(super) downloads: Vec<(String, String)>,
+    pub(super) in_charge: String,
+    pub(super) due: Option<Deadline>,
+    /// The urgency and the deadline of the case's most pressing task.
+    pub(super) rank: (Urgency, Timestamp),
+    /// All of the case's duties on this list.
+    pub(super) duties: Vec<Duty>,
+    /// Whether the visitor can do the task, and no colleague has taken the case.
+    pub(super) is_mine: bool,
+    /// The words by which a search finds the row.
+    pub(super) searched: String,
+}
+
+impl Row {
+    pub(super) fn is_emergency(&self) -> bool {
+        self.rank.0 == Urgency::Emergency
+    }
+}
+
+/// Lists tasks for one visitor.
+pub(super) struct Lister<'a> {
+    pub(super) visit: &'a Visit,
+    pub(super) seats: Seats,
+    /// Whether the list is the rights panel's.
+    pub(super) is_panel: bool,
+}
+
+fn request_of<'c>(case: &'c CaseTasks, task: &CaseTask) -> Option<&'c RequestDetail> {
+    let of = task.request?;
+    case.requests.iter().find(|detail| detail.id == of.request)
+}
+
+/// Returns the URL of the page on which a task is done.
+pub(in crate::pages::desk) fn task_link(
+    visit: &Visit,
+    case: &CaseTasks,
+    task: &CaseTask,
+) -> String {
+    let is_unentered =
+        (case.tasks.iter()).any(|other| matches!(other.duty, Duty::Enter | Duty::Preserve));
+    let path = match (task.request, case.arrival, task.duty) {
+        (Some(of), ..) => return visit.case_link(of.jurisdiction, of.request),
+        (_, None, _) | (.., Duty::SortMail) => "/mail".to_owned(),
+        (_, Some(id), Duty::TellUsers | Duty::ChaseNotice | Duty::SettleNotice) => {
+            user_notice::path(id)
+        }
+        (_, Some(id), Duty::ConfirmHolds) => format!("/orders/{id}/confirmation"),
+        (_, Some(id), _) if is_unentered => format!("/orders/{id}"),
+        (_, Some(id), _) => format!("/orders/{id}/case"),
+    };
+    visit.console.address(&path)
+}
+
+/// Returns the words by which a search finds a case.
+pub(super) fn searched_text(visit: &Visit, case: &CaseTasks) -> String {
+    let authority = case.authority.as_ref();
+    [
+        case.number.as_str(),
+        &case.title,
+        &case.reference,
+        authority.map_or("", Name::as_str),
+        &authority
+            .map(|id| visit.console.authority(id))
+            .unwrap_or_default(),
+        case.assignee.as_ref().map_or("", Name::as_str),
+    ]
+    .join(" ")
+}
+
+impl Lister<'_> {
+    /// Returns the tasks of a case that belong on this list.
+    pub(super) fn steps<'c>(&self, case: &'c CaseTasks) -> Vec<(&'c CaseTask, NextStep)> {
+        let describe = |task: &'c CaseTask| {
+            let seat = task.request.and_then(|of| self.seats.get(&of.jurisdiction));
+            let reader = Reader::new(self.visit, seat.copied());
+            let mut step = NextStep::new(&reader, task, request_of(case, task));
+            step.assign(case.assignee.as_ref());
+            (task, step)
+        };
+        let is_listed = |step: &NextStep| {
+            if self.is_panel {
+                step.duty == Duty::Panel
+            } else {
+                step.is_yours
+            }
+        };
+        let steps = case.tasks.iter().map(describe);
+        steps.filter(|(_, step)| is_listed(step)).collect()
+    }
+
+    /// Builds a row for each case with a task on this list. All strangers' e-mails share one row.
+    pub(super) fn rows(&self, list: &TodoList, kept: &[PackageLine]) -> Vec<Row> {
+        let (strangers, mut rows): (Vec<Row>, Vec<Row>) = (list.cases.iter())
+            .filter_map(|case| self.row(case, kept))
+            .partition(|row| row.duties == [Duty::SortMail]);
+        let title = format!("{} ({})", self.visit.say(mail::TITLE), strangers.len());
+        let searched: Vec<&str> = strangers.iter().map(|row| row.searched.as_str()).collect();
+        let searched = searched.join(" ");
+        let most_urgent = strangers.into_iter().min_by_key(|row| row.rank);
+        rows.extend(most_urgent.map(|row| Row {
+            title,
+            number: String::new(),
+            searched,
+            ..row
+        }));
+        rows
+    }
+
+    fn row(&self, case: &CaseTasks, kept: &[PackageLine]) -> Option<Row> {
+        let (visit, language) = (self.visit, self.visit.language);
+        let steps = self.steps(case);
+        let (task, step) = steps
+            .iter()
+            .find(|(_, step)| step.can_take)
+            .or(steps.first())?;
+        let (urgency, mut due) = steps.iter().map(|(task, _)| task.rank()).min()?;
+        if task.duty == Duty::SortMail {
+            due = due.min(case.received_at.0.plus(SORTING_TIME));
+        }
+        let has_deadline = steps.iter().any(|(task, _)| task.due.is_some());
+        let is_kept = |line: &&PackageLine| {
+            (case.tasks.iter())
+                .any(|task| task.request.is_some_and(|of| of.request == line.request))
+        };
+        let download = |line: &PackageLine| {
+            let link = visit
+                .console
+                .address(&format!("/packages/{}", line.request));
+            (link, packages::name(&line.request))
+        };
+        Some(Row {
+            link: task_link(visit, case, task),
+            title: match &case.authority {
+                Some(id) => format!("{}, {}", visit.console.authority(id), case.reference),
+                None if case.title.is_empty() => moments::at(language, case.received_at.0),
+                None => case.title.clone(),
+            },
+            number: case.number.clone(),
+            task: step.name,
+            contact: task.contact.clone().unwrap_or_default(),
+            downloads: kept.iter().filter(is_kept).map(download).collect(),
+            in_charge: step.in_charge.clone(),
+            due: has_deadline.then(|| Deadline::new(language, due, clock::now())),
+            rank: (urgency, due),
+            duties: steps.iter().map(|(task, _)| task.duty).collect(),
+            is_mine: step.can_take
+                && (!task.duty.can_be_assigned()
+                    || case
+                        .assignee
+                        .as_ref()
+                        .is_none_or(|clerk| *clerk == visit.person)),
+            searched: format!("{} {}", searched_text(visit, case), step.in_charge),
+        })
+    }
+
+    /// Builds the row for a hold or a change to the register.
+    pub(super) fn reminder_row(&self, reminder: Reminder) -> Row {
+        let title = format!("{}, {}", reminder.authority, reminder.reference);
+        Row {
+            link: reminder.link,
+            searched: title.clone(),
+            title,
+            number: reminder.jurisdiction.to_string(),
+            task: reminder.task,
+            contact: String::new(),
+            downloads: Vec::new(),
+            in_charge: reminder.in_charge,
+            due: Some(Deadline::new(
+                self.visit.language,
+                reminder.due,
+                clock::now(),
+            )),
+            rank: (Urgency::Routine, reminder.due),
+            duties: Vec::new(),
+            is_mine: true,
+        }
+    }
+
+    /// Builds the row of a case that has no task on this list.
+    pub(super) fn in_progress(&self, case: &CaseTasks) -> Option<CaseRow> {
+        if !self.steps(case).is_empty() {
+            return None;
+        }
+        let waiting = case.tasks.iter().find_map(|task| request_of(case, task));
+        let detail = waiting.or(case.requests.first())?;
+        let standing = RequestStatus::new(&Reader::new(self.visit, None), detail);
+        let mut row = CaseRow::new(self.visit, detail, standing, case.arrival);
+        row.clerk = case
+            .assignee
+            .as_ref()
+            .unwrap_or(&detail.entered_by)
+            .to_string();
+        Some(row)
+    }
+}
