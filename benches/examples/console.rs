@@ -91,7 +91,6 @@ async fn measure_pages(layout: &Layout) -> anyhow::Result<()> {
         ("a clerk's list (To do)", String::new()),
         ("an order from its file", order),
         ("a request at the desk", format!("/requests/{signed}")),
-        ("answers to take", "/packages".to_owned()),
     ] {
         let line = format!("GET /{CLERK}{path}");
         clerk.time_page(name, &line, "").await?;

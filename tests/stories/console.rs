@@ -74,6 +74,8 @@ const FINDINGS: [&str; 3] = [
 ];
 const ENTER_FILE: &str = "form[action$='/enter'] button";
 const REQUEST: &str = "a[href*='/requests/']";
+/// The selector of a request in the confirmation that an order was entered.
+const ENTERED: &str = "#entered a[href*='/requests/']";
 /// The selector of a request in the clerk's to-do table.
 const TASK: &str = "table.cases a[href*='/requests/']";
 /// The selector of the start page's button that approves the clerk's case. The page then links to
@@ -90,6 +92,13 @@ return fetch(address).then((answer) => answer.arrayBuffer()).then((file) => new 
 /// A script that returns the link targets of all elements that match a selector.
 const ADDRESSES: &str =
     "return [...document.querySelectorAll(arguments[0])].map((one) => one.href);";
+/// A script that opens the folded parts of a page in which an element is.
+const UNFOLD: &str = "
+const target = document.querySelector(arguments[0]);
+for (const part of document.querySelectorAll('details:not([open])')) {
+  const summary = part.querySelector('summary');
+  if (part.contains(target) && !summary.contains(target)) summary.click();
+}";
 const IS_FOCUSED: &str = "return document.activeElement === document.querySelector(arguments[0]);";
 /// A script that signs as a browser would that does not require user verification.
 const SIGN_FOR_ANYBODY: &str = "
@@ -234,7 +243,7 @@ impl Story<'_> {
         self.inspect("request").await?;
         self.use_by_keys(TAKE_ANSWER).await?;
         browser.find(PACKAGE).await?;
-        self.inspect("packages").await?;
+        self.inspect("case with its answer").await?;
         let package = browser.script(DOWNLOAD, json!([PACKAGE])).await?;
         let package = package.as_str().context("a file")?;
         for text in [NUMBER, "example-", "answer.pdf"] {
@@ -356,7 +365,7 @@ impl Story<'_> {
 
     /// Waits for the first element that matches a selector, and presses Tab until it has the focus.
     async fn reach(&self, css: &str) -> anyhow::Result<()> {
-        self.browser.find(css).await?;
+        self.unfold(css).await?;
         for _ in 0..MAX_TABS {
             if self.browser.script(IS_FOCUSED, json!([css])).await? == true {
                 return Ok(());
@@ -364,6 +373,12 @@ impl Story<'_> {
             self.browser.press(TAB).await?;
         }
         bail!("the keyboard does not reach {css}")
+    }
+
+    /// Waits for an element, and unfolds the parts of the page that hide it.
+    async fn unfold(&self, css: &str) -> anyhow::Result<()> {
+        self.browser.find(css).await?;
+        self.browser.script(UNFOLD, json!([css])).await.map(drop)
     }
 
     async fn inspect(&mut self, page: &str) -> anyhow::Result<()> {

@@ -33,11 +33,10 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
         if office.vouch_and_approve(&search)? {
             office.submit_when_offered(&search, "/search")?;
         }
-        let next = office.mila.links("/orders/").into_iter().find(|link| {
-            link.ends_with(|last: char| last.is_ascii_hexdigit()) && !link.ends_with("/case")
-        });
-        office.mila.load(next.as_ref().unwrap_or(&case))?;
+        office.mila.load(&case)?;
         requests = office.enter()?;
+        // The page of the case also links to its search.
+        requests.retain(|request| request.id != search.id);
     }
     let mut package = None;
     for request in &requests {

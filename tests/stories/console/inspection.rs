@@ -14,6 +14,22 @@ const PHONE: u32 = 320;
 const LOADED: &str =
     "return performance.getEntries().reduce((sum, one) => sum + (one.decodedBodySize || 0), 0);";
 const WIDTH: &str = "return document.documentElement.scrollWidth;";
+/// A script that returns the words in headings, labels and buttons that are broken across lines without a hyphen.
+const BROKEN_WORDS: &str = "
+const broken = [];
+for (const element of document.querySelectorAll('h2, h3, thead th, dt, label, summary, button, .tag')) {
+  if (getComputedStyle(element).hyphens === 'auto' || !element.checkVisibility()) continue;
+  const texts = document.createTreeWalker(element, NodeFilter.SHOW_TEXT);
+  while (texts.nextNode()) {
+    for (const word of texts.currentNode.data.matchAll(/\\p{L}+/gu)) {
+      const range = new Range();
+      range.setStart(texts.currentNode, word.index);
+      range.setEnd(texts.currentNode, word.index + word[0].length);
+      if (new Set([...range.getClientRects()].filter((box) => box.width).map((box) => box.top)).size > 1) broken.push(word[0]);
+    }
+  }
+}
+return broken;";
 /// The prefix of the example accounts' ids.
 const ACCOUNT: &str = "example-";
 /// A script that returns what a browser's history would keep: the page's title, its URL, and the
@@ -39,7 +55,9 @@ pub(crate) async fn faults(browser: &Browser, page: &str) -> anyhow::Result<Vec<
         faults.push(format!("{bytes} bytes are loaded"));
     }
     faults.extend(find_exposed_identifier(browser).await?);
+    faults.extend(find_broken_words(browser).await?);
     browser.resize(PHONE, WINDOW.1).await?;
+    faults.extend(find_broken_words(browser).await?);
     let width = browser.script(WIDTH, json!([])).await?;
     browser.resize(WINDOW.0, WINDOW.1).await?;
     if width.as_u64().is_none_or(|width| width > u64::from(PHONE)) {
@@ -49,6 +67,11 @@ pub(crate) async fn faults(browser: &Browser, page: &str) -> anyhow::Result<Vec<
         .iter()
         .map(|fault| format!("{page}: {fault}"))
         .collect())
+}
+
+async fn find_broken_words(browser: &Browser) -> anyhow::Result<Option<String>> {
+    let broken = browser.script(BROKEN_WORDS, json!([])).await?;
+    Ok((broken != json!([])).then(|| format!("words are broken across lines: {broken}")))
 }
 
 /// Reports a URL or title on the page that contains an account id or phone number.

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use super::mailed::{CHECK, CONFIRMED, FILL_IN, REVIEWERS};
 use super::{
-    ADDRESSES, APPROVE, DEVELOPMENT, ENTER_FILE, FILES, FINDINGS, LOGGED, READ, READY, REQUEST,
+    ADDRESSES, APPROVE, DEVELOPMENT, ENTER_FILE, ENTERED, FILES, FINDINGS, LOGGED, READ, READY,
     Story, said,
 };
 
@@ -33,7 +33,6 @@ const IN_DANGER: (&str, &str) = ("example-in-danger", "+4915100000003");
 const SPARED: (&str, &str) = ("example-spared", "+4915100000004");
 const REFUSED_REFERENCE: &str = "31 Gs 404/26";
 const HOLD: &str = "main a[href*='/holds/DE/']";
-const WHOLE_CASE: &str = "a[href$='/case']";
 const LETTER_TEXT: &str = "#letter-text";
 const PRESERVE: &str = "form[action$='/preserve'] button";
 const STATE: &str = "main .lead .tag";
@@ -312,11 +311,10 @@ impl Story<'_> {
         browser.find(READY).await?;
         self.inspect("order for a phone number").await?;
         let search = self.enter().await?;
-        let case = self.address(WHOLE_CASE).await?;
         self.all_approve(&search).await?;
         self.wait_for(&search, run).await?;
         self.inspect("approved search").await?;
-        self.click(run).await?;
+        self.submit(run).await?;
         browser.find(to_order).await?;
         self.inspect("search result").await?;
         self.click(to_order).await?;
@@ -326,7 +324,7 @@ impl Story<'_> {
         ensure!(request != search, "the search was entered again");
         self.all_approve(&request).await?;
 
-        self.is_told(cluster, &case).await?;
+        self.is_told(cluster, &request).await?;
         let to_list = "a[href$='/accounts']";
         self.wait_for(&request, to_list).await?;
         self.click(to_list).await?;
@@ -370,6 +368,14 @@ impl Story<'_> {
         self.open_home(COLLEAGUE, desk).await?;
         self.is_in("table.cases tbody tr", "Emergency").await?;
         self.inspect("to do with an emergency").await?;
+        let wanted = json!({"q": "303/26", "filter": "calls"});
+        self.browser.script(FILL_IN, json!([wanted])).await?;
+        self.submit("form[role='search'] button").await?;
+        let found = self
+            .browser
+            .script(ADDRESSES, json!(["table th a"]))
+            .await?;
+        ensure!(found == json!([colleagues]), "{found}");
         self.state(&colleagues, CONFIRMED).await?;
         self.all_approve(&request).await?;
         let answer = self.answer(cluster, &request).await?;
@@ -556,6 +562,7 @@ impl Story<'_> {
 
     /// Clicking is much faster than pressing Tab, and `inspect` checks that the keyboard reaches everything.
     pub(super) async fn click(&self, css: &str) -> anyhow::Result<()> {
+        self.unfold(css).await?;
         self.browser.find(css).await?.click().await
     }
 
@@ -600,7 +607,7 @@ impl Story<'_> {
             self.browser.find(finding).await?.click().await?;
         }
         self.click(ENTER_FILE).await?;
-        self.address(REQUEST).await
+        self.address(ENTERED).await
     }
 
     pub(super) async fn sign_here(&self) -> anyhow::Result<()> {

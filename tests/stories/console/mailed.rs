@@ -98,6 +98,7 @@ impl Story<'_> {
         self.type_in(&order, "other").await?;
         let request = browser.script(ADDRESSES, json!([REQUEST])).await?;
         let request = request[0].as_str().context("a request's address")?;
+        self.inspect("transcription to sign").await?;
         self.state(request, TRANSCRIBED).await?;
         let offered = browser.script(ADDRESSES, json!([CONFIRMED])).await?;
         ensure!(offered == json!([]), "the clerk is offered the call");
@@ -202,7 +203,7 @@ impl Story<'_> {
         self.download_answer(cluster, request).await
     }
 
-    /// Waits for a request's answer in the list of answers, and returns the text of its PDF.
+    /// Waits for a request's answer on the page of its case, and returns the text of its PDF.
     pub(crate) async fn download_answer(
         &self,
         cluster: &Development,
@@ -264,7 +265,10 @@ impl Story<'_> {
     /// Clicks a statement's button on a request's page, and signs the statement.
     pub(crate) async fn state(&self, request: &str, button: &str) -> anyhow::Result<()> {
         self.wait_for(request, button).await?;
-        self.use_by_keys(button).await?;
+        // A transcription is signed on the case's own page.
+        if button != TRANSCRIBED {
+            self.use_by_keys(button).await?;
+        }
         self.use_by_keys(DEVELOPMENT).await?;
         self.browser.find(LOGGED).await.map(drop)
     }

@@ -160,8 +160,8 @@ impl Story<'_> {
         self.drop_file(&about_nobody(layout).await?).await?;
         browser.find(READY).await?;
         self.use_by_keys(ENTER_FILE).await?;
-        self.use_by_keys(REQUEST).await?;
-        browser.find(WRITE).await?;
+        let request = self.address(REQUEST).await?;
+        self.wait_for(&request, WRITE).await?;
         self.inspect("request without records").await?;
         self.use_by_keys(WRITE).await?;
         browser.find(LETTER).await?;

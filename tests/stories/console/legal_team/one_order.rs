@@ -9,17 +9,18 @@ use bailiwick_tests::development::Development;
 use serde_json::{Value, json};
 
 use super::super::mailed::{CHECK, CONFIRMED, TRANSCRIBED};
-use super::super::{ADDRESSES, READY, Story, TAKE_ANSWER, said};
-use super::{HOLD, PRESERVE, WHOLE_CASE, page_of};
+use super::super::{ADDRESSES, PACKAGE, READY, Story, TAKE_ANSWER, said};
+use super::{HOLD, PRESERVE, page_of};
 
 const REFERENCE: &str = "31 Gs 47/26";
 const TARGETS: &str =
     "0171 3920077\n203.0.113.70, Port 52002, 21:14:50 MEZ\nexample-hodler\nexample-abroad";
 const FRENCH_PART: &str = "a[href*='/requests/FR/']";
-/// A script that submits the form that downloads the answer, and returns the PDF in hexadecimal.
+/// The selector of the link to the letter that answers the whole order.
+const ANSWER: &str = "a[href$='/answer']";
+/// A script that downloads that letter in a language, and returns the PDF in hexadecimal.
 const ANSWER_PDF: &str = "
-const form = document.querySelector(`form[action$='/answer']`);
-return fetch(form.action + '?language=' + arguments[0])
+return fetch(document.querySelector(arguments[1]).href + '?language=' + arguments[0])
   .then((answer) => answer.arrayBuffer())
   .then((file) => new Uint8Array(file).toHex());";
 
@@ -84,7 +85,7 @@ impl Story<'_> {
         browser.find(READY).await?;
         self.inspect("order with four targets").await?;
         let search = self.enter().await?;
-        let case = self.address(WHOLE_CASE).await?;
+        let case = self.address(ANSWER).await?.replace("/answer", "/case");
         self.run_search(&search).await?;
         self.inspect("order with four targets after its search")
             .await?;
@@ -103,14 +104,18 @@ impl Story<'_> {
         for secret in ["example-holder", "example-suspect", "Not held"] {
             ensure!(!partial.contains(secret), "{secret}: {partial}");
         }
-        for list in [
-            desk.trim_end_matches('/').to_owned(),
-            format!("{desk}cases"),
+        let tasks = desk.trim_end_matches('/');
+        for (list, link) in [
+            (tasks.to_owned(), &request),
+            (format!("{desk}cases"), &case),
         ] {
             browser.open(&list).await?;
             let rows = browser.script(ADDRESSES, json!(["table th a"])).await?;
-            ensure!(rows == json!([case]), "{list}: {rows}");
+            ensure!(rows == json!([link]), "{list}: {rows}");
         }
+        self.translated(&[("case of an order", case.as_str()), ("to do", tasks)])
+            .await?;
+        self.submit("button[value='en']").await?;
 
         // The colleague has called the court before the search, and need not call again.
         self.sign_statement(&request, TRANSCRIBED).await?;
@@ -121,14 +126,10 @@ impl Story<'_> {
             .await?;
         self.sign_statement(&colleagues, CONFIRMED).await?;
         self.all_approve(&request).await?;
-        self.is_told(cluster, &case).await?;
+        self.is_told(cluster, &request).await?;
         self.wait_for(&request, TAKE_ANSWER).await?;
         self.submit(TAKE_ANSWER).await?;
-        ensure!(
-            self.address(WHOLE_CASE).await? == case,
-            "the answers lack the case"
-        );
-        self.inspect("answer that is one part").await?;
+        browser.find(PACKAGE).await?;
         self.wait_for(&case, ".lead .tag.yes").await?;
         self.inspect("case that is ready to answer").await?;
         let answer = self.one_answer("en").await?;
@@ -177,7 +178,7 @@ impl Story<'_> {
         let run = "form[action$='/search'] button";
         self.vouch_and_approve(search).await?;
         self.wait_for(search, run).await?;
-        self.click(run).await?;
+        self.submit(run).await?;
         self.click(".sheet a[href*='/orders/']").await?;
         self.browser.find(READY).await.map(drop)
     }
@@ -192,13 +193,19 @@ impl Story<'_> {
     /// Keys can be lost while the scan beside the form is loading, so this clicks.
     pub(crate) async fn sign_statement(&self, page: &str, button: &str) -> anyhow::Result<()> {
         self.wait_for(page, button).await?;
-        self.click(button).await?;
+        // A transcription is signed on the case's own page.
+        if button != TRANSCRIBED {
+            self.click(button).await?;
+        }
         self.sign_here().await
     }
 
     /// Downloads the answer on a case's page, and returns its text on one line.
     async fn one_answer(&self, language: &str) -> anyhow::Result<String> {
-        let pdf = self.browser.script(ANSWER_PDF, json!([language])).await?;
+        let pdf = self
+            .browser
+            .script(ANSWER_PDF, json!([language, ANSWER]))
+            .await?;
         let pdf = hex::decode(pdf.as_str().context("a file")?)?;
         let text = bailiwick_answer::pdf::text_of(&pdf).context("the answer is no PDF")?;
         Ok(text.replace('\n', " "))

@@ -27,6 +27,7 @@ const ADDRESS: &str = "poststelle@ag.example.org";
 const FORGERS_NUMBER: &str = "+49 331 2017 666";
 const FORGERS_ADDRESS: &str = "eildienst@forger.example";
 const SEND: &str = "form[action$='/mail'] button";
+const OPEN_AND_SEND: &str = "form[action$='/send'] button";
 const DENIED: &str = "button[value='denied']";
 const UNREAD: &str = "has an unread message about this order, which";
 const STRANGER: &str = "From: post@new-court.example\nSubject: A first order\n\nSee below.\n";
@@ -182,7 +183,9 @@ impl Story<'_> {
         }
         self.all_approve(urgent_request).await?;
         Box::pin(self.answers_twice(cluster, mail, request, routine)).await?;
-        self.open_records(urgent_request).await?;
+        self.wait_for(urgent_request, TAKE_ANSWER).await?;
+        self.submit(TAKE_ANSWER).await?;
+        self.browser.find(PACKAGE).await?;
         self.submit(SEND).await?;
         let answer = mail.sent(&["answer.zip.p7m", &urgent.reference]).await?;
         open_answer(&mailbox::folder(&cluster.layout), &answer, urgent)?;
@@ -212,7 +215,8 @@ impl Story<'_> {
         mail.restart_service()?;
         let acknowledgement = mail.sent(&[&format!("To: {ADDRESS}")]).await?;
         mail.crash_before_moving()?;
-        self.wait_for(console, "a[href$='/mail']").await?;
+        self.wait_for(console, "table.cases a[href$='/mail']")
+            .await?;
         self.inspect("tasks with e-mails").await?;
         mail.wait_until_read().await?;
         self.browser.open(&format!("{console}/mail")).await?;
@@ -332,18 +336,6 @@ impl Story<'_> {
         .await
     }
 
-    /// Opens an approved request's records, and goes on to its case. Returns the URL of the case.
-    async fn open_records(&self, request: &str) -> anyhow::Result<String> {
-        self.wait_for(request, TAKE_ANSWER).await?;
-        self.submit(TAKE_ANSWER).await?;
-        self.browser.find(PACKAGE).await?;
-        let whole_case = "a[href*='/orders/'][href$='/case']";
-        self.wait_for(request, whole_case).await?;
-        let case = self.address(whole_case).await?;
-        self.wait_for(&case, SEND).await?;
-        Ok(case)
-    }
-
     /// Sends an answer that bounces, and then one that the court opens and confirms.
     async fn answers_twice(
         &mut self,
@@ -353,10 +345,11 @@ impl Story<'_> {
         order: &MailedOrder,
     ) -> anyhow::Result<()> {
         let folder = &mailbox::folder(&cluster.layout);
-        let case = &self.open_records(request).await?;
+        self.wait_for(request, OPEN_AND_SEND).await?;
+        self.inspect("case that is approved").await?;
 
         // The desk has no certificate yet, so the clerk gets a passphrase.
-        self.use_by_keys(SEND).await?;
+        self.submit(OPEN_AND_SEND).await?;
         let passphrase = self.browser.find("dl div:last-child dd").await?;
         let passphrase = passphrase.text().await?;
         self.inspect("passphrase").await?;
@@ -364,21 +357,22 @@ impl Story<'_> {
         save_attachment(&first, &folder.join("first.zip"))?;
         let open = format!("bsdtar -xO --passphrase {passphrase} -f first.zip answer.pdf");
         ensure!(run(folder, &open)?.starts_with(b"%PDF-"));
-        self.shows_text(case, "Answer sent").await?;
+        self.shows_text(request, "Answer sent").await?;
         let id = header(&first, "Message-ID")?;
         mail.deliver(&[&format!(
             "From: mailer-daemon@example.org\nSubject: Mail delivery failed\n\
              X-Failed-Recipients: {ADDRESS}\n\nMessage-ID: {id}\n"
         )])?;
-        self.shows_text(case, "Undeliverable").await?;
-        self.is_told(cluster, request).await?;
+        self.shows_text(request, "Undeliverable").await?;
+        let to_send = format!("{}/{CLERK}?filter=answers", cluster.address);
+        self.shows_text(&to_send, &order.reference).await?;
 
         let create = format!(
             "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=Registry -days 2 -keyout key \
              -out certificates/{NEW_COURT}.pem"
         );
         run(folder, &create)?;
-        self.shows_text(case, "CN=Registry").await?;
+        self.shows_text(request, "CN=Registry").await?;
         self.use_by_keys(SEND).await?;
         let second = mail.sent(&["answer.zip.p7m"]).await?;
         let code = open_answer(folder, &second, order)?;
@@ -386,8 +380,8 @@ impl Story<'_> {
         mail.deliver(&[&format!(
             "From: {ADDRESS}\nSubject: Danke\nIn-Reply-To: {id}\n\n{code}"
         )])?;
-        self.shows_text(case, "Receipt confirmed").await?;
-        self.shows_text(case, "Danke").await?;
+        self.shows_text(request, "Receipt confirmed").await?;
+        self.shows_text(request, "Danke").await?;
         self.inspect("case with its e-mails").await
     }
 
