@@ -923,7 +923,7 @@ desk-enter-hint = You cannot decide on a request that you have entered.
 # The title of the search that an order needs if it names a phone number or IP address.
 desk-search = Search for the person first
 
-desk-search-hint = The order names somebody by a phone number or an IP address. Both committees decide whether you may find out whose it is. After that, the page of the request leads you on to the order.
+desk-search-hint = The order names somebody by a phone number or an IP address. Both committees decide whether you may find out whose it is. After that, the case's page leads you on to the order.
 
 # The warning that a restore or a recovery may have lost records that concern an order.
 # Values: $places
@@ -966,7 +966,7 @@ desk-search-entered-again = This search was entered before
 desk-not-entered = It was not entered here.
 desk-before-restore = This order may have been answered already, because earlier requests were lost when a backup was restored. Check your files, and withdraw the new request if it was.
 desk-answered-before = An order with this authority and reference was answered before a backup was restored. Withdraw the new request if it is for the same order.
-desk-not-applied = A request for this order is already open, so your changes were not applied. To correct it, replace it on the request's page.
+desk-not-applied = A request for this order is already open, so your changes were not applied. To correct it, replace it on the case's page.
 desk-entered-yourself = You have already entered it: this is the same request.
 desk-see-request = See the request
 desk-back-to-order = Back to the order
@@ -2093,7 +2093,7 @@ service_error-unusable-certificate = The authority's certificate cannot be used,
 
 service_error-code-mailed-before = This e-mail has been sent before, and was not sent again. The case's page shows it.
 service_error-code-other-address = The authority's entry in the register has changed, so nothing was sent. Open the case again.
-service_error-code-restored = This case was restored from a backup, so nothing was sent. Check it on the page “The whole case” first.
+service_error-code-restored = This case was restored from a backup, so nothing was sent. Check it on its page first.
 service_error-code-secret-notice = The order is still secret, so nobody may tell the user. Nothing was changed.
 service_error-code-not-due-notice = The case has changed, or its notice has been confirmed already. Open the page again.
 service_error-code-vaults-not-told = The desk has recorded the change of secrecy, but could not tell the vaults. It tries again every hour.
