@@ -13,7 +13,8 @@ use super::coverage::{Cover, HoldCoverage};
 use crate::correspondence::scope_words::name_kinds;
 use crate::texts::confirmation as text;
 
-pub use crate::texts::confirmation::SUBJECT;
+/// The subject line of the letter, in each language.
+pub const SUBJECT: [&str; Language::ALL.len()] = text::SUBJECT;
 
 /// The outcome of a preservation order. It has no `Debug`, because it names people.
 #[derive(Default)]
