@@ -12,7 +12,7 @@ MINUTES_APART = 15
 FOLLOW_UP_WEIGHTS = {
     Stage.WAITING: 0.5, Stage.ENTERED: 1, Stage.APPROVED: 4, Stage.OPENED: 4, Stage.QUEUED: 8, Stage.ANSWERED: 0.3, Stage.WITHDRAWN: 0.1,
 }
-NEXT_STEPS = {Stage.WAITING: "enter", Stage.ENTERED: "approve", Stage.APPROVED: "open_records", Stage.OPENED: "send"}
+NEXT_STEPS = {Stage.WAITING: ["enter"], Stage.ENTERED: ["approve"], Stage.APPROVED: ["open_records", "open_and_send"], Stage.OPENED: ["send"]}
 
 
 class Generator:
@@ -41,6 +41,9 @@ class Generator:
     def real_cases(self):
         return [case for case in self.model.cases if case.order.is_genuine and case.order.about is None]
 
+    def is_held_back(self, case):
+        return case.stage in (Stage.APPROVED, Stage.OPENED) and bool(self.model.unread(case))
+
     def writing(self):
         if self.orders_left:
             yield 4, ("write", self.order)
@@ -57,9 +60,8 @@ class Generator:
 
     def casework(self):
         for case in self.real_cases():
-            is_held_back = self.model.unread(case) and case.stage in (Stage.APPROVED, Stage.OPENED)
-            if case.stage in NEXT_STEPS and not is_held_back:
-                yield 3, (NEXT_STEPS[case.stage], case)
+            if case.stage in NEXT_STEPS and not self.is_held_back(case):
+                yield from ((3, (step, case)) for step in NEXT_STEPS[case.stage])
 
     def sorting(self):
         for mail in self.model.mails:
@@ -85,12 +87,11 @@ class Generator:
         is_anything_unread = any(map(self.model.unread, self.model.cases))
         yield (0.8 if is_anything_unread else 0.3), ("restart",)
         for case in self.real_cases():
-            if self.model.unread(case) and case.stage is Stage.APPROVED:
-                yield 2, ("open_in_vain", case)
-            elif self.model.unread(case) and case.stage is Stage.OPENED:
-                yield 2, ("send_in_vain", case)
-            elif case.was_opened and case.stage in (Stage.WAITING, Stage.ENTERED, Stage.WITHDRAWN):
-                yield 0.7, ("send_in_vain", case)
+            is_held_back = self.is_held_back(case)
+            if is_held_back and case.stage is Stage.APPROVED:
+                yield 1, ("open_in_vain", case)
+            if case.has_old_form and (is_held_back or case.stage in (Stage.WAITING, Stage.ENTERED, Stage.WITHDRAWN)):
+                yield (2 if is_held_back else 0.5), ("send_in_vain", case)
         for mail in self.model.mails:
             if mail.place is not Place.MAILDIR:
                 yield 0.02, ("deliver_again", mail)

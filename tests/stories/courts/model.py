@@ -62,7 +62,8 @@ class Case:
     due: datetime.datetime
     stage: Stage = Stage.WAITING
     was_entered: bool = False
-    was_opened: bool = False
+    # Whether a clerk has been shown the form that sends the answer, and so may still have it in a tab.
+    has_old_form: bool = False
 
     def __str__(self):
         return self.order.name
@@ -121,19 +122,25 @@ class Model:
 
     def approve(self, case):
         case.stage = Stage.APPROVED
+        case.has_old_form |= not self.unread(case)
 
     def open_records(self, case):
-        case.stage, case.was_opened = Stage.OPENED, True
+        case.stage, case.has_old_form = Stage.OPENED, True
 
     def send(self, case):
         case.stage = Stage.QUEUED
+
+    def open_and_send(self, case):
+        self.open_records(case)
+        self.send(case)
 
     def open_in_vain(self, case):
         self._note(Situation.OPENING_HELD)
 
     def send_in_vain(self, case):
         """A clerk sends a form that was loaded before the latest e-mail or correction."""
-        self._note(Situation.SENDING_HELD if case.stage is Stage.OPENED else Situation.OLD_FORM_SENT)
+        held = {Stage.APPROVED: Situation.OPENING_HELD, Stage.OPENED: Situation.SENDING_HELD}
+        self._note(held.get(case.stage, Situation.OLD_FORM_SENT))
 
     def read(self, mail):
         mail.place = Place.READ

@@ -14,6 +14,7 @@ from model import COURTS, Kind, Link
 from services import CLERK, MAIL_SERVER, wait_for
 
 REVIEWERS = ["anna", "ben", "dora", "emil"]
+PASSPHRASE = r"\d{5}(-\d{5}){5}"
 PANEL = ["gina", "hugo"]
 CHECKLIST = pathlib.Path(__file__).parents[3] / "config/checklist.txt"
 # These numbers are reserved for films.
@@ -131,6 +132,8 @@ class Office:
             self.services.run(person, "review", "approve", *request)
         state = self.state_after(case, "in-review", "approved", "releasing")
         assert state == "disclosed", f"{case} is {state} after its approvals"
+        if form := self.clerk.load(self.request_page(case)).form("/send"):
+            self.old_forms[case] = form
 
     def state(self, browser, case, what):
         """Signs a statement. The page offers none while the approvers are at work."""
@@ -140,27 +143,33 @@ class Office:
     def open_records(self, case):
         page = self.clerk.post_multipart(f"{self.request_page(case)}/answer", [("files", "")])
         assert page.status == 200, f"the records of {case} were not opened: {page}"
-        self.old_forms[case] = self.answer_form(case)
+        self.old_forms[case] = self.answer_form(case, f"{self.order_page(case)}/mail")
 
     def open_in_vain(self, case):
         self.clerk.post_multipart(f"{self.request_page(case)}/answer", [("files", "")])
 
-    def answer_form(self, case):
-        page = self.clerk.load(f"{self.order_page(case)}/case")
-        form = page.form(f"{self.order_page(case)}/mail")
+    def answer_form(self, case, action):
+        page = self.clerk.load(self.order_page(case))
+        form = page.form(action)
         assert form, f"{case} cannot be answered on the page with {page}"
         return form
 
     def send(self, case):
-        page = self.clerk.send(self.answer_form(case), {})
-        passphrase = re.search(r"\d{5}(-\d{5}){5}", page.source)
+        self.send_answer(case, f"{self.order_page(case)}/mail")
+
+    def open_and_send(self, case):
+        self.send_answer(case, "/send")
+
+    def send_answer(self, case, action):
+        page = self.clerk.send(self.answer_form(case, action), {})
+        passphrase = re.search(PASSPHRASE, page.source)
         assert passphrase, f"the answer of {case} was not taken: {page}"
         self.passphrases.setdefault(case, []).append(passphrase[0])
 
     def send_in_vain(self, case):
         # A form whose id was used before would be refused for that reason alone.
         page = self.clerk.send(self.old_forms[case], {"id": secrets.token_hex(32)})
-        assert page.status != 200, f"the desk has taken an answer for {case}"
+        assert not re.search(PASSPHRASE, page.source), f"the desk has taken an answer for {case}"
 
     def file(self, mail, action, case=""):
         page = self.clerk.post(f"/mail/{self.ids[mail.name]}", {"action": action, "case": case})
