@@ -133,7 +133,7 @@ impl Writer {
     }
 
     fn copy(&mut self, key: &WriterKey, now: Timestamp) -> anyhow::Result<()> {
-        let state = self.read_state();
+        let state = self.read_state(now);
         let json = serde_json::to_vec(&state)?;
         let day = day_of(now);
         let copy = self.section.folder.join(&day);
@@ -154,12 +154,12 @@ impl Writer {
         Ok(())
     }
 
-    fn read_state(&self) -> State {
+    fn read_state(&self, now: Timestamp) -> State {
         let (arrivals, parts) = self.inbox.snapshot();
         State {
             arrivals,
             parts,
-            book_began_at: self.inbox.began_at,
+            book_began_at: self.inbox.complete_since(now),
         }
     }
 
