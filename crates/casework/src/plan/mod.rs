@@ -328,8 +328,8 @@ impl Planner<'_> {
         let mut concerned = self.places_with_people();
         if let Some(holdings) = &self.lookups.holdings {
             // If nothing at all was found, the request's own result says so.
-            let is_notable = !holdings.looked.is_empty()
-                && !(holdings.found().is_empty() && self.lookups.searches.is_empty());
+            let is_plain = holdings.found().is_empty() && self.lookups.searches.is_empty();
+            let is_notable = !is_plain && !holdings.looked.is_empty();
             for (index, account) in self.demand.accounts.iter().enumerate() {
                 if is_notable && !holdings.has_records(index) {
                     warnings.push(Warning::NoRecords(account.clone()));
