@@ -7,15 +7,16 @@ use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_answer::Language;
 use bailiwick_answer::heading::PlainLetter;
 use bailiwick_api::desk::{HoldCases, HoldDetail, Nothing, PlaceHold};
-use bailiwick_casework::mail::{CaseMail, Stationery};
+use bailiwick_casework::mail::Stationery;
 use bailiwick_envelope::sha256;
 use bailiwick_policy::vocabulary::IssuerKind;
 use bailiwick_service::clock;
 use bailiwick_types::account::{has_mark, number_or_address};
 use bailiwick_types::{Digest, Jurisdiction, Name};
 
+use super::holds;
 use super::sheet::{Form, Part, Sheet, link};
-use super::{case_mail, holds};
+use crate::moments;
 use crate::page_error::PageError;
 use crate::pages::case::facts::{Fact, NOT_LISTED, Value};
 use crate::pages::desk::arrival;
@@ -26,6 +27,7 @@ use crate::pages::desk::letter::{Editor, EditorFields, as_mail};
 use crate::pages::desk::preservation::{ENDED, account_id, place_everywhere};
 use crate::visit::{Fields, PathParameters, Visit};
 use crate::words::office::holds::SEE_HOLD;
+use crate::words::office::mail;
 use crate::words::office::waiting as w;
 use crate::words::{self, Text};
 
@@ -219,11 +221,12 @@ pub(super) async fn show(
         sheet.add(Part::Form(form));
     }
 
-    let sent = CaseMail {
-        sent: stationery.sent.clone(),
-        ..CaseMail::default()
-    };
-    case_mail::add_table(&visit, &mut sheet, &sent);
+    for sent in &stationery.sent {
+        let what = mail::sent(visit.language, sent.kind, &sent.to);
+        let delivery = visit.say(mail::delivery(sent.delivery));
+        let at = moments::at(visit.language, sent.at);
+        sheet.text(format!("{at} · {what} · {delivery}"));
+    }
     sheet.subheading(visit.say(w::LETTER));
     if stationery.address.is_none() {
         sheet.note(visit.say(w::NO_ADDRESS));
