@@ -253,6 +253,20 @@ impl RangeQuestion {
     }
 }
 
+/// Returns whether one voter has read the whole range at the asker's entry, and a second offers exactly the
+/// same rows. Neither of them can then have left a row out or added one on its own.
+pub(super) fn is_unanimous(versions: &[Version]) -> bool {
+    let mut complete = versions.iter().filter(|version| version.is_complete);
+    complete.any(|best| {
+        let offers_same = |other: &&Version| {
+            let rows = other.corrections.iter();
+            let offered = rows.filter(|(_, value)| value.is_some());
+            offered.eq(&best.corrections)
+        };
+        versions.iter().filter(offers_same).count() >= 2
+    })
+}
+
 /// Returns the version that enough voters support, from those of different voters.
 ///
 /// If two of them cannot read the whole range at the asker's entry, this returns the corrections that two
@@ -290,7 +304,9 @@ pub(super) fn agreed_version(mut versions: Vec<Version>, copies: Copies) -> Opti
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_storage::{Access, Layout, RecordStore, RecordStoreOptions, SimulatedDisk};
+    use bailiwick_storage::{
+        Access, Layout, RecordStore, RecordStoreOptions, Scrub, SimulatedDisk,
+    };
     use bailiwick_types::store::{ALL_KEYS, ReadStore};
 
     use super::*;
@@ -352,6 +368,46 @@ mod tests {
         assert_eq!(common, Some(version(false, &truth)));
         let common = agreed(&[&partial, &partial], Copies::Two);
         assert_eq!(common, Some(version(false, &truth[..1])));
+    }
+
+    #[test]
+    fn overlapping_lost_pages_need_the_same_rows_from_two_voters_and_the_right_number() {
+        let disk = SimulatedDisk::new(1);
+        let options = RecordStoreOptions::default();
+        let store = RecordStore::open(&disk.shared(), "store", &options).expect("a store");
+        let layout = Layout::new(1, &[(TABLE.kind, Access::Ranges)]);
+        store.use_files(&layout).expect("committed");
+        for keys in [[1, 3, 5], [2, 4, 6]] {
+            let written = store.write_durably(|rows| {
+                keys.into_iter()
+                    .try_for_each(|key| rows.put(TABLE, &[key], &[key]))
+            });
+            written.expect("written");
+        }
+        for path in disk.paths().iter().filter(|path| path.ends_with(".rows")) {
+            assert!(disk.flip_bit(path, 20, 0));
+        }
+        let mut scrub = Scrub::new(&store);
+        while !matches!(scrub.step(&store), Ok(None)) {}
+        let salvage = store.read().salvage(TABLE).expect("salvaged");
+        let offer = |is_complete, keys: &[u8]| {
+            let rows: Vec<_> = keys.iter().map(|key| (*key, Some(*key))).collect();
+            version(is_complete, &rows)
+        };
+        let fits = |keys: &[u8]| salvage.fits_lost_pages(&offer(true, keys).corrections);
+        let all = [1, 2, 3, 4, 5, 6];
+        assert!(!salvage.matches_lost_pages(&offer(true, &all).corrections));
+        assert_eq!(fits(&all), Ok(true));
+        assert_eq!(fits(&[1, 2, 4, 5, 6]), Ok(false), "a hidden row");
+        assert_eq!(fits(&[0, 1, 3, 4, 5, 6]), Ok(false), "another first key");
+
+        let mut behind = offer(false, &all);
+        behind.corrections.insert(vec![7], None);
+        assert!(is_unanimous(&[offer(true, &all), behind.clone()]));
+        assert!(!is_unanimous(&[offer(true, &all[..5]), behind.clone()]));
+        assert!(!is_unanimous(&[offer(true, &all), offer(false, &all[..5])]));
+        assert!(!is_unanimous(&[behind.clone(), behind]));
+        assert!(!is_unanimous(&[offer(true, &all)]));
     }
 
     /// The worst case: the only page of a small run covers nearly all keys of its table.

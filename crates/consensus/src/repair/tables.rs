@@ -6,6 +6,7 @@
 //!
 //! A voter that is damaged in the same range, or cannot show that entry, still answers with the rows
 //! that it has. They count only if they also give the checksums that the asker has for its lost pages.
+//! Where such pages overlap, two voters must offer exactly the same rows, and as many as were lost.
 
 use std::io;
 use std::ops::Range;
@@ -25,7 +26,9 @@ use crate::hosted_group::HostedGroup;
 use crate::network::links::LinkError;
 use crate::network::wire::refusal;
 use crate::raft::{LogId, decode, encode};
-use crate::repair::ranges::{Copies, RangeAnswer, RangeQuestion, Version, agreed_version};
+use crate::repair::ranges::{
+    Copies, RangeAnswer, RangeQuestion, Version, agreed_version, is_unanimous,
+};
 use crate::storage::group_machine::{AppliedState, GroupMachine, run_blocking};
 
 /// How long to wait for an answer. The other voter may have to apply 64 MiB of entries first.
@@ -68,6 +71,8 @@ struct TableRepair<'a> {
     traffic: usize,
     /// Whether a voter will never be able to show the rows at this entry.
     is_refused: bool,
+    /// Whether two voters have offered exactly the same rows for every range so far.
+    is_unanimous: bool,
 }
 
 impl Host {
@@ -105,6 +110,7 @@ impl Host {
                 copies,
                 traffic: 0,
                 is_refused: false,
+                is_unanimous: true,
             };
             result = result.and(repair.run().await);
         }
@@ -187,7 +193,14 @@ impl TableRepair<'_> {
             }
         }
         if !is_complete && !self.salvage.matches_lost_pages(&corrections) {
-            return Err(self.lack_of_agreement());
+            if !self.is_unanimous {
+                return Err(self.lack_of_agreement());
+            }
+            let offered = corrections.clone();
+            let fits = self.read(move |own| Ok(own.fits_lost_pages(&offered)?));
+            if !fits.await? {
+                return Err(self.lack_of_agreement());
+            }
         }
         let rows = corrections.len();
         let (machine, salvage) = (self.group.machine.clone(), self.salvage.clone());
@@ -234,6 +247,7 @@ impl TableRepair<'_> {
                 Ok(versions)
             };
             let versions: Vec<Version> = self.read(compare).await?;
+            self.is_unanimous &= is_unanimous(&versions);
             let version = agreed_version(versions, self.copies);
             return Ok((version.ok_or_else(|| self.lack_of_agreement())?, end));
         }

@@ -15,7 +15,7 @@ use bailiwick_types::store::{StoreError, Table};
 use super::RecordStore;
 use crate::damage::StoreFault;
 use crate::lock::lock_ignoring_poison;
-use crate::runs::salvaging::{LostPart, Remains, copy_remains};
+use crate::runs::salvaging::{LostPart, Remains, copy_remains, count_rows};
 use crate::runs::{Catalogue, Run, RunWriter, Segment, all_segments};
 use crate::store_view::{Base, StoreView};
 
@@ -45,16 +45,46 @@ impl Salvage {
     /// Returns whether the corrections are exactly the rows of the lost pages, by the checksums that
     /// this store has for them. True corrections fail the test if a lost row was outdated.
     pub fn matches_lost_pages(&self, corrections: &Corrections) -> bool {
-        let Some(layout) = &self.view.base.catalogue.layout else {
-            return false;
+        self.lost.iter().all(|part| self.matches(part, corrections))
+    }
+
+    /// Works like [`Salvage::matches_lost_pages`], but also for pages whose ranges overlap. Nothing says
+    /// which row was on which of those, so only their first keys and the number of rows can be checked.
+    ///
+    /// # Errors
+    /// [`StoreFault`] if the disk fails.
+    pub fn fits_lost_pages(&self, corrections: &Corrections) -> Result<bool, StoreFault> {
+        let fits = |part: &LostPart| {
+            let overlaps = |other: &&LostPart| {
+                other.keys.start < part.keys.end && part.keys.start < other.keys.end
+            };
+            if self.lost.iter().filter(overlaps).count() > 1 {
+                corrections.contains_key(&part.keys.start)
+            } else {
+                self.matches(part, corrections)
+            }
         };
-        self.lost.iter().all(|part| {
-            let rows = corrections.range(part.keys.clone());
-            part.consists_of(
-                rows.map(|(key, value)| (&key[..], value.as_deref())),
-                layout,
-            )
-        })
+        Ok(self.lost.iter().all(fits) && self.count_lost_rows()? == corrections.len())
+    }
+
+    fn matches(&self, part: &LostPart, corrections: &Corrections) -> bool {
+        let rows = corrections.range(part.keys.clone());
+        let rows = rows.map(|(key, value)| (&key[..], value.as_deref()));
+        let layout = self.view.base.catalogue.layout.as_ref();
+        layout.is_some_and(|layout| part.consists_of(rows, layout))
+    }
+
+    fn count_lost_rows(&self) -> Result<usize, StoreFault> {
+        let is_damaged =
+            |segment: &&Arc<Segment>| self.damaged.contains(&segment.description.number);
+        let mut rows: usize = all_segments(&self.original)
+            .filter(is_damaged)
+            .map(|segment| segment.description.rows as usize)
+            .sum();
+        for remains in all_segments(self.view.base.catalogue.runs(self.table)).filter(is_damaged) {
+            rows = rows.saturating_sub(count_rows(remains)?);
+        }
+        Ok(rows)
     }
 }
 

@@ -145,6 +145,17 @@ fn with_pages(
     Ok(Arc::new(segment.with_open_file(description, opened)))
 }
 
+/// Counts the rows that can be read from the remains of a segment.
+pub(crate) fn count_rows(remains: &Arc<Segment>) -> Result<usize, StoreFault> {
+    let mut cursor = RunCursor::new(std::slice::from_ref(remains), Bound::Unbounded)?;
+    let mut count = 0;
+    while cursor.row().is_some() {
+        count += 1;
+        cursor.advance()?;
+    }
+    Ok(count)
+}
+
 /// Copies the segments of a run that `is_remains` selects to new files, and keeps the others.
 pub(crate) fn copy_remains(
     target: Target<'_>,
