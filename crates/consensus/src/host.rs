@@ -93,7 +93,7 @@ impl Host {
     /// background tasks.
     pub(crate) fn over(options: HostOptions, wal: Wal, links: Links) -> Arc<Self> {
         let host = Arc::new_cyclic(|myself| Self {
-            disk_health: DiskHealth::new(&options),
+            disk_health: DiskHealth::new(&options, &wal),
             disk_space: DiskSpace::new(&options),
             loss_reports: Arc::new(LossReports::new(wal.clone())),
             options,

@@ -3,8 +3,8 @@
 
 use std::io;
 
-use bailiwick_storage::WalError;
 use bailiwick_storage::wal::set_aside_files;
+use bailiwick_storage::{Wal, WalError};
 use bailiwick_types::GroupId;
 
 use crate::error::{HostError, with_causes};
@@ -36,6 +36,13 @@ pub(crate) fn open_log<T>(
 /// Returns whether the log was damaged, and not all groups have recovered from that.
 pub(crate) fn has_damaged_log(options: &HostOptions) -> io::Result<bool> {
     Ok(!set_aside_files(&*options.disk, &options.wal)?.is_empty())
+}
+
+/// Returns whether a group's log lacks its first entries. The write-ahead log finds every other gap itself,
+/// even if the file that tells of its damage is lost.
+pub(crate) fn lacks_a_beginning(wal: &Wal) -> bool {
+    let mut states = wal.groups().into_iter().map(|id| wal.group(id).state());
+    states.any(|state| state.purged.is_none() && state.first.is_some_and(|first| first > 0))
 }
 
 /// Returns whether a damaged log may have lost all records of the group.

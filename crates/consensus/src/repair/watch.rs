@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
-use bailiwick_storage::{RecordStore, Scrub};
+use bailiwick_storage::{RecordStore, Scrub, Wal};
 use bailiwick_transport::Refusal;
 use bailiwick_types::NodeId;
 use futures::future::join;
@@ -22,7 +22,7 @@ use crate::network::wire::{refusal, refuse};
 use crate::options::HostOptions;
 use crate::raft::{decode, index_or_zero};
 use crate::repair::faults::STALL;
-use crate::repair::log::has_damaged_log;
+use crate::repair::log::{has_damaged_log, lacks_a_beginning};
 use crate::repair::ranges::Copies;
 use crate::repair::scrub::scrub_step;
 use crate::repair::tables::MendError;
@@ -44,9 +44,9 @@ pub(crate) struct DiskHealth {
 }
 
 impl DiskHealth {
-    pub(crate) fn new(options: &HostOptions) -> Self {
+    pub(crate) fn new(options: &HostOptions, wal: &Wal) -> Self {
         // The folder was listed when the log was opened, and a disk that fails now ends the process.
-        let has_damaged_log = has_damaged_log(options).unwrap_or(false);
+        let has_damaged_log = has_damaged_log(options).unwrap_or(false) || lacks_a_beginning(wal);
         let last_damage = has_damaged_log.then(|| options.clock.now().micros());
         Self {
             has_damaged_log: AtomicBool::new(has_damaged_log),
