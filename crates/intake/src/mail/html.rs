@@ -138,7 +138,9 @@ impl Writer {
         };
         let shown = self.text[start..].trim();
         if shown != address.strip_prefix("mailto:").unwrap_or(&address) {
+            let separator = self.separator.take();
             self.write(&format!(" <{address}>"));
+            self.separator = separator;
         }
     }
 
