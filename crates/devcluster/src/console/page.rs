@@ -11,7 +11,7 @@ use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::next_step::next_step;
 use bailiwick_service::failure::Failure;
-use bailiwick_types::{Role, Threshold};
+use bailiwick_types::{RequestId, Role, Threshold};
 
 use super::example::{decision_at, required_reviewers};
 use super::steps::Progress;
@@ -137,6 +137,7 @@ struct StartingPage<'a> {
 
 /// The case that the clerk has entered.
 struct CaseLine {
+    id: RequestId,
     /// The path of its page, below a clerk's name.
     path: String,
     /// The sentence that says where it stands.
@@ -199,6 +200,7 @@ fn case_line(view: &RequestView) -> CaseLine {
         .map(|step| format!(": it is waiting for {}", step.awaited))
         .unwrap_or_default();
     CaseLine {
+        id: view.id,
         path: format!("requests/{}/{}", view.request.jurisdiction, view.id),
         status: format!("Case {} is {state}{next}.", view.request.reference),
         is_in_review: view.state == RequestState::InReview,

@@ -117,6 +117,7 @@ arrival-read-with-minute = Die Zeit wurde als die ganze Minute { $time } (UTC) g
 
 ## case_review: The parts of a reviewer's page.
 
+case_review-request = Ersuchen
 case_review-findings = Was zu prüfen ist
 case_review-more = Mehr zu diesem Fall
 case_review-details = Alle weiteren Angaben der Anordnung
@@ -255,7 +256,7 @@ case-answers = Ihre Antworten
 case-keep-answers = Das Protokoll enthält nur ihre mit einem Zufallswert gebildete Prüfsumme. Haben Sie eine Anmerkung oder Begründung geschrieben, laden Sie sie jetzt herunter: Die Konsole bewahrt dann keine Kopie für eine Prüfung auf.
 case-yes = Ja
 case-no = Nein
-case-add-note = Anmerkung hinzufügen
+case-add-note = Anmerkung
 case-contradicts = Solange diese Antwort Nein lautet, können Sie nicht genehmigen.
 case-contradicted = Sie haben eine Frage mit Nein beantwortet. Lehnen Sie das Ersuchen ab, oder berichtigen Sie die Antwort.
 case-objection = Warum erheben Sie Einspruch?

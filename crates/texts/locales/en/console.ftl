@@ -163,6 +163,7 @@ arrival-read-with-minute = Its time was read as the whole minute { $time } (UTC)
 
 ## case_review: The parts of a reviewer's page.
 
+case_review-request = Request
 case_review-findings = What to check
 case_review-more = More about this case
 case_review-details = All other details of the order

@@ -117,6 +117,7 @@ arrival-read-with-minute = Son heure a été lue comme toute la minute { $time }
 
 ## case_review: The parts of a reviewer's page.
 
+case_review-request = Demande
 case_review-findings = À vérifier
 case_review-more = En savoir plus sur ce dossier
 case_review-details = Tous les autres détails de l'injonction
@@ -255,7 +256,7 @@ case-answers = Vos réponses
 case-keep-answers = Le journal n'en contient qu'une empreinte salée. Si vous avez rédigé une remarque ou une motivation, téléchargez-les maintenant : la console n'en garde alors aucune copie pour un audit.
 case-yes = Oui
 case-no = Non
-case-add-note = Ajouter une remarque
+case-add-note = Remarque
 case-contradicts = Vous ne pouvez pas approuver tant que cette réponse est non.
 case-contradicted = Vous avez répondu non à une question. Refusez la demande ou corrigez la réponse.
 case-objection = Pourquoi vous y opposez-vous ?

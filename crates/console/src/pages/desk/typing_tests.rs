@@ -106,11 +106,17 @@ async fn a_verified_sender_is_filled_in_and_can_be_changed() {
     let mila = world.cookie();
     let (order, _) = dropped(&world, &[b"%PDF-1.7"], &mila).await;
     desk.inbox.arrivals.lock().expect("unpoisoned")[0].0.sender = Some(sender);
+    let title = format!(
+        "[{}] StA <post@sta.example>: <7>",
+        &order["/orders/".len()..][..8]
+    );
+    desk.inbox.arrivals.lock().expect("unpoisoned")[0].0.title = title;
     let page = world.get(&order, &mila).await;
     assert_eq!(step(&page), "Order");
     assert_says(
         &page,
         &[
+            "<h1>StA: &#60;7&#62;</h1>",
             "id=\"prefilled\"",
             "value=\"sta-kiel\" selected",
             "name=\"officer\" value=\"not-listed\" checked",
