@@ -113,11 +113,13 @@ fn mail_entries(visit: &Visit, messages: &Messages) -> Vec<Entry> {
         let by = sent.by.as_ref().map(|by| format!(" ({by})"));
         let what = w::sent(language, sent.kind, &sent.to) + &by.unwrap_or_default();
         let delivery = visit.say(w::delivery(sent.delivery));
+        let note = if sent.changed_at.minute() == sent.at.minute() {
+            delivery.to_owned()
+        } else {
+            format!("{delivery}, {}", moments::at(language, sent.changed_at))
+        };
         Entry {
-            note: Some(format!(
-                "{delivery}, {}",
-                moments::at(language, sent.changed_at)
-            )),
+            note: Some(note),
             ..Entry::new(visit, sent.at, what)
         }
     });
