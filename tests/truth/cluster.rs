@@ -24,6 +24,8 @@ use crate::time::Time;
 const PATIENCE: Duration = Duration::from_secs(150);
 /// The shortest and the longest pause between two attempts.
 const PAUSES: (Duration, Duration) = (Duration::from_millis(300), Duration::from_secs(3));
+/// How long a leader keeps the other voters' time once it has found its own clock ahead of theirs.
+const CLOCK_DISTRUST: Duration = Duration::from_secs(31);
 /// How many ports a cluster uses.
 const PORTS: u16 = 60;
 /// Clusters take their ports from this range, which lies below the ports for outgoing connections.
@@ -117,6 +119,28 @@ impl Cluster {
             Ok(log().contains("all services are ready").then_some(()))
         })
         .with_context(log)
+    }
+
+    /// Moves the clock, and waits until every group uses the new time. The processes do not see the
+    /// change at the same moment, so a leader may take it for a fault of its own clock.
+    pub(crate) fn move_clock(&self, at: Time) -> Result<()> {
+        let earlier = self.count_clock_faults()?;
+        self.clock.move_to(at)?;
+        if self.count_clock_faults()? > earlier {
+            std::thread::sleep(CLOCK_DISTRUST);
+        }
+        Ok(())
+    }
+
+    fn count_clock_faults(&self) -> Result<usize> {
+        let mut count = 0;
+        for entry in fs::read_dir(self.path("dev/logs"))? {
+            let log = fs::read(entry?.path())?;
+            count += String::from_utf8_lossy(&log)
+                .matches("clock is ahead of most others")
+                .count();
+        }
+        Ok(count)
     }
 
     pub(crate) fn console_port(&self) -> u16 {

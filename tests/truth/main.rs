@@ -156,7 +156,7 @@ impl Run {
         operator::add_pseudonym_keys(&mut cluster, &mut random)?;
 
         let now = story.world.now;
-        cluster.clock.move_to(now)?;
+        cluster.move_clock(now)?;
         // A home group writes to its partitions every few hours of real time, and after a start.
         if self.partitions > 1 {
             cluster.restart()?;
@@ -165,7 +165,7 @@ impl Run {
         for account in &mut story.world.accounts {
             account.endings_over_budget.retain(|_| has_backlog);
         }
-        let begin = |stage: Stage| cluster.clock.move_to(stage.window(now).from);
+        let begin = |stage: Stage| cluster.move_clock(stage.window(now).from);
         let mut backend = Backend {
             cluster: &cluster,
             story: &mut story,
