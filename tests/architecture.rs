@@ -368,7 +368,12 @@ fn randomness_comes_only_from_the_operating_system() {
         );
     }
     // AWS-LC makes these two elliptic curve keys itself, as it does those of TLS.
-    let own_generator = ["disclose/encryption.rs", "devcluster/src/passkeys.rs"];
+    // It also draws the nonces of the signatures on answers, whose key is never erased.
+    let own_generator = [
+        "disclose/encryption.rs",
+        "devcluster/src/passkeys.rs",
+        "disclose/signer.rs",
+    ];
     for file in sources(&root().join("crates")) {
         let name = file.strip_prefix(root()).unwrap().to_str().unwrap();
         if !name.contains("/src/") || name.contains("test") || name.contains("simulation") {

@@ -102,6 +102,8 @@ pub fn run(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
     );
     if let Some(list) = list {
         let others = list.check(folder)?;
+        // A recipient's certificate has no issuer that could revoke it.
+        shown.retain(|(name, _)| *name != "revoked");
         let names = list.files.iter().map(|file| &file.name);
         shown.push(("unchanged", listed(names, "none")));
         shown.push(("not listed", listed(others, "none")));
