@@ -408,12 +408,14 @@ impl Desk {
                 files: ask.attachments.clone(),
             });
             let clerk = (caller.role == PERSON).then(|| caller.id.clone());
+            let entered_as = view.id;
             self.in_inbox(move |inbox| {
                 inbox.update(id, |arrival| {
                     if arrival.entries.is_empty() && arrival.assignee.is_none() {
                         arrival.assignee = clerk;
                     }
                     let request = entry.as_ref().map(|entry| (jurisdiction, entry.request));
+                    arrival.mail.requests.insert(entered_as);
                     arrival.mail.versions.note_entry(corrections, request);
                     arrival.note_entry(entry, clock::now());
                 })

@@ -27,6 +27,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::Dispatch;
 use super::logged_entry::{LoggedEntry, not_logged};
+use super::messages::check_reach;
 use super::outgoing::{NotPosted, subject};
 use crate::Desk;
 use crate::case::Case;
@@ -124,6 +125,11 @@ pub(crate) async fn sort(
     asked: OfArrival,
     sorting: Sorting,
 ) -> Result<Nothing, Problem> {
+    let case = desk
+        .inbox
+        .get(asked.arrival)
+        .and_then(|stored| stored.mail.reply_to);
+    check_reach(&desk, case)?;
     let mailroom = desk.mailroom.clone();
     let change = OrderChange {
         message: asked.arrival,

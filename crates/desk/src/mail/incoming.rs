@@ -143,10 +143,7 @@ impl Mailroom {
             self.inbox
                 .update(id, |twin| twin.adopt_check(title, record))?;
         } else {
-            for case in cases
-                .iter()
-                .filter(|_| !record.is_bounce && !record.confirms_receipt)
-            {
+            for case in cases.iter().filter(|_| !record.is_bounce) {
                 self.stop_answers(*case, now)?;
             }
             if !self.inbox.add_mail(id, title, received_at, files, record)? {

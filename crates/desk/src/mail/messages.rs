@@ -198,7 +198,10 @@ impl Mailroom {
 }
 
 /// Refuses a clerk who does not work in every jurisdiction in which one of `cases` has a request.
-fn check_reach(desk: &Call<Desk>, cases: impl IntoIterator<Item = Digest>) -> Result<(), Problem> {
+pub(super) fn check_reach(
+    desk: &Call<Desk>,
+    cases: impl IntoIterator<Item = Digest>,
+) -> Result<(), Problem> {
     let reach = desk.reach(&desk.caller, Post::Clerk)?;
     let mut cases = cases.into_iter().filter_map(|id| desk.inbox.get(id));
     if cases.all(|case| covers(&reach, &case)) {

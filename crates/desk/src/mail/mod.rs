@@ -29,14 +29,14 @@ mod threads;
 pub(super) mod vaults;
 mod versions;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use bailiwick_casework::mail::messages::SenderCheck;
 use bailiwick_casework::mail::service::Outgoing;
 use bailiwick_casework::mail::{Delivery, MailKind, SentMail};
-use bailiwick_types::{Digest, Name, Timestamp};
+use bailiwick_types::{Digest, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::case::{Case, RequestKey};
@@ -78,6 +78,8 @@ pub(super) struct MailRecord {
     is_moved: bool,
     /// The further cases and messages that the e-mail names.
     other_cases: Vec<CaseLink>,
+    /// The requests that entering the order has led to. An order can arrive twice, so they may be another case's.
+    pub(super) requests: BTreeSet<RequestId>,
     pub(super) versions: Versions,
     /// The e-mails to the authority.
     dispatches: Vec<Dispatch>,

@@ -53,22 +53,38 @@ impl Mailroom {
                     .is_some_and(|own| mail.thread.contains(&own)),
             ];
             let case = stored.mail.reply_to.filter(|_| stored.mail.is_aside);
-            (signs.contains(&true) && !stored.is_discarded()).then_some((
-                Reverse((signs, stored.received_at)),
-                case,
-                id,
-            ))
+            let rank = Reverse((signs, stored.received_at));
+            (signs.contains(&true) && !stored.is_discarded()).then_some((rank, case, id))
         });
         matches.sort_unstable();
         let mut cases = Vec::new();
         for case in matches
             .into_iter()
             .flat_map(|(_, case, id)| case.into_iter().chain([id]))
+            .flat_map(|id| self.cases_of_order(id))
         {
             if !cases.contains(&case) {
                 cases.push(case);
             }
         }
+        cases
+    }
+
+    /// Returns the cases that have the requests for the order of the arrival `id`, or else that arrival.
+    /// An e-mail about a second copy of an order must hold back the records of the first.
+    fn cases_of_order(&self, id: Digest) -> Vec<Digest> {
+        let Some(stored) = self.inbox.get(id) else {
+            return Vec::new();
+        };
+        let entered = stored.entries.iter().map(|entry| &entry.request);
+        let mut cases: Vec<Digest> = entered
+            .chain(&stored.mail.requests)
+            .flat_map(|request| self.inbox.entered_from(*request))
+            .collect();
+        if cases.is_empty() || stored.is_waiting() {
+            cases.push(id);
+        }
+        cases.sort_by_key(|case| *case != id);
         cases
     }
 

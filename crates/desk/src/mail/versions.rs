@@ -191,6 +191,7 @@ impl Case {
         if self.entries.is_empty() {
             self.closed_at = Some(change.at);
         }
+        self.confirm_holds_by = None;
         self.mail.versions.awaits_entry = false;
         self.mail.versions.withdrawal = Some(change);
     }

@@ -169,6 +169,26 @@ fn a_follow_up_stays_with_the_message_that_it_is_about() -> io::Result<()> {
 }
 
 #[test]
+fn an_e_mail_about_a_second_copy_holds_back_the_first() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let case = entered_case(&room);
+    let copy = deliver(&room, &from(COURT));
+    room.inbox.update(copy, |copy| {
+        copy.mail.requests.insert(request().1);
+        copy.note_entry(None, MONDAY);
+    })?;
+    assert!(post_answer(&room, case, 1)?);
+    deliver(&room, &about(&[copy], COURT));
+    assert_eq!(
+        (states(&room, case), states(&room, copy)),
+        (vec![Unread], vec![])
+    );
+    assert_eq!(delivery(&room, 1), Delivery::Failed);
+    Ok(())
+}
+
+#[test]
 fn a_discard_can_be_undone() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);

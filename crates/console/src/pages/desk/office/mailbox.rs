@@ -163,8 +163,8 @@ pub(in crate::pages::desk) async fn refuse_while_held_back(
     } else {
         let messages = Messages::read(visit, kept.arrival).await?;
         messages
-            .is_stopping(of.request)
-            .then_some(w::STILL_STOPPING)
+            .has_lost_order(of.request)
+            .then_some(w::ORDER_CHANGED)
     };
     let mut sheet = Sheet::below(visit, w::HELD_BACK, "/");
     if let Some(reason) = reason {

@@ -53,15 +53,15 @@ fn serve(world: &World, state: MessageState, change: impl FnOnce(&mut Conversati
 async fn no_route_gives_out_records_until_a_message_is_settled() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();
-    for (state, is_stopping, part) in [
+    for (state, is_replaced, part) in [
         (MessageState::Unread, false, Some(r#"id="unread""#)),
         (MessageState::Suggested, false, Some(r#"value="dismiss""#)),
         (MessageState::Read, true, Some("have not confirmed yet")),
         (MessageState::Read, false, None),
     ] {
         let request = serve(&world, state, |case| {
-            case.is_withdrawing = is_stopping;
-            case.replaced.push(REQUEST);
+            case.is_withdrawing = is_replaced;
+            case.replaced.extend(is_replaced.then_some(REQUEST));
         });
         let page = world.get(&request, &ada).await.text;
         assert!(page.contains("Unverified sender") && !page.contains("<b>Wrong"));

@@ -105,9 +105,8 @@ impl Messages {
         self.conversation.withdrawal.is_some()
     }
 
-    /// Returns whether a request has lost its order, and the vaults may not know that yet.
-    pub(super) fn is_stopping(&self, request: RequestId) -> bool {
-        self.conversation.is_withdrawing
-            && (self.is_withdrawn() || self.conversation.replaced.contains(&request))
+    /// Returns whether the authority has withdrawn or replaced the order of a request.
+    pub(super) fn has_lost_order(&self, request: RequestId) -> bool {
+        self.is_withdrawn() || self.conversation.replaced.contains(&request)
     }
 }
