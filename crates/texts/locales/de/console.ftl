@@ -358,6 +358,7 @@ case_mail-discard-hint = Sie verlässt die Liste. Das lässt sich rückgängig m
 case_mail-undo = Wieder auf die Liste setzen
 case_mail-undo-hint = Ihre Frist läuft weiterhin ab ihrem Eingang.
 case_mail-move = In diesen Vorgang verschieben
+case_mail-move-to-a-case = In einen Vorgang verschieben
 case_mail-move-label = Nummer des Vorgangs, zu dem sie gehört
 case_mail-state-order = Anordnung
 case_mail-state-unsorted = Nicht gesichtet

@@ -457,6 +457,7 @@ case_mail-discard-hint = It leaves the list. You can undo that until the desk de
 case_mail-undo = Put back on the list
 case_mail-undo-hint = Its deadline still counts from its arrival.
 case_mail-move = Move into that case
+case_mail-move-to-a-case = Move into a case
 case_mail-move-label = Number of the case that it belongs to
 case_mail-state-order = Order
 case_mail-state-unsorted = Not sorted

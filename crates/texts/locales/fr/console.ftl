@@ -354,6 +354,7 @@ case_mail-discard-hint = Il quitte la liste. Vous pouvez annuler cela tant que l
 case_mail-undo = Remettre sur la liste
 case_mail-undo-hint = Son délai court toujours depuis son arrivée.
 case_mail-move = Déplacer dans ce dossier
+case_mail-move-to-a-case = Déplacer dans un dossier
 case_mail-move-label = Numéro du dossier auquel il appartient
 case_mail-state-order = Injonction
 case_mail-state-unsorted = Non trié

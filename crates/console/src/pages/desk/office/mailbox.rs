@@ -48,6 +48,8 @@ struct Row {
     number: usize,
     arrival: Digest,
     link: String,
+    /// The URL behind the title. A stranger's e-mail only has to be read, and is sorted in its row.
+    title_link: String,
     title: String,
     kind: &'static str,
     at: Value,
@@ -64,11 +66,16 @@ fn row(visit: &Visit, number: usize, item: &MailItem) -> Row {
         visit.console.address(&format!("/orders/{id}{page}"))
     });
     let failed_case = case.clone().filter(|_| item.kind == ItemKind::Failure);
+    let id = item.arrival;
+    let link = failed_case.unwrap_or_else(|| visit.console.address(&format!("/mail/{id}")));
     Row {
         number,
-        arrival: item.arrival,
-        link: failed_case
-            .unwrap_or_else(|| visit.console.address(&format!("/mail/{}", item.arrival))),
+        arrival: id,
+        title_link: match item.kind {
+            ItemKind::Unknown => visit.console.address(&format!("/orders/{id}/original")),
+            _ => link.clone(),
+        },
+        link,
         title: item.title.clone(),
         kind: visit.say(w::item(item.kind)),
         at: instant(visit.language, item.at),
