@@ -7,16 +7,18 @@ use bailiwick_casework::holds::coverage::{AskedCoverage, HoldCoverage, cover, is
 use bailiwick_casework::whole_order::SearchSummary;
 use bailiwick_client::holds::read_holds;
 use bailiwick_envelope::preservation::HoldOrigin;
-use bailiwick_service::access::Post;
+use bailiwick_service::access::{Post, forbidden};
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::pseudonym;
+use bailiwick_types::Digest;
 use bailiwick_types::account::plain;
 use bailiwick_types::limits::SCOPE_LINES;
 
 use super::Desk;
 use super::arrivals::no_such_arrival;
 use super::case::Case;
+use super::order_case::covers;
 
 /// The time for reviewers to agree to a hold, and for a clerk to confirm it.
 const CONFIRMATION_TIME: Duration = Duration::from_secs(24 * 3600);
@@ -33,6 +35,17 @@ impl Desk {
             move |case: &mut Case| case.confirm_holds_by = case.confirm_holds_by.or(Some(due));
         self.in_inbox(move |inbox| inbox.update(id, note)).await
     }
+}
+
+/// Returns a case, if the caller is a clerk wherever it has a search.
+pub(super) fn own_case(desk: &Call<Desk>, id: Digest) -> Result<Case, Problem> {
+    let case = desk.inbox.get(id).ok_or_else(no_such_arrival)?;
+    if covers(&desk.reach(&desk.caller, Post::Clerk)?, &case) {
+        return Ok(case);
+    }
+    Err(forbidden(
+        "the order has a request in a jurisdiction in which you are not a clerk",
+    ))
 }
 
 /// Says what the order's holds protect. A jurisdiction in which the caller is no clerk counts as unprotected.
@@ -58,14 +71,14 @@ pub(super) async fn coverage(
             searches.extend(of_case.filter(|search| requests.contains(&(*place, search.request))));
         }
         let now = clock::now();
-        for (subject, covers) in asked.subjects.iter().zip(&mut subjects) {
+        for (subject, states) in asked.subjects.iter().zip(&mut subjects) {
             let account = pseudonym(&custody.pseudonyms, plain(subject));
             let people = searches
                 .iter()
                 .rev()
                 .find_map(|search| search.people_of(subject));
             let state = cover(&holds, &people.unwrap_or(vec![account]), &asked.kinds, now);
-            covers.push((*place, state));
+            states.push((*place, state));
         }
     }
     Ok(HoldCoverage { subjects })
@@ -77,6 +90,7 @@ pub(super) async fn confirm(
     of: OfArrival,
     _: Nothing,
 ) -> Result<Nothing, Problem> {
+    own_case(&desk, of.arrival)?;
     let confirm = |case: &mut Case| case.confirm_holds_by = None;
     desk.in_inbox(move |inbox| inbox.update(of.arrival, confirm))
         .await?;

@@ -4,7 +4,8 @@
 //! certificate is the same every time, and an authority recognises it by its fingerprint.
 //!
 //! # Security
-//! The signature shows that the recipient's machine packed the files. It is not a qualified
+//! The signature shows that the recipient's machine packed the files. The records in them are its own, but
+//! it takes the text of a whole order's letter and forms from the clerk. It is not a qualified
 //! signature, and no certificate authority vouches for it.
 
 use aws_lc_rs::agreement::{ECDH_P256, PrivateKey};

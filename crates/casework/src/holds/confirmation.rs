@@ -1,6 +1,7 @@
 //! Writes the letter that tells an authority which records are preserved, and until when.
 //!
-//! The letter does not say whether records exist or where they are. Nobody has approved a disclosure.
+//! Nobody has approved a disclosure, so the letter names no jurisdiction, and treats a preserved account
+//! without records like any other. An account that it lists as unprotected may be inferred to have some.
 
 use std::collections::BTreeMap;
 

@@ -598,6 +598,13 @@ async fn answer_order(
         .flatten()
         .map(form)
         .collect::<Result<_, _>>()?;
+    // The letter and the forms are signed on the console's word, so the log names the clerk.
+    if asked.forms.is_some() {
+        let role = AccessRole::AnswerClerk.as_str();
+        let case: String = outline.heading.case.chars().take(64).collect();
+        let access = Access::new(caller.id.as_str(), role, "sign-answer", &case);
+        state.access_log.record_call(access).await?;
+    }
     let mut packages = Vec::new();
     let mut beside = Vec::new();
     let mut authority = None;

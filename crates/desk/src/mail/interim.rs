@@ -4,8 +4,8 @@
 //! # Security
 //! As for every letter, the address comes from the desk's own register. Until that has the
 //! authority, the only known addresses are those that the order's sender chose, so nothing is sent.
-//! Two people must have logged the entry. The letter has no records, so it need not wait a day for that
-//! entry to take effect.
+//! Two people must have logged the entry. The interim letter is the same whatever records exist, so it need
+//! not wait a day for that entry to take effect. A confirmation is not, and waits.
 
 use axum::http::StatusCode;
 use bailiwick_answer::Language;
@@ -25,8 +25,8 @@ use super::clerks::{LETTER, MAX_DISPATCHES, check_connected};
 use super::logged_entry::{LoggedEntry, not_logged};
 use super::outgoing::subject;
 use crate::Desk;
-use crate::arrivals::no_such_arrival;
 use crate::case::Case;
+use crate::preservations::own_case;
 
 fn conflict(field: &str, code: &'static str, reason: &str) -> Problem {
     Problem::new(StatusCode::CONFLICT, field, code, reason)
@@ -42,15 +42,18 @@ fn addressee<'a>(register: &'a Register, authority: &Name) -> Option<(&'a str, L
 
 /// Returns whether two people have logged an entry, and no jurisdiction has another. No order says
 /// which state the authority belongs to, and the entry's own word may be false.
-async fn is_logged(desk: &Desk, entry: &AuthorityEntry) -> Result<bool, Problem> {
+/// For a preservation that has been entered, the entry must also be in effect.
+async fn is_logged(desk: &Desk, entry: &AuthorityEntry, case: &Case) -> Result<bool, Problem> {
     let places = desk.custodies.keys().copied().collect();
     let logged = LoggedEntry::read(desk, entry, places).await?;
-    Ok(matches!(logged, LoggedEntry::Waiting | LoggedEntry::Equal))
+    let has_holds =
+        case.notes.preservation && (case.confirm_holds_by.is_some() || !case.is_waiting());
+    Ok(logged == LoggedEntry::Equal || (logged == LoggedEntry::Waiting && !has_holds))
 }
 
 /// Returns an arrival that has no request, or is a preservation. The letters of any other belong to its requests.
-fn unentered(desk: &Desk, id: Digest) -> Result<Case, Problem> {
-    let arrival = desk.inbox.get(id).ok_or_else(no_such_arrival)?;
+fn unentered(desk: &Call<Desk>, id: Digest) -> Result<Case, Problem> {
+    let arrival = own_case(desk, id)?;
     if arrival.entries.is_empty() || arrival.notes.preservation {
         return Ok(arrival);
     }
@@ -80,11 +83,13 @@ pub(super) fn check(
 }
 
 pub(crate) async fn read(desk: Call<Desk>, of: OfArrivalLetter) -> Result<Stationery, Problem> {
-    let dispatches = unentered(&desk, of.arrival)?.mail.dispatches;
+    let case = unentered(&desk, of.arrival)?;
     let register = desk.register.get();
     // The page also offers a hold and a download, so it must not fail with one jurisdiction's vaults.
     let can_send = match register.authority(&of.authority) {
-        Some(entry) if desk.config.mail.is_some() => is_logged(&desk, entry).await.unwrap_or(false),
+        Some(entry) if desk.config.mail.is_some() => {
+            is_logged(&desk, entry, &case).await.unwrap_or(false)
+        }
         _ => false,
     };
     Ok(Stationery {
@@ -93,7 +98,7 @@ pub(crate) async fn read(desk: Call<Desk>, of: OfArrivalLetter) -> Result<Statio
         address: addressee(&register, &of.authority)
             .filter(|_| can_send)
             .map(|(address, _)| address.to_owned()),
-        sent: dispatches.into_iter().map(|it| it.mail).collect(),
+        sent: case.mail.dispatches.into_iter().map(|it| it.mail).collect(),
     })
 }
 
@@ -103,13 +108,14 @@ pub(crate) async fn send(
     new: NewMail,
 ) -> Result<Nothing, Problem> {
     check_connected(&desk)?;
-    if unentered(&desk, of.arrival)?.mail.dispatches.len() >= MAX_DISPATCHES {
+    let case = unentered(&desk, of.arrival)?;
+    if case.mail.dispatches.len() >= MAX_DISPATCHES {
         return Err(conflict("id", "length", "the case has 100 e-mails already"));
     }
     let register = desk.register.get();
     let (language, file) = check(&register, &of.authority, &new)?;
     if let Some(entry) = register.authority(&of.authority)
-        && !is_logged(&desk, entry).await?
+        && !is_logged(&desk, entry, &case).await?
     {
         return Err(not_logged(entry));
     }
