@@ -193,6 +193,18 @@ impl Case {
 
     /// Puts this message into `case`. It is unread there, so that a clerk must say what it means for that order.
     pub(super) fn move_into(&mut self, case: Digest) {
+        // Accepting a message for one of the cases that it names settles no other.
+        if let Some(first) = self
+            .mail
+            .reply_to
+            .filter(|first| *first != case && self.is_in(case))
+        {
+            let is_read = !self.is_unread_in(first);
+            self.mail.other_cases.push(CaseLink {
+                case: first,
+                is_read,
+            });
+        }
         self.take_out(case);
         self.mail.reply_to = Some(case);
         self.mail.is_aside = true;

@@ -133,7 +133,12 @@ fn an_e_mail_about_two_cases_is_read_for_each() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);
     let cases = [(); 2].map(|()| deliver(&room, &from(COURT)));
-    let message = deliver(&room, &about(&cases, COURT));
+    let message = deliver(&room, &about(&cases, STRANGER));
+    for case in cases {
+        assert_eq!(states(&room, case), [Suggested]);
+        assert_eq!(file(&room, Move, message, case), Ok(()));
+        assert_eq!(states(&room, case), [Unread]);
+    }
     for (number, case) in (1..).zip(cases) {
         assert!(!post_answer(&room, case, number)?);
         assert_eq!(file(&room, Read, message, case), Ok(()));

@@ -67,16 +67,11 @@ pub(super) async fn show(
     let mut changes = case.corrections.iter().chain(&case.withdrawal);
     let is_free = !own.is_entered && (is_order || changes.all(|change| change.message != id));
     let is_aside = is_in_case || state == MessageState::Unsorted;
-    let choices: [(bool, &'static str, [Text; 2]); 8] = [
+    let choices: [(bool, &'static str, [Text; 2]); 7] = [
         (
-            state == MessageState::Unread,
+            matches!(state, MessageState::Unread | MessageState::Suggested),
             "read",
             [w::MARK_READ, w::MARK_READ_HINT],
-        ),
-        (
-            state == MessageState::Suggested,
-            "read",
-            [w::ACCEPT, w::ACCEPT_HINT],
         ),
         (
             is_about_order && (is_withdrawn || case.order().id != id),

@@ -29,6 +29,8 @@ pub(in crate::pages::desk) struct MessageLine {
     pub(in crate::pages::desk) link: String,
     /// The URL to which decisions about it are posted.
     pub(in crate::pages::desk) action: String,
+    /// The URL that shows its files.
+    pub(in crate::pages::desk) original: String,
     pub(in crate::pages::desk) title: String,
     pub(in crate::pages::desk) at: Value,
     /// The sender's address, or an empty string.
@@ -47,6 +49,9 @@ impl MessageLine {
                 None => action.clone(),
             },
             action,
+            original: visit
+                .console
+                .address(&format!("/orders/{}/original", message.id)),
             title: message.title.clone(),
             at: instant(visit.language, message.at),
             address: message.address.clone().unwrap_or_default(),
