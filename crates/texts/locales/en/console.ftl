@@ -923,7 +923,7 @@ desk-enter-hint = You cannot decide on a request that you have entered.
 # The title of the search that an order needs if it names a phone number or IP address.
 desk-search = Search for the person first
 
-desk-search-hint = The order names somebody by a phone number or an IP address. Both committees decide whether you may find out whose it is. After that, the case's page leads you on to the order.
+desk-search-hint = The order names somebody by a phone number or an IP address. Both committees decide whether you may find out whose it is. After that, the page of the case leads you on to the order.
 
 # The warning that a restore or a recovery may have lost records that concern an order.
 # Values: $places
