@@ -265,7 +265,7 @@ impl Story<'_> {
     ) -> anyhow::Result<()> {
         self.browser.open(&format!("{desk}orders")).await?;
         self.upload(scan).await?;
-        self.browser.find(READY).await?;
+        self.browser.find("#verdict").await?;
         if let Some(fields) = changed {
             self.click("#correct").await?;
             self.browser.find("#open-step").await?;

@@ -61,6 +61,8 @@ pub(super) struct OrderSection {
     ready: [&'static str; 2],
     /// Whether the policy's rules would refuse the order in its current form.
     would_fail: bool,
+    /// The sentences that name the subjects which a preservation cannot protect.
+    unprotected: Vec<String>,
     /// Warnings that do not prevent entering the order.
     warnings: Vec<&'static str>,
     can_preserve: bool,
@@ -82,6 +84,11 @@ pub(super) struct OrderSection {
 }
 
 impl OrderSection {
+    /// Returns whether the order would be refused, or could be carried out only in part.
+    fn has_objection(&self) -> bool {
+        self.would_fail || !self.unprotected.is_empty()
+    }
+
     /// Returns whether the page shows a step of the form.
     fn is_typing(&self) -> bool {
         self.typing.as_ref().is_some_and(TypingForm::is_open)
@@ -269,6 +276,14 @@ pub(super) async fn section(
                 || !query.is_empty(),
         },
         ready: match evidence {
+            _ if preview.has_holds => [
+                visit.say(words::arrival::PRESERVED),
+                visit.say(words::arrival::PRESERVED_HINT),
+            ],
+            _ if !preview.unprotected.is_empty() => [
+                visit.say(words::arrival::PRESERVATION_PARTIAL),
+                visit.say(words::arrival::PRESERVATION_HINT),
+            ],
             _ if draft.is_preservation() => [
                 visit.say(words::arrival::PRESERVATION_READY),
                 visit.say(words::arrival::PRESERVATION_HINT),
@@ -285,6 +300,7 @@ pub(super) async fn section(
             _ => [visit.say(desk::READY), visit.say(desk::READY_HINT)],
         },
         would_fail,
+        unprotected: preview.unprotected,
         warnings,
         can_preserve,
         is_waiting: wait.is_some() && !is_entered,

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use bailiwick_api::desk::{AskedHoldings, OfficeDetail};
-use bailiwick_casework::plan::{Action, Demand, Lookups, Options, SearchFinding, plan};
+use bailiwick_casework::plan::{Action, Demand, Lookups, Options, SearchFinding, Warning, plan};
+use bailiwick_casework::tasks::{CaseTasks, Duty};
 use bailiwick_policy::Order;
 use bailiwick_service::clock;
 use bailiwick_types::{Digest, Jurisdiction};
@@ -25,6 +26,10 @@ pub(super) struct Preview {
     pub(super) entry: Option<EntryForm>,
     /// The jurisdictions in which an order for disclosure has records.
     pub(super) with_records: Vec<Jurisdiction>,
+    /// The sentences that name the subjects which a preservation cannot protect.
+    pub(super) unprotected: Vec<String>,
+    /// Whether holds have been entered for a preservation, and it has yet to be confirmed.
+    pub(super) has_holds: bool,
 }
 
 /// Converts the results of searches for the plan. `undecided` lists a result's open choices.
@@ -84,6 +89,7 @@ pub(super) async fn disclosure(
         lines,
         entry: Some(entry),
         with_records: lookup.places().found,
+        ..Preview::default()
     })
 }
 
@@ -103,8 +109,21 @@ pub(super) async fn preservation(
     let targets = stand.filled.texts("scope.subjects");
     let mut lines = lookup.lines(visit.language, targets, !people.is_empty());
     lines.extend(found::lines(visit.language, people, true));
-    let warnings = plan.warnings.iter();
-    lines.extend(warnings.filter_map(|warning| preservation::describe(visit.language, warning)));
+    let mut unprotected = Vec::new();
+    for warning in &plan.warnings {
+        let line = preservation::describe(visit.language, warning);
+        match warning {
+            Warning::Unprotected(..) => unprotected.extend(line),
+            _ => lines.extend(line),
+        }
+    }
+    let path = format!("/v1/arrivals/{id}/tasks");
+    let tasks = visit.get::<CaseTasks>(&path).await;
+    let has_holds = tasks.is_ok_and(|case| {
+        case.tasks
+            .iter()
+            .any(|task| task.duty == Duty::ConfirmHolds)
+    });
     let entry = order
         .filter(|_| !plan.places(Action::Search).is_empty())
         .map(|order| entry_form(visit.language, draft, order, &office, &plan, &[]));
@@ -112,5 +131,7 @@ pub(super) async fn preservation(
         lines,
         entry,
         with_records: Vec::new(),
+        unprotected,
+        has_holds,
     })
 }
