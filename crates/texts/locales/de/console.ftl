@@ -433,6 +433,8 @@ case_page-open-and-send = Datensätze öffnen und Antwort senden
 case_page-only-open = Datensätze öffnen und die Antwort erst lesen
 case_page-by-hand = Herunterladen oder auf anderem Weg senden
 case_page-package = Diese Datei enthält die Datensätze, ein Schreiben und eine Liste ihrer Dateien. Sie wird bis { $until } aufbewahrt.
+case_page-held-back = Zurückgehalten
+case_page-unconfirmed = Die Anordnung geht an die Ausschüsse, sobald sie bestätigt ist.
 
 ## cases: The texts for finding cases, and for a case's summary, next steps and timeline.
 
@@ -503,7 +505,7 @@ cases-lapsed = Die Frist des Ersuchens ist abgelaufen
 cases-stopped = hat das Ersuchen gestoppt
 cases-searched = hat die Suche ausgeführt
 cases-opened = hat die Datensätze geöffnet
-cases-sent = hat die Antwort an die Behörde als versandt vermerkt
+cases-sent = hat die Antwort an die Behörde gesendet
 cases-details = Technische Einzelheiten (auf Englisch)
 cases-unreadable-order = Genehmigen Sie dieses Ersuchen nicht. Laden Sie die Seite in einer Minute neu, und informieren Sie den Betreiber der Konsole, wenn diese Meldung bleibt.
 cases-other-order = Das Ersuchen verlangt etwas, das nicht in der Anordnung steht. Lehnen Sie es ab.

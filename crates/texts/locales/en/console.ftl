@@ -554,6 +554,8 @@ case_page-only-open = Open the records, and read the answer first
 case_page-by-hand = Download it, or send it in another way
 # Values: $until
 case_page-package = This file has the records, a letter and a list of its files. It is kept until { $until }.
+case_page-held-back = Held back
+case_page-unconfirmed = The order goes to the reviewers once it has been confirmed.
 
 ## cases: The texts for finding cases, and for a case's summary, next steps and timeline.
 
@@ -633,7 +635,7 @@ cases-lapsed = The request's time ran out
 cases-stopped = stopped the request
 cases-searched = made the search
 cases-opened = opened the records
-cases-sent = marked the reply to the authority as sent
+cases-sent = sent the reply to the authority
 cases-details = Technical details
 cases-unreadable-order = Do not approve this request. Reload the page in a minute, and tell the console's operator if this message stays.
 cases-other-order = The request asks for something that the order does not say. Refuse it.

@@ -429,6 +429,8 @@ case_page-open-and-send = Ouvrir les données et envoyer la réponse
 case_page-only-open = Ouvrir les données et lire d'abord la réponse
 case_page-by-hand = La télécharger ou l'envoyer autrement
 case_page-package = Ce fichier contient les données, une lettre et la liste de ses fichiers. Il est conservé jusqu'au { $until }.
+case_page-held-back = En suspens
+case_page-unconfirmed = L'injonction sera transmise aux comités une fois confirmée.
 
 ## cases: The texts for finding cases, and for a case's summary, next steps and timeline.
 
@@ -499,7 +501,7 @@ cases-lapsed = Le délai de la demande a expiré
 cases-stopped = a arrêté la demande
 cases-searched = a fait la recherche
 cases-opened = a ouvert les données
-cases-sent = a marqué la réponse à l'autorité comme envoyée
+cases-sent = a envoyé la réponse à l'autorité
 cases-details = Détails techniques (en anglais)
 cases-unreadable-order = N'approuvez pas cette demande. Rechargez la page dans une minute, et prévenez l'exploitant de la console si ce message reste.
 cases-other-order = La demande porte sur autre chose que l'injonction. Refusez-la.

@@ -100,6 +100,17 @@ impl CaseHead {
         }
     }
 
+    /// Replaces a state that promises records, while the case is held back.
+    pub(super) fn note_hold(&mut self, visit: &Visit) {
+        if self.state.colour == "yes" && self.due.is_some() {
+            self.state = State {
+                name: visit.say(w::HELD_BACK),
+                meaning: "",
+                colour: "open",
+            };
+        }
+    }
+
     /// Corrects the state of a case without requests that no longer waits to be entered.
     pub(super) fn note_closing(&mut self, visit: &Visit, order: &OrderHead, case: &CaseTasks) {
         let has = |duty| case.tasks.iter().any(|task| task.duty == duty);
@@ -128,12 +139,19 @@ impl CaseHead {
             whole.outline.heading.received_at
         });
         let authority = visit.console.authority(&detail.authority);
+        // The vaults call every typed order incomplete until two people have vouched for it.
+        let mut state = status.state;
+        let duties = || status.steps.iter().map(|step| step.duty);
+        let is_vouching = |duty| matches!(duty, Duty::Transcription | Duty::CallBack);
+        if duties().next().is_some() && duties().all(is_vouching) {
+            (state.name, state.meaning) = (visit.say(cases::OPEN), visit.say(w::UNCONFIRMED));
+        }
         Self {
             logged: confirmation_texts(visit, detail.id),
             previous: visit.session.previous(detail.id),
             title: format!("{authority}, {}", detail.reference),
             number: (request.arrival).map_or_else(|| case_number(detail.id), |id| id.short()),
-            state: several.map_or(status.state, |whole| whole.state(visit)),
+            state: several.map_or(state, |whole| whole.state(visit)),
             reason: status.reason.clone().filter(|_| several.is_none()),
             emergency: status.is_emergency.then(|| visit.say(queue::EMERGENCY)),
             arrived: Some(instant(visit.language, arrived)),

@@ -269,6 +269,9 @@ async fn at_part(
     };
     let history = history::of_case(visit, &requests, &messages).await;
     let mut head = CaseHead::of_part(visit, &request, whole.as_ref());
+    if is_held_back {
+        head.note_hold(visit);
+    }
     head.note_withdrawal(visit, &messages);
     let mut answer = Answer::read(visit, &requests, whole.as_ref()).await;
     let has_original = request.has_original();

@@ -47,6 +47,10 @@ pub(super) struct Row {
 }
 
 impl Row {
+    pub(super) fn has_number_in_title(&self) -> bool {
+        self.title.starts_with(&format!("[{}]", self.number))
+    }
+
     pub(super) fn is_emergency(&self) -> bool {
         self.rank.0 == Urgency::Emergency
     }
