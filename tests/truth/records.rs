@@ -380,7 +380,8 @@ impl Judge<'_> {
                         end,
                     } if *number == holding.number
                         && starts.iter().any(|start| from <= start)
-                        && reaches(*end, holding) =>
+                        && (reaches(*end, holding)
+                            || stops_at_erased_record(world, account, holding, *end)) =>
                     {
                         Some(*last_confirmed)
                     }
@@ -442,6 +443,23 @@ fn reaches(stated: StatedEnd, holding: &Holding) -> bool {
     }
 }
 
+/// Returns whether the stated end is a lower bound at a confirmation under the new pseudonym key. A
+/// hold can keep the earlier record while that one is erased, and the vaults cannot compare the two.
+fn stops_at_erased_record(
+    world: &World,
+    account: &Account,
+    holding: &Holding,
+    stated: StatedEnd,
+) -> bool {
+    let new_key = world.during(Stage::History).to;
+    let mut confirmations = holding.confirmations.iter();
+    account.is_held
+        && holding.start() < new_key
+        && confirmations.find(|at| new_key <= **at).is_some_and(|at| {
+            *at <= account.erased_today && stated == StatedEnd::AtLeast(minute(*at))
+        })
+}
+
 /// Returns whether the account's holding with this index ends as stated.
 fn ends_so(world: &World, account: &Account, index: usize, stated: StatedEnd) -> bool {
     let holding = &account.holdings[index];
@@ -463,6 +481,9 @@ fn ends_so(world: &World, account: &Account, index: usize, stated: StatedEnd) ->
             }
             Doubt::Unconfirmed => false,
         };
+    }
+    if stops_at_erased_record(world, account, holding, stated) {
+        return true;
     }
     let next = account.holdings.get(index + 1);
     let has_same_number = next.is_some_and(|next| next.number == holding.number);
