@@ -168,13 +168,13 @@ async fn in_a_browser(
         faults: Vec::new(),
     };
     let told = Box::pin(tell(&mut story, &cluster)).await;
-    told.with_context(|| {
-        format!(
-            "in {}: {:#?}",
-            cluster.layout.root().display(),
-            story.faults
-        )
-    })?;
+    if let Err(error) = told {
+        let shown = browser.script(SHOWN_PAGE, json!([])).await;
+        let (folder, faults) = (cluster.layout.root().display(), story.faults);
+        return Err(error.context(format!(
+            "in {folder}: {faults:#?}; the browser shows {shown:?}"
+        )));
+    }
     ensure!(story.faults.is_empty(), "{:#?}", story.faults);
     Ok(())
 }

@@ -259,6 +259,11 @@ impl Story<'_> {
             .script(FILL_IN, json!([{"priority": "emergency"}]))
             .await?;
         self.choose_authority(NEW_COURT).await?;
+        // The form knows a verified sender, so the urgency has not been saved with the authority.
+        if is_vouched_for {
+            self.click(CHECK).await?;
+        }
+        browser.find("[name='threat.statement']").await?;
         let threat = json!({"threat.victim": "child", "threat.statement": "A child was taken."});
         browser.script(FILL_IN, json!([threat])).await?;
         self.transcribe(order).await
