@@ -95,8 +95,9 @@
   for (const form of document.querySelectorAll("form[data-answers]")) {
     const status = form.querySelector("[data-status]");
     let timer;
-    const keep = async () => {
-      timer = undefined;
+    // The saves that are under way. They go one by one, because a slow one would replace later answers.
+    let saving;
+    const send = async () => {
       const body = new URLSearchParams(new FormData(form));
       body.set("quiet", "yes");
       // Such calls outlast their page, but have at most 64 KiB.
@@ -105,15 +106,28 @@
       // Who was signed out in the meantime gets another page in the place of an answer.
       status.textContent = answer?.status === 204 ? form.dataset.kept : form.dataset.lost;
     };
+    const keep = () => {
+      timer = undefined;
+      const queued = Promise.resolve(saving).then(send).then(() => saving === queued && (saving = undefined));
+      saving = queued;
+    };
     form.addEventListener("input", () => {
       clearTimeout(timer);
       timer = setTimeout(keep, 700);
+    });
+    // Sending the form saves the answers too, so it comes last.
+    form.addEventListener("submit", (event) => {
+      clearTimeout(timer);
+      timer = undefined;
+      if (!saving) return;
+      event.preventDefault();
+      saving.then(() => setTimeout(() => form.requestSubmit(event.submitter)));
     });
     form.querySelector("#all-yes")?.addEventListener("click", () => {
       form.querySelectorAll("[value=yes]").forEach((yes) => (yes.checked = true));
       keep();
     });
-    addEventListener("pagehide", () => timer && keep());
+    addEventListener("pagehide", () => (timer || saving) && send());
   }
 
   // A page's other forms do not send what was typed into the order, so their buttons wait until it is saved.
