@@ -238,6 +238,7 @@ impl Order {
                         holding.end == End::Unreported(next.start())
                             && (&next.number, next.place) == (&holding.number, holding.place)
                             && self.doubts(world, next.stored)
+                            && !self.doubts(world, holding.stored)
                     });
             (world.may_overlap(account, holding, self.window) && !is_replaced).then(|| Link {
                 fit: Fit::Exact,
