@@ -81,10 +81,15 @@ impl History {
         self.record_violation(what);
     }
 
+    /// Returns the group whose loss of committed commands was the first violation.
+    pub(super) fn first_loss(&self) -> Option<ShardId> {
+        self.first_loss.get().copied()
+    }
+
     /// Forgets all violations if they began with a loss that `is_declared` for its group, because the
     /// later ones follow from it. Returns whether it did.
     pub(super) fn excuse_loss(&self, is_declared: impl FnOnce(ShardId) -> bool) -> bool {
-        let is_excused = self.first_loss.get().copied().is_some_and(is_declared);
+        let is_excused = self.first_loss().is_some_and(is_declared);
         if is_excused {
             lock(&self.violations).clear();
         }

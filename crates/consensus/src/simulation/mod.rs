@@ -529,6 +529,7 @@ async fn live(seed: u64, is_told: bool) -> run::Report {
         }
     }
     if damage::hits_all_nodes() {
+        scattered_damage::repeat_first_commands(&cluster).await;
         scattered_damage::excuse_declared_loss(&cluster);
     }
     cluster.report()

@@ -15,7 +15,7 @@ use tokio::time::{sleep, timeout};
 
 use super::damage::{VICTIM, compare_reads, damage_file};
 use super::node::{End, Node};
-use super::{Cluster, Group, RECOVERY, faults, ms, trace};
+use super::{Cluster, Group, RECOVERY, REPAIR_POLL_INTERVAL, faults, ms, records, trace};
 use crate::locks::lock;
 use crate::storage::group_machine::AppliedState;
 
@@ -256,6 +256,29 @@ fn describe_gaps(cluster: &Cluster, store: &RecordStore, readable: &[BTreeSet<Ro
             cluster.note(|| format!("the store at {stored:?} has a gap in {table}: {counts:?}"));
         }
     }
+}
+
+/// Sends the first commands again to a group that has lost some, as a vault's leader does if they are
+/// missing. A shard cannot record a loss without them, and rejects them if it still has them.
+pub(super) async fn repeat_first_commands(cluster: &Cluster) {
+    let shard = cluster.history.first_loss();
+    let mut groups = cluster.groups.iter();
+    let Some(group) = groups.find(|group| Some(group.shard) == shard) else {
+        return;
+    };
+    let mut hosts = cluster.nodes.values().filter_map(|node| node.host());
+    let Some(leader) = hosts.find(|host| host.is_leader(group.id)) else {
+        return;
+    };
+    for (what, body) in [
+        ("repeated genesis", records::genesis(group.shard)),
+        ("repeated adoption", records::adoption()),
+    ] {
+        let command = records::command("system", what, body);
+        // If this fails, the loss stays undeclared, and the seed fails.
+        let _ = timeout(RECOVERY, leader.propose(group.id, command)).await;
+    }
+    sleep(REPAIR_POLL_INTERVAL).await;
 }
 
 /// Accepts a loss of committed entries if a disk has gone back in time and the group has declared the
