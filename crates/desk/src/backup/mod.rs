@@ -4,8 +4,12 @@
 //! ```text
 //! owner           a random id, which the data folder of the desk that writes here has too
 //! <day>/state     all cases, as JSON; it is written after the originals that it names
+//! <day>/state-<n> the same, from one run of a desk that has damage and may therefore lack cases
 //! <day>/<name>    one file that an authority has sent
 //! ```
+//!
+//! A desk with damage replaces no state but its own, and its newest sound copy and all later ones do not
+//! expire. A restore takes each case from the newest of those states that has it.
 //!
 //! # Security
 //! Every file but `owner` is encrypted and authenticated like a part of the vaults' backups, so the
@@ -18,7 +22,7 @@ mod writer;
 
 use std::collections::BTreeMap;
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use bailiwick_service::backup_key::{PartPlace, WriterKey};
 use bailiwick_service::files;
@@ -35,9 +39,11 @@ pub(crate) use writer::{BackupHealth, keep_writing};
 /// the copy follows it.
 const VERSION: u8 = 2;
 const STATE: &str = "state";
+/// The start of the name of a state that a desk with damage has written.
+const PARTIAL_STATE: &str = "state-";
 const OWNER: &str = "owner";
 /// The name of the data folder's copy of [`OWNER`].
-const OWN_ID: &str = "backup-owner";
+pub(crate) const OWN_ID: &str = "backup-owner";
 
 /// Everything that a desk knows, except for the originals.
 #[derive(Serialize, Deserialize)]
@@ -65,8 +71,18 @@ fn days(folder: &Path) -> io::Result<Vec<String>> {
     Ok(days)
 }
 
-/// Returns the newest day with a complete copy. A day in the future is left from a wrong clock.
-fn newest_day(folder: &Path, now: Timestamp) -> io::Result<Option<String>> {
+/// Lists the states in one day's folder. A file with an extension is still being written.
+fn states(copy: &Path) -> io::Result<Vec<PathBuf>> {
+    let mut paths = files::entries(copy)?;
+    paths.retain(|path| {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        path.extension().is_none() && (name == STATE || name.starts_with(PARTIAL_STATE))
+    });
+    Ok(paths)
+}
+
+/// Returns the newest day with a copy of a desk without damage. A day in the future is left from a wrong clock.
+fn newest_sound_day(folder: &Path, now: Timestamp) -> io::Result<Option<String>> {
     let today = day_of(now);
     Ok(days(folder)?
         .into_iter()

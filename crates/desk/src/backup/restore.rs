@@ -1,5 +1,6 @@
 //! Reads a desk's backup, and adds to a data folder what that lacks.
 
+use std::cmp::Reverse;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
@@ -8,7 +9,7 @@ use bailiwick_service::data_lock::DataLock;
 use bailiwick_service::{files, service};
 use bailiwick_types::{Digest, Timestamp};
 
-use super::{OWN_ID, OWNER, STATE, State, VERSION, days, newest_day, original_name, place};
+use super::{OWN_ID, OWNER, STATE, State, VERSION, day_of, days, original_name, place, states};
 use crate::inbox::Inbox;
 use crate::inbox::compat::OldLists;
 use crate::{DeskConfig, custodies, inbox};
@@ -23,24 +24,18 @@ pub struct DeskBackup {
     state: State,
 }
 
-impl DeskBackup {
-    /// Decrypts the copy of `day`, such as `2027-01-31`, or else the newest one.
-    ///
-    /// # Errors
-    /// Fails if there is no such copy, if it is damaged, or if another key or a later release wrote it.
-    pub fn open(
-        folder: &Path,
-        key: BackupKey,
-        day: Option<String>,
-        now: Timestamp,
-    ) -> anyhow::Result<Self> {
-        let days = days(folder).with_context(|| format!("cannot read {}", folder.display()))?;
-        let day = day
-            .or(newest_day(folder, now)?)
-            .with_context(|| format!("{} has no backup of a desk", folder.display()))?;
-        let path = folder.join(day).join(STATE);
+/// One decrypted state.
+struct StateFile {
+    taken_at: Timestamp,
+    /// Whether the desk had no damage when it wrote the file.
+    is_sound: bool,
+    state: State,
+}
+
+impl StateFile {
+    fn read(path: &Path, key: &BackupKey) -> anyhow::Result<Self> {
         let sealed =
-            std::fs::read(&path).with_context(|| format!("cannot read {}", path.display()))?;
+            std::fs::read(path).with_context(|| format!("cannot read {}", path.display()))?;
         let plaintext = key
             .open(place(STATE), &sealed)
             .with_context(|| format!("{} is damaged, or belongs to another key", path.display()))?;
@@ -56,12 +51,77 @@ impl DeskBackup {
         if version == 1 {
             state.parts = serde_json::from_slice::<OldLists>(json)?.into_parts();
         }
+        let taken_at = Timestamp(u64::from_be_bytes(time));
+        for case in state.arrivals.values_mut() {
+            case.hold_for_check(taken_at);
+        }
+        Ok(Self {
+            taken_at,
+            is_sound: path.ends_with(STATE),
+            state,
+        })
+    }
+
+    /// Adds what only an earlier state has.
+    fn fill_from(&mut self, earlier: Self) {
+        let state = &mut self.state;
+        for (id, case) in earlier.state.arrivals {
+            state.arrivals.entry(id).or_insert(case);
+        }
+        for (request, part) in earlier.state.parts {
+            state.parts.entry(request).or_insert(part);
+        }
+        state.book_began_at = state.book_began_at.min(earlier.state.book_began_at);
+        self.is_sound = earlier.is_sound;
+    }
+}
+
+impl DeskBackup {
+    /// Decrypts the copy of `day`, such as `2027-01-31`, or else the newest one. If the desk had
+    /// damage at that time, the earlier copies supply the cases that it lacked.
+    ///
+    /// # Errors
+    /// Fails if there is no such copy, if it is damaged, or if another key or a later release wrote it.
+    pub fn open(
+        folder: &Path,
+        key: BackupKey,
+        day: Option<String>,
+        now: Timestamp,
+    ) -> anyhow::Result<Self> {
+        let days = days(folder).with_context(|| format!("cannot read {}", folder.display()))?;
+        let is_chosen = day.is_some();
+        let last_day = day.unwrap_or_else(|| day_of(now));
+        let mut newest: Option<StateFile> = None;
+        for name in days.iter().rev().filter(|name| **name <= last_day) {
+            let mut copies = Vec::new();
+            for path in states(&folder.join(name))? {
+                copies.push(StateFile::read(&path, &key)?);
+            }
+            copies.sort_by_key(|copy| Reverse(copy.taken_at));
+            for copy in copies {
+                match &mut newest {
+                    Some(newest) if newest.is_sound => break,
+                    Some(newest) => newest.fill_from(copy),
+                    None => newest = Some(copy),
+                }
+            }
+            if newest.as_ref().is_some_and(|newest| newest.is_sound) {
+                break;
+            }
+        }
+        let newest =
+            newest.with_context(|| format!("{} has no backup of a desk", folder.display()))?;
+        ensure!(
+            !is_chosen || day_of(newest.taken_at) == last_day,
+            "{} has no copy of {last_day}",
+            folder.display()
+        );
         Ok(Self {
             folder: folder.to_owned(),
             key,
             days,
-            taken_at: Timestamp(u64::from_be_bytes(time)),
-            state,
+            taken_at: newest.taken_at,
+            state: newest.state,
         })
     }
 
@@ -118,9 +178,7 @@ impl DeskBackup {
         }
         let mut added = 0;
         for (id, arrival) in &self.state.arrivals {
-            let mut arrival = arrival.clone();
-            arrival.hold_for_check(self.taken_at);
-            let is_added = inbox.add_missing(*id, &arrival, |file| self.original(*id, file))?;
+            let is_added = inbox.add_missing(*id, arrival, |file| self.original(*id, file))?;
             added += usize::from(is_added);
         }
         // The desk reads the requests since the backup from the vaults, so its figures are complete again.

@@ -125,6 +125,48 @@ fn a_restore_mends_damage_and_keeps_newer_work() -> anyhow::Result<()> {
 }
 
 #[test]
+fn a_desk_with_damage_takes_no_case_out_of_its_backup() -> anyhow::Result<()> {
+    type Loss = fn(&Path, Digest) -> io::Result<()>;
+    let losses: [Loss; 4] = [
+        |data, case| std::fs::write(data.join(format!("inbox/{case}/case")), "?"),
+        |data, case| std::fs::remove_file(data.join(format!("inbox/{case}/case"))),
+        |data, case| std::fs::remove_dir_all(data.join(format!("inbox/{case}"))),
+        |data, _| {
+            std::fs::remove_file(data.join("inbox-header"))?;
+            std::fs::remove_dir_all(data.join("inbox"))
+        },
+    ];
+    for lose in losses {
+        let site = Site::new()?;
+        let data = site.path("old");
+        // Three runs of the desk on one day each back up a new case, which is then lost.
+        let mut cases = Vec::new();
+        for number in 1..=3 {
+            let inbox = open(&data, 1)?;
+            let (case, _) = enter(&inbox, number, false)?;
+            let now = MONDAY.plus(Duration::from_secs(number.into()));
+            site.writer("old", &inbox).update(now)?;
+            lose(&data, case)?;
+            cases.push(case);
+        }
+        // Nobody deals with the damage until those copies would have expired.
+        let mut writer = site.writer("old", &open(&data, 1)?);
+        for day in 1..=3 {
+            writer.update(MONDAY.plus(DAY * day))?;
+        }
+        let backup = site.backup(MONDAY.plus(DAY * 3))?;
+        assert_eq!(backup.restore_into(&data, open_at(&data, 1, MONDAY)?)?, 3);
+        let mended = open(&data, 1)?;
+        for (number, case) in (1..).zip(cases) {
+            let original = format!("order {number}").into_bytes();
+            assert_eq!(mended.file(case, &sha256(&original))?, original);
+        }
+        assert_eq!(mended.due_replies().len(), 3);
+    }
+    Ok(())
+}
+
+#[test]
 fn copies_expire_except_for_the_last() -> anyhow::Result<()> {
     let site = Site::new()?;
     let mut writer = site.writer("old", &open(&site.path("old"), 1)?);

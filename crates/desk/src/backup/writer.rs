@@ -10,7 +10,10 @@ use bailiwick_service::backup_key::WriterKey;
 use bailiwick_service::{clock, files};
 use bailiwick_types::{Digest, Timestamp};
 
-use super::{OWN_ID, OWNER, STATE, State, VERSION, day_of, days, newest_day, original_name, place};
+use super::{
+    OWN_ID, OWNER, PARTIAL_STATE, STATE, State, VERSION, day_of, days, newest_sound_day,
+    original_name, place,
+};
 use crate::config::DeskBackupSection;
 use crate::inbox::Inbox;
 
@@ -44,8 +47,10 @@ pub(super) struct Writer {
     section: DeskBackupSection,
     data: PathBuf,
     inbox: Arc<Inbox>,
-    /// The day and the digest of the last state that was written with all its originals.
-    written: Option<(String, Digest)>,
+    /// The name under which this run of the desk writes its state while it has damage.
+    partial_state: String,
+    /// The path and the digest of the last state that was written with all its originals.
+    written: Option<(PathBuf, Digest)>,
 }
 
 /// Updates the backup for as long as the desk runs.
@@ -79,10 +84,12 @@ pub(crate) async fn keep_writing(
 
 impl Writer {
     pub(super) fn new(section: DeskBackupSection, data: PathBuf, inbox: Arc<Inbox>) -> Self {
+        let run = hex::encode(bailiwick_random::bytes::<8>());
         Self {
             section,
             data,
             inbox,
+            partial_state: format!("{PARTIAL_STATE}{run}"),
             written: None,
         }
     }
@@ -119,13 +126,13 @@ impl Writer {
         Ok(files::replace(&owner_path, &id)?)
     }
 
-    /// The newest complete copy stays, however old it is.
+    /// The newest sound copy and all later ones stay, however old they are.
     fn expire(&self, now: Timestamp) -> anyhow::Result<()> {
         let folder = &self.section.folder;
         let last_expired = day_of(now.minus(DAY * u32::from(self.section.keep_days)));
-        let newest = newest_day(folder, now)?;
+        let newest = newest_sound_day(folder, now)?;
         for day in days(folder)? {
-            if day <= last_expired && Some(&day) != newest.as_ref() {
+            if day <= last_expired && Some(&day) < newest.as_ref() {
                 std::fs::remove_dir_all(folder.join(day))?;
             }
         }
@@ -135,16 +142,22 @@ impl Writer {
     fn copy(&mut self, key: &WriterKey, now: Timestamp) -> anyhow::Result<()> {
         let state = self.read_state(now);
         let json = serde_json::to_vec(&state)?;
-        let day = day_of(now);
-        let copy = self.section.folder.join(&day);
-        let written = Some((day, sha256(&json)));
-        if self.written == written && copy.join(STATE).exists() {
+        let copy = self.section.folder.join(day_of(now));
+        let partial = copy.join(&self.partial_state);
+        let path = if self.inbox.faults().is_empty() {
+            copy.join(STATE)
+        } else {
+            partial.clone()
+        };
+        let written = Some((path.clone(), sha256(&json)));
+        if self.written == written && path.exists() {
             return Ok(());
         }
         files::create_private_folder(&copy)?;
         let unreadable = self.copy_originals(key, &state, &copy)?;
+        let path = if unreadable == 0 { path } else { partial };
         let plaintext = [&[VERSION][..], &now.0.to_be_bytes(), &json].concat();
-        files::replace(&copy.join(STATE), &key.seal(place(STATE), &plaintext)?)?;
+        files::replace(&path, &key.seal(place(STATE), &plaintext)?)?;
         files::sync_parent(&copy)?;
         ensure!(
             unreadable == 0,

@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use super::contents::Contents;
 use super::parts::PARTS;
 use super::{CASE, Inbox, UNWANTED, checked, compat};
+use crate::backup;
 use crate::case::{Case, RequestKey};
 use crate::part::Part;
 
@@ -95,7 +96,10 @@ impl Inbox {
         if is_partly_lost {
             checked::report_damage(data, "inbox", now.to_string().as_bytes())?;
         }
-        if header.is_none() && (stored.is_some() || inbox.lock().parts().next().is_some()) {
+        let had_header = stored.is_some()
+            || inbox.lock().parts().next().is_some()
+            || data.join(backup::OWN_ID).exists();
+        if header.is_none() && had_header {
             checked::report_damage(data, HEADER, &stored.unwrap_or_default())?;
         }
         if is_partly_lost || !damaged.is_empty() {
