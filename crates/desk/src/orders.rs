@@ -426,8 +426,10 @@ impl Desk {
         // system keeps its own.
         let is_due = self.config.console.is_some();
         let (logged, order) = (view.clone(), order.ok());
+        let mailroom = self.mailroom.clone();
         self.in_inbox(move |inbox| {
-            inbox.note_request(&logged, order.as_ref(), arrival, is_due, clock::now())
+            inbox.note_request(&logged, order.as_ref(), arrival, is_due, clock::now())?;
+            arrival.map_or(Ok(()), |id| mailroom.link_later_mail(id, clock::now()))
         })
         .await?;
         let elsewhere = self.elsewhere(jurisdiction, &accounts, digest).await;

@@ -7,7 +7,7 @@ use std::time::UNIX_EPOCH;
 
 use anyhow::ensure;
 use bailiwick_casework::mail::parcel::receipts_in;
-use bailiwick_casework::mail::service::{Incoming, thread_id};
+use bailiwick_casework::mail::service::{Incoming, thread_id, words};
 use bailiwick_casework::mail::{is_address, with_attachments};
 use bailiwick_envelope::order::ORIGINALS_BYTES;
 use bailiwick_envelope::sha256;
@@ -135,6 +135,7 @@ fn parse(file: &[u8], written: Timestamp, server: Option<&str>) -> Option<Incomi
             .map(str::to_ascii_lowercase)
             .take(MAX_REFERENCES)
             .collect(),
+        words: words(&format!("{subject} {}", mail.text)),
         receipts: receipts_in(&format!("{subject}\n{}", mail.text)),
         files: files.iter().map(|it| BASE64_STANDARD.encode(it)).collect(),
         address: is_address(&address).then_some(address),

@@ -140,6 +140,7 @@ fn a_follow_up_names_its_thread_and_our_case_numbers() {
     );
     assert_eq!(mail.thread, [thread_id("<Ab@ag.example>")]);
     assert_eq!(mail.case_numbers, ["1a2b3c4d", "5e6f7a8b"]);
+    assert_eq!(mail.words, "ihr zeichen 1a2b3c4d see 5e6f7a8b 123 ");
 }
 
 #[test]

@@ -63,7 +63,7 @@ pub enum MessageState {
     Order,
     /// It belongs to no case, and is not known to be an order.
     Unsorted,
-    /// It matches a case, but is not known to come from that case's authority.
+    /// It matches a case, but is not known to come from that case's authority, or may be a new order.
     Suggested,
     /// It belongs to a case, and no clerk has read it.
     Unread,

@@ -4,6 +4,9 @@ use bailiwick_envelope::sha256;
 use bailiwick_types::{Digest, Timestamp};
 use serde::{Deserialize, Serialize};
 
+/// The maximum length of the result of [`words`]. It is that of about three pages.
+const WORDS_BYTES: usize = 8 << 10;
+
 /// An e-mail that the mail service has read. The desk stores its files without parsing them.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Incoming {
@@ -39,6 +42,9 @@ pub struct Incoming {
     /// The words in the subject and the text that have the form of a case number, in lower case.
     #[serde(default)]
     pub case_numbers: Vec<String>,
+    /// The [`words`] of the subject and the text, in which the desk looks for an authority's own reference.
+    #[serde(default)]
+    pub words: String,
     /// The SHA-256 of each receipt code in the subject and the text.
     pub receipts: Vec<Digest>,
     /// The small attachments, followed by the e-mail itself, in base64.
@@ -53,6 +59,18 @@ pub fn thread_id(message_id: &str) -> Digest {
             .to_ascii_lowercase()
             .as_bytes(),
     )
+}
+
+/// Returns the first words and numbers of a text in lower case, each followed by one space.
+pub fn words(text: &str) -> String {
+    let mut words = String::new();
+    for word in text.split(|letter: char| !letter.is_alphanumeric()) {
+        if !word.is_empty() && words.len() + word.len() < WORDS_BYTES {
+            words.push_str(&word.to_lowercase());
+            words.push(' ');
+        }
+    }
+    words
 }
 
 /// The mail service's regular call, which the desk answers with the next [`Outgoing`], if any.

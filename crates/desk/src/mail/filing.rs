@@ -21,6 +21,15 @@ pub(super) struct CaseLink {
     pub(super) is_read: bool,
 }
 
+impl CaseLink {
+    pub(super) fn unread(case: Digest) -> Self {
+        Self {
+            case,
+            is_read: false,
+        }
+    }
+}
+
 /// The reason that a message cannot be filed as a clerk has asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FilingError {
@@ -131,15 +140,20 @@ impl Case {
         parts.map_or(&self.title, |(_, subject)| subject)
     }
 
+    /// Returns whether the authority of `case` has verifiably sent this message.
+    pub(super) fn is_from_authority_of(&self, case: &Self) -> bool {
+        let senders: Vec<Name> = self.senders().cloned().collect();
+        self.mail.sender.is_some() && case.is_of(&senders)
+    }
+
     /// Returns where this message stands in `case`, whose id is `id`.
     pub(super) fn state_in(&self, id: Digest, case: &Self) -> MessageState {
         let is_moved = self.mail.is_moved && self.mail.reply_to == Some(id);
-        let senders: Vec<Name> = self.senders().cloned().collect();
         if !self.is_unread_in(id) {
             MessageState::Read
         } else if is_moved
             || self.mail.is_bounce
-            || (self.mail.sender.is_some() && case.is_of(&senders))
+            || (self.mail.is_aside && self.is_from_authority_of(case))
         {
             MessageState::Unread
         } else {

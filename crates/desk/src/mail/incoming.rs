@@ -88,6 +88,8 @@ impl Mailroom {
         cases.sort_by_cached_key(|case| !is_own(case));
         // Another sender gets the usual acknowledgement, and so cannot test whether a case exists.
         let is_follow_up = answered.is_some() || cases.iter().any(is_own);
+        let mail_words = if is_verified { mail.words.as_str() } else { "" };
+        let named = self.find_by_reference(&authorities, mail_words, &cases);
         let id = twin
             .as_ref()
             .map_or_else(|| Digest(bailiwick_random::bytes()), |(id, _)| *id);
@@ -114,6 +116,11 @@ impl Mailroom {
                     .is_some()
             }),
             thread_id: mail.message_id.as_deref().map(thread_id),
+            words: if cases.is_empty() {
+                mail_words.to_owned()
+            } else {
+                String::new()
+            },
             sender: authorities.first().filter(|_| is_verified).cloned(),
             authorities,
             address: mail.address.clone(),
@@ -123,10 +130,8 @@ impl Mailroom {
             other_cases: cases
                 .iter()
                 .skip(1)
-                .map(|case| CaseLink {
-                    case: *case,
-                    is_read: false,
-                })
+                .chain(&named)
+                .map(|case| CaseLink::unread(*case))
                 .collect(),
             dispatches: Vec::from_iter(
                 is_acknowledged.then(|| acknowledgement(mail, id, received_at, language, now)),
@@ -139,6 +144,9 @@ impl Mailroom {
             UNVERIFIED
         };
         let title = format!("[{}] {warning}{}", id.short(), mail.title);
+        for case in named.iter().filter(|_| !record.is_bounce) {
+            self.stop_answers(*case, now)?;
+        }
         if twin.is_some() {
             self.inbox
                 .update(id, |twin| twin.adopt_check(title, record))?;
@@ -278,6 +286,12 @@ impl Case {
         self.mail.sender = later.sender;
         self.mail.authorities = later.authorities;
         self.mail.check = later.check;
+        self.mail.words = later.words;
+        for link in later.other_cases {
+            if !self.is_in(link.case) {
+                self.mail.other_cases.push(link);
+            }
+        }
         self.mail.dispatches.extend(later.dispatches);
     }
 }

@@ -125,41 +125,54 @@ impl Mailroom {
             return Ok(Err(error));
         }
         let case = decision.case.unwrap_or(id);
-        match decision.action {
-            FilingAction::Correct | FilingAction::Withdraw => {
-                self.stop_answers(case, now)?;
-                self.inbox.update(case, |stored| match decision.action {
-                    FilingAction::Correct => {
-                        stored.correct(case, &message, decision.change, decision.due);
-                    }
-                    _ => stored.withdraw(decision.change),
-                })?;
-            }
-            FilingAction::Move => {
-                self.stop_answers(case, now)?;
-                for (other, _) in self.inbox.select(|other| other.is_in(id)) {
-                    self.inbox.update(other, |stored| {
-                        if other == case {
-                            stored.take_out(id);
-                        } else {
-                            stored.follow(id, case);
-                        }
-                    })?;
+        let is_change = matches!(
+            decision.action,
+            FilingAction::Correct | FilingAction::Withdraw
+        );
+        // A message that has waited as an order of its own would otherwise count as a second one.
+        let is_joining = decision.action == FilingAction::Move
+            || (is_change && case != id && !message.mail.is_aside && message.entries.is_empty());
+        if is_joining {
+            self.move_message(id, case, now)?;
+        }
+        if is_change {
+            self.stop_answers(case, now)?;
+            self.inbox.update(case, |stored| match decision.action {
+                FilingAction::Correct => {
+                    stored.correct(case, &message, decision.change, decision.due);
                 }
-            }
-            _ => {}
+                _ => stored.withdraw(decision.change),
+            })?;
         }
         self.inbox.update(id, |message| match decision.action {
             FilingAction::Read | FilingAction::Correct | FilingAction::Withdraw => {
                 message.mark_read(case, now);
             }
             FilingAction::Dismiss => message.take_out(case),
-            FilingAction::Move => message.move_into(case),
-            FilingAction::NewOrder => message.make_order(),
+            FilingAction::Move => {}
+            FilingAction::NewOrder => {
+                message.make_order();
+                message.take_out(case);
+            }
             FilingAction::Discard => message.discard(now),
             FilingAction::Restore => message.restore(),
         })?;
         Ok(Ok(()))
+    }
+
+    /// Puts the message `id` into `case`, together with its own follow-ups.
+    fn move_message(&self, id: Digest, case: Digest, now: Timestamp) -> io::Result<()> {
+        self.stop_answers(case, now)?;
+        for (other, _) in self.inbox.select(|other| other.is_in(id)) {
+            self.inbox.update(other, |stored| {
+                if other == case {
+                    stored.take_out(id);
+                } else {
+                    stored.follow(id, case);
+                }
+            })?;
+        }
+        self.inbox.update(id, |message| message.move_into(case))
     }
 
     fn check(&self, decision: &Decision, message: &Case) -> Result<(), FilingError> {
@@ -183,6 +196,9 @@ impl Mailroom {
             }
             FilingAction::Move if case == id => FilingError::OwnCase,
             FilingAction::Move | FilingAction::Discard if !message.entries.is_empty() => {
+                FilingError::Entered
+            }
+            FilingAction::Correct if case != id && !message.entries.is_empty() => {
                 FilingError::Entered
             }
             FilingAction::Dismiss if users.contains(&case) => FilingError::InUse,

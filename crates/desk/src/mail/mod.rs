@@ -4,6 +4,7 @@
 //! ```text
 //! incoming       a new order, a reply to a case, or an e-mail of an unknown sender
 //! threads        the case to which an e-mail belongs
+//! references     the cases that it may be about, because it names their authority's reference
 //! filing         where a message stands, and what a clerk's decision does to it
 //! versions       the corrections and the withdrawal of an order
 //! vaults         what the vaults and the reviewers are told of both
@@ -22,6 +23,7 @@ pub(super) mod interim;
 mod logged_entry;
 pub(super) mod messages;
 mod outgoing;
+mod references;
 pub(super) mod socket;
 #[cfg(test)]
 mod tests;
@@ -63,6 +65,8 @@ pub(super) struct MailRecord {
     confirms_receipt: bool,
     /// The id by which replies to the e-mail are recognised.
     thread_id: Option<Digest>,
+    /// The first words of a verified order's e-mail, which may name the reference of an earlier order.
+    words: String,
     /// The registered authority that has sent the e-mail, if the mail server vouches for that.
     sender: Option<Name>,
     /// The registered authorities that have the sender's address, which may be forged.

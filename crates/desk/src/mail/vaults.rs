@@ -45,7 +45,8 @@ impl Inbox {
                 sender: order.as_ref().unwrap_or(&case).sender_check(&case),
                 has_unread: unread.iter().any(|(_, message)| {
                     message.is_unread_reply(id)
-                        && message.state_in(id, &case) == MessageState::Unread
+                        && (message.is_from_authority_of(&case)
+                            || message.state_in(id, &case) == MessageState::Unread)
                 }),
                 is_corrected: latest.is_some(),
                 is_unknown: false,

@@ -5,6 +5,7 @@ use bailiwick_casework::mail::messages::FilingAction::{
     self, Correct, Discard, Dismiss, Move, NewOrder, Read, Restore, Withdraw,
 };
 use bailiwick_casework::mail::messages::MessageState::{self, Suggested, Unread, Unsorted};
+use bailiwick_casework::mail::service::words;
 
 use super::*;
 use crate::mail::filing::FilingError;
@@ -57,7 +58,7 @@ fn enter(room: &Mailroom, case: Digest, corrections: usize, request: RequestKey,
     let entry = EnteredOrder {
         jurisdiction: request.0,
         request: request.1,
-        order: format!(r#"{{"authority": "{authority}"}}"#),
+        order: format!(r#"{{"authority": "{authority}", "reference": "26/0808"}}"#),
         typed_subjects: String::new(),
         findings: None,
         files: Vec::new(),
@@ -125,6 +126,56 @@ fn only_verified_mail_of_the_cases_authority_joins_it() -> io::Result<()> {
         );
     }
     assert!(post_answer(&room, case, 1)?);
+    Ok(())
+}
+
+fn with_reference(address: &str) -> Incoming {
+    Incoming {
+        words: words("Rectification, dossier 26/0808"),
+        ..from(address)
+    }
+}
+
+#[test]
+fn an_e_mail_with_only_the_authoritys_reference_holds_the_case_back() -> io::Result<()> {
+    for action in [Dismiss, NewOrder, Correct, Withdraw] {
+        let data = tempfile::tempdir()?;
+        let room = open(&data);
+        let case = entered_case(&room);
+        let forged = Incoming {
+            is_authenticated: false,
+            ..with_reference(COURT)
+        };
+        deliver(&room, &forged);
+        deliver(&room, &with_reference(STRANGER));
+        assert!(states(&room, case).is_empty() && post_answer(&room, case, 1)?);
+
+        let message = deliver(&room, &with_reference(COURT));
+        assert_eq!(states(&open(&data), case), [Suggested]);
+        assert_eq!(delivery(&room, 1), Delivery::Failed);
+        assert!(!post_answer(&room, case, 2)? && stored(&room, message).is_waiting());
+        assert!(room.inbox.mail_notes()[&request()].has_unread);
+
+        assert_eq!(file(&room, action, message, case), Ok(()));
+        let message = stored(&room, message);
+        assert!(!message.is_unread_reply(case));
+        assert_eq!(message.is_waiting(), matches!(action, Dismiss | NewOrder));
+    }
+    Ok(())
+}
+
+#[test]
+fn entering_a_reference_finds_the_e_mails_that_have_named_it_since() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let [case, correction] = [(); 2].map(|()| deliver(&room, &with_reference(COURT)));
+    deliver(&room, &from(COURT));
+    enter(&room, case, 0, request(), "tribunal-paris");
+    for _ in 0..2 {
+        room.link_later_mail(case, MONDAY)?;
+    }
+    assert_eq!(states(&room, case), [Suggested]);
+    assert_eq!(stored(&room, correction).cases().count(), 1);
     Ok(())
 }
 

@@ -1,0 +1,115 @@
+//! Finds the open cases whose order has a reference that an e-mail of their authority names.
+//!
+//! An authority uses one reference for all orders of an investigation, so such an e-mail may be a
+//! correction or a new order. It keeps its own case, and also holds the others back until a clerk has
+//! decided. Only a verified sender counts, because a suspect can know the reference.
+
+use std::io;
+
+use bailiwick_casework::mail::service::words;
+use bailiwick_types::{Digest, Name, Timestamp};
+use serde::Deserialize;
+
+use super::filing::CaseLink;
+use super::{Mailroom, lock};
+use crate::case::Case;
+
+/// A reference with fewer letters and digits would occur in many e-mails by chance.
+const MIN_REFERENCE_CHARS: usize = 4;
+
+/// The field in which an order has its authority's reference.
+#[derive(Deserialize)]
+struct Referenced {
+    reference: String,
+}
+
+/// Returns whether some consecutive [`words`] of an e-mail spell `reference`, however either is spaced.
+fn has_reference(mail_words: &str, reference: &str) -> bool {
+    let wanted = words(reference).replace(' ', "");
+    let all: Vec<&str> = mail_words.split_terminator(' ').collect();
+    let is_spelt_from = |start: usize| {
+        all[start..]
+            .iter()
+            .scan(wanted.as_str(), |rest, word| {
+                *rest = rest.strip_prefix(*word)?;
+                Some(rest.is_empty())
+            })
+            .any(|is_complete| is_complete)
+    };
+    wanted.chars().count() >= MIN_REFERENCE_CHARS && (0..all.len()).any(is_spelt_from)
+}
+
+impl Case {
+    /// Returns whether this order still needs its reply, and an e-mail of `authorities` with these words names it.
+    fn is_named_by(&self, authorities: &[Name], mail_words: &str) -> bool {
+        self.due_requests().next().is_some()
+            && self.is_of(authorities)
+            && self
+                .current_entries()
+                .filter_map(|entry| serde_json::from_str::<Referenced>(&entry.order).ok())
+                .any(|order| has_reference(mail_words, &order.reference))
+    }
+}
+
+impl Mailroom {
+    /// Returns the cases that a verified e-mail names by their reference. Returns none if one of them is among
+    /// `known`, because the e-mail then says which order of the investigation it means.
+    pub(super) fn find_by_reference(
+        &self,
+        authorities: &[Name],
+        mail_words: &str,
+        known: &[Digest],
+    ) -> Vec<Digest> {
+        let mut cases = self
+            .inbox
+            .collect(|id, case| case.is_named_by(authorities, mail_words).then_some(id));
+        if cases.iter().any(|case| known.contains(case)) {
+            cases.clear();
+        }
+        cases
+    }
+
+    /// Links the case `id`, whose reference has just been entered, to the later e-mails that name it and
+    /// still wait as orders of their own.
+    pub(crate) fn link_later_mail(&self, id: Digest, now: Timestamp) -> io::Result<()> {
+        let _state = lock(&self.state);
+        let case = self.inbox.get(id).ok_or(io::ErrorKind::NotFound)?;
+        let later = self.inbox.collect(|other, message| {
+            let is_candidate = other != id
+                && message.mail.sender.is_some()
+                && message.is_waiting()
+                && message.received_at >= case.version_received_at()
+                && !message.is_in(id);
+            (is_candidate && case.is_named_by(&message.mail.authorities, &message.mail.words))
+                .then_some(other)
+        });
+        for message in later {
+            self.stop_answers(id, now)?;
+            self.inbox.update(message, |message| {
+                message.mail.other_cases.push(CaseLink::unread(id));
+            })?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_reference_is_found_in_any_spacing_but_not_inside_another() {
+        for (text, reference, is_found) in [
+            ("Az.: 1 Js 123/26, Berichtigung", "1 Js 123/26", true),
+            ("zu 1JS123-26", "1 Js 123/26", true),
+            ("1 1 Js\n123 / 26", "1Js123/26", true),
+            ("11 Js 123/26", "1 Js 123/26", false),
+            ("1 Js 123/261", "1 Js 123/26", false),
+            ("1 Js 123", "1 Js 123/26", false),
+            ("page 12", "12", false),
+            ("any text", "", false),
+        ] {
+            assert_eq!(has_reference(&words(text), reference), is_found, "{text}");
+        }
+    }
+}
