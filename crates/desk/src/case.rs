@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bailiwick_api::desk::ArrivalNotes;
+use bailiwick_casework::mail::messages::EnteredHold;
 use bailiwick_casework::whole_order::SearchSummary;
 use bailiwick_types::{Digest, Jurisdiction, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -30,6 +31,9 @@ pub(super) struct Case {
     /// The results of the searches among the entries.
     #[serde(default)]
     pub(super) searches: Vec<SearchSummary>,
+    /// The holds that were entered for a preservation order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) holds: Vec<EnteredHold>,
     /// The clerk who has taken the case.
     #[serde(default)]
     pub(super) assignee: Option<Name>,

@@ -347,6 +347,7 @@ async fn place_with(
     }
     let placed = placed?;
     desk.note_hold(&origin).await?;
+    desk.list_hold(&placed).await?;
     Ok(hold(&placed))
 }
 

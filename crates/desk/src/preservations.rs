@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use bailiwick_api::desk::{Nothing, OfArrival};
+use bailiwick_api::hold::HoldView;
 use bailiwick_casework::holds::coverage::{AskedCoverage, HoldCoverage, cover, is_of_order};
+use bailiwick_casework::mail::messages::EnteredHold;
 use bailiwick_casework::whole_order::SearchSummary;
 use bailiwick_client::holds::read_holds;
 use bailiwick_envelope::preservation::HoldOrigin;
@@ -34,6 +36,27 @@ impl Desk {
         let note =
             move |case: &mut Case| case.confirm_holds_by = case.confirm_holds_by.or(Some(due));
         self.in_inbox(move |inbox| inbox.update(id, note)).await
+    }
+
+    /// Adds a hold to the history of its case, which [`Self::note_hold`] has marked.
+    pub(super) async fn list_hold(&self, hold: &HoldView) -> Result<(), Problem> {
+        let cases = self.inbox.collect(|id, case| {
+            let is_missing = case.confirm_holds_by.is_some()
+                && is_of_order(hold, id, &hold.order.authority)
+                && case.holds.iter().all(|known| known.id != hold.id);
+            is_missing.then_some(id)
+        });
+        let Some(&id) = cases.first() else {
+            return Ok(());
+        };
+        let entered = EnteredHold {
+            jurisdiction: hold.order.jurisdiction,
+            id: hold.id,
+            by: hold.order.entered_by.clone(),
+            at: hold.logged_at,
+        };
+        self.in_inbox(move |inbox| inbox.update(id, |case| case.holds.push(entered)))
+            .await
     }
 }
 

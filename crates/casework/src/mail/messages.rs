@@ -1,7 +1,7 @@
 //! A case's messages and the versions of its order, as a desk describes them to its console. A message
 //! is an e-mail, or files that a clerk has uploaded.
 
-use bailiwick_types::{Digest, Name, RequestId, Timestamp};
+use bailiwick_types::{Digest, HoldId, Jurisdiction, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::SentMail;
@@ -20,7 +20,10 @@ pub struct Conversation {
     /// The authority's withdrawal of the order.
     pub withdrawal: Option<OrderChange>,
     /// The requests for earlier versions of the order.
-    pub replaced: Vec<RequestId>,
+    pub replaced: Vec<(Jurisdiction, RequestId)>,
+    /// The holds that were entered for the order, oldest first.
+    #[serde(default)]
+    pub holds: Vec<EnteredHold>,
     /// Whether a corrected order has yet to be entered.
     pub awaits_entry: bool,
     /// Whether the vaults have yet to confirm that they have stopped a request.
@@ -100,6 +103,19 @@ pub struct OrderChange {
     /// The clerk.
     pub by: Name,
     /// The time at which the clerk recorded it.
+    pub at: Timestamp,
+}
+
+/// A hold that a clerk has entered for a case. Its present state is in the vaults.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EnteredHold {
+    /// The custody jurisdiction.
+    pub jurisdiction: Jurisdiction,
+    /// The hold.
+    pub id: HoldId,
+    /// The clerk.
+    pub by: Name,
+    /// The time at which the vaults logged it.
     pub at: Timestamp,
 }
 

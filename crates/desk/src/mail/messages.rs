@@ -106,7 +106,12 @@ impl Inbox {
                 .map(|version| version.change.clone())
                 .collect(),
             withdrawal: versions.withdrawal.clone(),
-            replaced: versions.replaced.iter().copied().collect(),
+            replaced: stored
+                .request_keys()
+                .into_iter()
+                .filter(|(_, request)| versions.is_replaced(*request))
+                .collect(),
+            holds: stored.holds.clone(),
             awaits_entry: versions.awaits_entry(),
             is_withdrawing: !versions.to_stop.is_empty(),
             is_entered: !stored.entries.is_empty(),

@@ -1,4 +1,5 @@
-//! Merges the timelines of a case's requests and its e-mails into one history, oldest first.
+//! Merges the timelines of the requests for all versions of an order, its holds and its e-mails into one
+//! history, oldest first.
 
 use bailiwick_api::desk::{OfRequest, RequestDetail};
 use bailiwick_service::clock;
@@ -55,23 +56,57 @@ pub(super) fn of_arrival(visit: &Visit, order: &OrderHead, messages: &Messages) 
     let arrived = arrived_at.map(|at| Entry::new(visit, at, visit.say(cases::ARRIVED).to_owned()));
     let mut entries: Vec<Entry> = arrived
         .into_iter()
-        .chain(mail_entries(visit, messages))
+        .chain(desk_entries(visit, messages))
         .collect();
     entries.sort_by_key(|entry| entry.at);
     entries
 }
 
-/// Reads the history of a case with these requests.
+/// Reads the history of a case with these requests, and of those that a correction has replaced.
 pub(super) async fn of_case(
     visit: &Visit,
     requests: &[RequestDetail],
     messages: &Messages,
 ) -> Vec<Entry> {
-    let reads: Vec<_> = requests
-        .iter()
-        .map(|detail| of_request(visit, detail, requests.len() > 1))
-        .collect();
     let mut entries: Vec<Entry> = Vec::new();
+    let mut all = Vec::new();
+    let replaced = &messages.conversation.replaced;
+    for &(jurisdiction, request) in replaced {
+        if requests.iter().any(|detail| detail.id == request) {
+            continue;
+        }
+        let of = OfRequest {
+            jurisdiction,
+            request,
+        };
+        match visit.read::<RequestDetail>(&of).await {
+            Ok(detail) => all.push(detail),
+            Err(_) => entries.push(Entry {
+                part: Some(visit.say(w::EARLIER_VERSION).to_owned()),
+                ..Entry::new(
+                    visit,
+                    clock::now(),
+                    visit.say(cases::NO_TIMELINE).to_owned(),
+                )
+            }),
+        }
+    }
+    all.extend_from_slice(requests);
+    let label = |detail: &RequestDetail| {
+        if replaced.contains(&(detail.jurisdiction, detail.id)) {
+            Some(format!(
+                "{} · {}",
+                part_name(visit, detail),
+                visit.say(w::EARLIER_VERSION)
+            ))
+        } else {
+            (requests.len() > 1).then(|| part_name(visit, detail))
+        }
+    };
+    let reads: Vec<_> = all
+        .iter()
+        .map(|detail| of_request(visit, detail, label(detail)))
+        .collect();
     for entry in join_all(reads).await.into_iter().flatten() {
         // The order's arrival is in the timeline of each part.
         let is_same = |known: &&mut Entry| {
@@ -83,12 +118,12 @@ pub(super) async fn of_case(
             None => entries.push(entry),
         }
     }
-    entries.extend(mail_entries(visit, messages));
+    entries.extend(desk_entries(visit, messages));
     entries.sort_by_key(|entry| entry.at);
     entries
 }
 
-async fn of_request(visit: &Visit, detail: &RequestDetail, has_siblings: bool) -> Vec<Entry> {
+async fn of_request(visit: &Visit, detail: &RequestDetail, part: Option<String>) -> Vec<Entry> {
     let of = OfRequest {
         jurisdiction: detail.jurisdiction,
         request: detail.id,
@@ -99,7 +134,7 @@ async fn of_request(visit: &Visit, detail: &RequestDetail, has_siblings: bool) -
         Entry {
             who: event.who,
             note: event.note,
-            part: has_siblings.then(|| part_name(visit, detail)),
+            part: part.clone(),
             colour: event.colour,
             ..Entry::new(visit, at, event.what)
         }
@@ -107,7 +142,8 @@ async fn of_request(visit: &Visit, detail: &RequestDetail, has_siblings: bool) -
     entries.collect()
 }
 
-fn mail_entries(visit: &Visit, messages: &Messages) -> Vec<Entry> {
+/// Returns the entries that only the desk knows.
+fn desk_entries(visit: &Visit, messages: &Messages) -> Vec<Entry> {
     let (language, conversation) = (visit.language, &messages.conversation);
     let sent = conversation.sent.iter().map(|sent| {
         let by = sent.by.as_ref().map(|by| format!(" ({by})"));
@@ -152,5 +188,14 @@ fn mail_entries(visit: &Visit, messages: &Messages) -> Vec<Entry> {
             colour: "open",
             ..Entry::new(visit, change.at, visit.say(what).to_owned())
         });
-    received.chain(sent).chain(changes).collect()
+    let holds = conversation.holds.iter().map(|hold| {
+        let path = format!("/holds/{}/{}", hold.jurisdiction, hold.id);
+        Entry {
+            who: hold.by.to_string(),
+            link: Some(visit.console.address(&path)),
+            part: Some(hold.jurisdiction.to_string()),
+            ..Entry::new(visit, hold.at, visit.say(w::EVENT_HOLD).to_owned())
+        }
+    });
+    received.chain(sent).chain(changes).chain(holds).collect()
 }

@@ -193,11 +193,14 @@ async fn at_order(
     let mut alerts = Sheet::new(visit, case::TITLE);
     let assignment = assignment::read(visit, id).await?;
     let messages = Messages::read(visit, id).await?;
-    let mut history = history::of_arrival(visit, &section.head, &messages);
-    if let Some(whole) = &whole {
+    let history = if let Some(whole) = &whole {
         mailbox::add_obstacles(visit, &mut alerts, &whole.next_part()?).await?;
-        history = history::of_case(visit, &whole.case.requests, &messages).await;
-    }
+        history::of_case(visit, &whole.case.requests, &messages).await
+    } else if messages.conversation.replaced.is_empty() {
+        history::of_arrival(visit, &section.head, &messages)
+    } else {
+        history::of_case(visit, &[], &messages).await
+    };
     let mut head = CaseHead::of_order(visit, id, &section.head, whole.as_ref());
     let tasks = leads::read(visit, id).await;
     if let Some(tasks) = tasks.as_ref().filter(|_| whole.is_none()) {

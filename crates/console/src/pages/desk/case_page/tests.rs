@@ -7,11 +7,12 @@ use bailiwick_answer::Language;
 use bailiwick_answer::order::Status;
 use bailiwick_api::cases::OrderCase;
 use bailiwick_api::desk::{KeptOrder, RequestDetail, SignerDetail};
+use bailiwick_casework::mail::messages::{Conversation, EnteredHold};
 use bailiwick_casework::mail::{CaseMail, NewMail};
 use bailiwick_envelope::case::{Correction, PendingStep};
 use bailiwick_envelope::statement::Stated;
 use bailiwick_service::clock;
-use bailiwick_types::{Digest, RequestId, RequestState};
+use bailiwick_types::{Digest, HoldId, RequestId, RequestState};
 use serde_json::json;
 
 use crate::pages::desk::tests::{assert_says, dropped, signed};
@@ -114,6 +115,35 @@ async fn every_address_of_a_case_shows_its_state_its_next_step_and_its_history()
         !refused
             .text
             .contains(&format!("{}/answer\"", path(APPROVED)))
+    );
+}
+
+#[tokio::test]
+async fn the_history_has_the_earlier_version_and_the_holds() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let (order, _) = dropped(&world, &[signed(ORDER).as_bytes()], &ada).await;
+    let jurisdiction = request().jurisdiction;
+    let hold = HoldId([7; 32]);
+    let conversation = Conversation {
+        replaced: vec![(jurisdiction, APPROVED)],
+        holds: vec![EnteredHold {
+            jurisdiction,
+            id: hold,
+            by: name("noah"),
+            at: clock::now(),
+        }],
+        ..Conversation::default()
+    };
+    let messages = format!("/v1/arrivals/{}/messages", &order["/orders/".len()..]);
+    world.office.answer(&messages, &conversation);
+    assert_says(
+        &world.get(&order, &ada).await,
+        &[
+            "entered the request",
+            "Earlier version",
+            &format!("/holds/{jurisdiction}/{hold}\">entered a hold"),
+        ],
     );
 }
 

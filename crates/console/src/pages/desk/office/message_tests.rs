@@ -61,7 +61,8 @@ async fn no_route_gives_out_records_until_a_message_is_settled() {
     ] {
         let request = serve(&world, state, |case| {
             case.is_withdrawing = is_replaced;
-            case.replaced.extend(is_replaced.then_some(REQUEST));
+            case.replaced
+                .extend(is_replaced.then_some(("DE".parse().expect("a state"), REQUEST)));
         });
         let page = world.get(&request, &ada).await.text;
         assert!(page.contains("Unverified sender") && !page.contains("<b>Wrong"));

@@ -112,6 +112,11 @@ impl Messages {
 
     /// Returns whether the authority has withdrawn or replaced the order of a request.
     pub(super) fn has_lost_order(&self, request: RequestId) -> bool {
-        self.is_withdrawn() || self.conversation.replaced.contains(&request)
+        self.is_withdrawn()
+            || self
+                .conversation
+                .replaced
+                .iter()
+                .any(|(_, id)| *id == request)
     }
 }
