@@ -8,7 +8,7 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use bailiwick_cli::dev::layout::VAULTS;
 use bailiwick_tests::clocks::Clock;
-use bailiwick_tests::joiner::{operate, operated};
+use bailiwick_tests::joiner::operated;
 use bailiwick_tests::{
     PATIENCE, Running, cluster, eventually, failed, inside, ip, window, write_script,
 };
@@ -53,7 +53,7 @@ async fn lead_with_the_movable_clock(cluster: &Running) -> anyhow::Result<()> {
 }
 
 /// Moves the two vaults' clock almost two months ahead, and then corrects it. Afterwards, every new
-/// request has already expired according to the log time.
+/// request has already expired according to the log time, and France is frozen.
 pub(crate) async fn jump_for_months(cluster: &Running, clock: &Clock) -> anyhow::Result<()> {
     lead_with_the_movable_clock(cluster).await?;
     clock.ahead(MONTHS_AHEAD)?;
@@ -68,12 +68,10 @@ pub(crate) async fn jump_for_months(cluster: &Running, clock: &Clock) -> anyhow:
     let why = format!("{:#}", entered.err().context("a request was taken")?);
     ensure!(why.contains("by the log's time"), "{why}");
     // The leader has refused cosignatures because of their dates. Add a leaf, so that it asks for
-    // them again at once instead of after a minute.
-    for verb in ["freeze", "unfreeze"] {
-        let command = ["operator", verb, "FR", "--reason", "wrong clocks", "--yes"];
-        let done = operate(cluster, binary(), &command).await?;
-        ensure!(done.status.success(), "{done:?}");
-    }
+    // them again at once instead of after a minute. The freeze has to stay: an unfreeze is dated by
+    // the home group's time, and a partition whose time did not jump rejects it as too early.
+    let freeze = ["operator", "freeze", "FR", "--reason", "clocks", "--yes"];
+    operated(cluster, binary(), &freeze).await?;
     Ok(())
 }
 
