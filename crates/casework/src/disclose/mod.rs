@@ -14,4 +14,5 @@ pub mod lapse;
 pub mod opened;
 mod other_ports;
 mod signer;
+pub mod split_numbers;
 pub mod thefts;

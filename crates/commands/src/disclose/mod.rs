@@ -21,6 +21,7 @@ use bailiwick_casework::disclose::lapse::{patience, too_late};
 use bailiwick_casework::disclose::opened::{
     add_deletions, disclosed_with_storage, keep_only, lines,
 };
+use bailiwick_casework::disclose::split_numbers::join_periods;
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::named::RequestName;
@@ -260,6 +261,7 @@ async fn open(
             "open the request's page, and name the accounts from a list",
         ));
     }
+    join_periods(&mut records, |pseudonym| answer.account(pseudonym));
     for record in &mut records {
         record.subject = sealed
             .contains(&record.account)

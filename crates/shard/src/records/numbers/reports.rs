@@ -25,9 +25,11 @@ use serde::{Deserialize, Serialize};
 use super::history::History;
 use super::{NumberPeriod, checks, endings, number_periods, successors, unconfirmed};
 use crate::administration::thefts;
+use crate::compat::Feature;
 use crate::daily_budget::spend_budget;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
+use crate::retention::partitioned::retention_terms;
 use crate::retention::removal_budget::{ENDINGS_A_DAY, Removal};
 use crate::retention::tombstones;
 use crate::state::PAGE;
@@ -50,7 +52,7 @@ pub(super) struct Report {
     /// The log time at which the ending arrived.
     pub(super) stored_at: Timestamp,
     /// Whether the backend's ending was sent for the other letter case of a UUID.
-    is_copy: bool,
+    pub(super) is_copy: bool,
 }
 
 /// The reason that a number ended.
@@ -68,6 +70,10 @@ pub(super) enum Cause {
     Elsewhere(NumberTag),
     /// The account was deleted.
     Deletion,
+    /// The account confirmed the number with this tag, which was too old to store. That ends any other.
+    Refused(NumberTag),
+    /// The account confirmed the number with this tag again under another pseudonym. That ends nothing.
+    Repeated(NumberTag),
 }
 
 impl Cause {
@@ -78,6 +84,9 @@ impl Cause {
             Self::Record(id, _) => [&[3][..], &id.0].concat(),
             Self::Elsewhere(tag) => [&[4][..], &tag.0].concat(),
             Self::Deletion => vec![5],
+            Self::Refused(tag) => [&[6][..], &tag.0].concat(),
+            // This sorts first, because it changes how the other endings of its minute apply.
+            Self::Repeated(tag) => [&[0][..], &tag.0].concat(),
         }
     }
 }
@@ -96,8 +105,16 @@ impl Report {
 
     /// Returns whether a backend has sent this ending for this very subject.
     pub(super) fn is_backends_ending(&self) -> bool {
-        let is_derived = matches!(self.cause, Cause::Elsewhere(_) | Cause::Deletion);
-        !is_derived && !self.is_copy
+        let is_ending = matches!(
+            self.cause,
+            Cause::AnyNumber | Cause::Number(_) | Cause::Record(..)
+        );
+        is_ending && !self.is_copy
+    }
+
+    /// Makes this an ending that leaves the number in force, and only bounds its stated end.
+    fn reduce_to_doubt(&mut self) {
+        (self.cause, self.is_copy) = (Cause::Number(NumberTag::NONE), true);
     }
 
     /// Returns whether a stolen service has sent this ending.
@@ -169,6 +186,9 @@ pub(super) fn read_table(
 }
 
 /// Records endings, and returns one receipt for each.
+///
+/// A confirmation under another pseudonym is answered with `Repeated` if this one has the same number or
+/// later events. The edge then asks for those with copies of `ReplacedElsewhere`, which store nothing.
 pub(crate) fn record(
     machine: &mut Machine<'_>,
     shard: ShardId,
@@ -178,9 +198,12 @@ pub(crate) fn record(
     endings::check(machine, shard, endings.iter().map(|ending| &ending.subject))?;
     thefts::check_backend(machine, backend)?;
     let periods = number_periods(machine.reader())?;
+    let lists_events = machine.has(Feature::NumbersAcrossPseudonyms)?;
     let mut receipts = Vec::with_capacity(endings.len());
     for ending in endings {
         let mut successor = None;
+        // Whether the edge should ask for the later events one by one.
+        let mut has_events = false;
         let is_erased = tombstones::covers(
             tombstones::read(machine.reader(), &ending.subject)?,
             ending.at,
@@ -188,6 +211,14 @@ pub(crate) fn record(
         let cause = match ending.kind {
             EndingKind::Number(tag) => Cause::Number(tag),
             EndingKind::Record(id) => Cause::Record(id, None),
+            EndingKind::ReplacedElsewhere(tag) if lists_events && ending.is_other_case => {
+                receipts.push(if is_erased {
+                    EndingReceipt::new(EndingOutcome::Ended, None)
+                } else {
+                    successors::next_event(machine, &periods, ending, tag)?
+                });
+                continue;
+            }
             EndingKind::ReplacedElsewhere(tag) => Cause::Elsewhere(tag),
             EndingKind::ConfirmedElsewhere(tag) => {
                 let history =
@@ -200,7 +231,15 @@ pub(crate) fn record(
                     receipts.push(EndingReceipt::new(EndingOutcome::Ended, None));
                     continue;
                 }
-                replacement(&history, ending.at, tag)
+                let may_continue = lists_events && ending.is_other_case && !is_refused;
+                let is_repeat =
+                    may_continue && successors::repeats(machine, &history, ending.at, tag)?;
+                has_events = is_repeat || (may_continue && successor.is_some());
+                if is_repeat {
+                    Cause::Repeated(tag)
+                } else {
+                    replacement(&history, ending.at, tag)
+                }
             }
             _ => Cause::AnyNumber,
         };
@@ -216,7 +255,11 @@ pub(crate) fn record(
         } else {
             // A number that arrives later is compared with the other pseudonyms in its turn.
             store_if_effective(machine, &periods, &ending.subject, report)?;
-            EndingOutcome::Ended
+            if has_events {
+                EndingOutcome::Repeated
+            } else {
+                EndingOutcome::Ended
+            }
         };
         receipts.push(EndingReceipt::new(outcome, successor));
     }
@@ -237,11 +280,14 @@ pub(crate) fn keep(
     for ending in endings {
         let (subject, at) = (&ending.subject, ending.at);
         let history = History::read(machine.reader(), &periods, subject, at.minute)?;
+        let is_erased = tombstones::covers(tombstones::read(machine.reader(), subject)?, at);
         let cause = match ending.kind {
             EndingKind::Number(tag) => Cause::Number(tag),
             EndingKind::Record(id) => {
                 Cause::Record(id, history.tag_of_record(machine.reader(), id, at.minute)?)
             }
+            EndingKind::ConfirmedElsewhere(tag) if may_be_stored(&history, at, tag) => continue,
+            EndingKind::ConfirmedElsewhere(tag) if !is_erased => Cause::Refused(tag),
             EndingKind::ConfirmedElsewhere(tag) if may_repeat(&history, at, tag) => continue,
             EndingKind::ConfirmedElsewhere(tag) => replacement(&history, at, tag),
             EndingKind::ReplacedElsewhere(tag) => Cause::Elsewhere(tag),
@@ -251,10 +297,10 @@ pub(crate) fn keep(
             is_copy: ending.is_other_case,
             ..Report::new(machine, backend, at, cause)
         };
-        if matches!(cause, Cause::Elsewhere(_)) {
-            record_late_number(machine, &periods, subject, report)?;
-        } else {
-            unconfirmed::add(machine, subject, &report)?;
+        match cause {
+            Cause::Refused(_) => record_old_number(machine, &periods, subject, report)?,
+            Cause::Elsewhere(_) => record_late_number(machine, &periods, subject, report)?,
+            _ => unconfirmed::add(machine, subject, &report)?,
         }
     }
     Ok(Outcome::Accepted)
@@ -351,11 +397,15 @@ fn record_backends_ending(
 /// sent again.
 fn may_repeat(history: &History, at: EventTime, tag: NumberTag) -> bool {
     let before = history.tag_before(at);
-    before.and_then(|own| own.is_same_number(tag)) == Some(true)
-        || history.since(at.minute).iter().any(|record| {
-            record.time().compare(at).is_none_or(Ordering::is_eq)
-                && record.row().tag.is_same_number(tag) != Some(false)
-        })
+    before.and_then(|own| own.is_same_number(tag)) == Some(true) || may_be_stored(history, at, tag)
+}
+
+/// Returns whether a confirmation may be a stored record that was sent again.
+fn may_be_stored(history: &History, at: EventTime, tag: NumberTag) -> bool {
+    history.since(at.minute).iter().any(|record| {
+        record.time().compare(at).is_none_or(Ordering::is_eq)
+            && record.row().tag.is_same_number(tag) != Some(false)
+    })
 }
 
 /// Returns the cause for a confirmation that is not stored under this pseudonym. It has the tag of the
@@ -366,8 +416,8 @@ fn replacement(history: &History, at: EventTime, tag: NumberTag) -> Cause {
     Cause::Elsewhere(replaced.unwrap_or(NumberTag::NONE))
 }
 
-/// Ends a number at the time of another one that was refused, because it is too old or arrived after
-/// the account's erasure.
+/// Ends a number at the time of another one that was refused because it arrived after the account's
+/// erasure.
 ///
 /// # Security
 /// An end starts the time for which the law keeps the number, so false numbers could have it deleted
@@ -384,10 +434,46 @@ fn record_late_number(
     }
     // If the tags cannot be compared, the late number may only repeat the stored one.
     let is_uncertain = report.is_copy && report.cause == Cause::Elsewhere(NumberTag::NONE);
-    if is_uncertain || !spend_budget(machine, ENDINGS, b"late", 1, ENDINGS_A_DAY)? {
-        (report.cause, report.is_copy) = (Cause::Number(NumberTag::NONE), true);
+    if is_uncertain || !pay_for_refusal(machine)? {
+        report.reduce_to_doubt();
     }
     store_if_effective(machine, periods, subject, report)
+}
+
+/// Stores the time and the tag of a number that was refused as too old. If the policy keeps numbers in
+/// use, the number before it can still arrive, so every subject with a phone record gets the row.
+///
+/// # Security
+/// A row that ends a stored number has the budget of [`record_late_number`]. Any other is free, because
+/// it can only end a record that arrives later, as a stored number could.
+fn record_old_number(
+    machine: &mut Machine<'_>,
+    periods: &[NumberPeriod],
+    subject: &SubjectPseudonym,
+    mut report: Report,
+) -> Result<(), StoreError> {
+    let mut history = History::read(machine.reader(), periods, subject, LAST_MINUTE)?;
+    if !history.apply(machine.reader(), &report)? {
+        let terms = retention_terms(machine.reader(), machine.stamp)?;
+        let accepts_earlier = terms.is_ok_and(|terms| terms.keeps_numbers_in_use);
+        if !accepts_earlier || history.since(Minute(0)).is_empty() {
+            return Ok(());
+        }
+    } else if !pay_for_refusal(machine)? {
+        report.reduce_to_doubt();
+    }
+    // A repeated report keeps its sender and its time of arrival.
+    let known = read(machine.reader(), subject, report.at.minute)?;
+    let is_known = |other: &Report| (other.at, other.cause) == (report.at, report.cause);
+    if known.iter().any(is_known) {
+        return Ok(());
+    }
+    store(machine, &history, subject, report)
+}
+
+/// Returns false if refused numbers have already ended as many others as they may today.
+fn pay_for_refusal(machine: &mut Machine<'_>) -> Result<bool, StoreError> {
+    spend_budget(machine, ENDINGS, b"late", 1, ENDINGS_A_DAY)
 }
 
 /// Stores an ending only if it changes the subject's history, so that a group keeps nothing about
