@@ -198,6 +198,7 @@ impl Case {
 
     /// Takes this message out of `case`. It is then unsorted, because it may be an order of its own.
     pub(super) fn take_out(&mut self, case: Digest) {
+        self.mail.dismissed_from.insert(case);
         self.mail.other_cases.retain(|link| link.case != case);
         if self.mail.is_aside && self.mail.reply_to == Some(case) {
             self.mail.reply_to = None;

@@ -82,6 +82,8 @@ pub(super) struct MailRecord {
     is_moved: bool,
     /// The further cases and messages that the e-mail names.
     other_cases: Vec<CaseLink>,
+    /// The cases out of which a clerk has taken the message.
+    dismissed_from: BTreeSet<Digest>,
     /// The requests that entering the order has led to. An order can arrive twice, so they may be another case's.
     pub(super) requests: BTreeSet<RequestId>,
     pub(super) versions: Versions,

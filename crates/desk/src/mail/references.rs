@@ -79,6 +79,7 @@ impl Mailroom {
                 && message.mail.sender.is_some()
                 && message.is_waiting()
                 && message.received_at >= case.version_received_at()
+                && !message.mail.dismissed_from.contains(&id)
                 && !message.is_in(id);
             (is_candidate && case.is_named_by(&message.mail.authorities, &message.mail.words))
                 .then_some(other)

@@ -176,6 +176,11 @@ fn entering_a_reference_finds_the_e_mails_that_have_named_it_since() -> io::Resu
     }
     assert_eq!(states(&room, case), [Suggested]);
     assert_eq!(stored(&room, correction).cases().count(), 1);
+
+    // A further request of the case does not undo a dismissal.
+    assert_eq!(file(&room, Dismiss, correction, case), Ok(()));
+    room.link_later_mail(case, MONDAY)?;
+    assert!(states(&room, case).is_empty());
     Ok(())
 }
 
