@@ -22,6 +22,8 @@ pub struct DeskBackup {
     days: Vec<String>,
     taken_at: Timestamp,
     state: State,
+    /// The reason for each state that was skipped.
+    skipped: Vec<String>,
 }
 
 /// One decrypted state.
@@ -81,7 +83,7 @@ impl DeskBackup {
     /// damage at that time, the earlier copies supply the cases that it lacked.
     ///
     /// # Errors
-    /// Fails if there is no such copy, if it is damaged, or if another key or a later release wrote it.
+    /// Fails if no such copy can be read, because it is missing or damaged, or another key or a later release wrote it.
     pub fn open(
         folder: &Path,
         key: BackupKey,
@@ -92,10 +94,14 @@ impl DeskBackup {
         let is_chosen = day.is_some();
         let last_day = day.unwrap_or_else(|| day_of(now));
         let mut newest: Option<StateFile> = None;
+        let mut skipped = Vec::new();
         for name in days.iter().rev().filter(|name| **name <= last_day) {
             let mut copies = Vec::new();
             for path in states(&folder.join(name))? {
-                copies.push(StateFile::read(&path, &key)?);
+                match StateFile::read(&path, &key) {
+                    Ok(copy) => copies.push(copy),
+                    Err(error) => skipped.push(format!("{error:#}")),
+                }
             }
             copies.sort_by_key(|copy| Reverse(copy.taken_at));
             for copy in copies {
@@ -109,20 +115,26 @@ impl DeskBackup {
                 break;
             }
         }
-        let newest =
-            newest.with_context(|| format!("{} has no backup of a desk", folder.display()))?;
-        ensure!(
-            !is_chosen || day_of(newest.taken_at) == last_day,
-            "{} has no copy of {last_day}",
-            folder.display()
-        );
+        let newest = newest
+            .filter(|newest| !is_chosen || day_of(newest.taken_at) == last_day)
+            .with_context(|| match skipped.first() {
+                Some(reason) => reason.clone(),
+                None if is_chosen => format!("{} has no copy of {last_day}", folder.display()),
+                None => format!("{} has no backup of a desk", folder.display()),
+            })?;
         Ok(Self {
             folder: folder.to_owned(),
             key,
             days,
             taken_at: newest.taken_at,
             state: newest.state,
+            skipped,
         })
+    }
+
+    /// Returns the reason for each list of cases that could not be read, and was therefore skipped.
+    pub fn skipped(&self) -> &[String] {
+        &self.skipped
     }
 
     /// Returns the time at which the copy was written. The desk's later changes are missing.

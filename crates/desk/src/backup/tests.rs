@@ -154,7 +154,11 @@ fn a_desk_with_damage_takes_no_case_out_of_its_backup() -> anyhow::Result<()> {
         for day in 1..=3 {
             writer.update(MONDAY.plus(DAY * day))?;
         }
+        // A damaged state in the backup does not hide the others.
+        let broken = site.path("backup").join(day_of(MONDAY)).join("state-0");
+        std::fs::write(broken, "?")?;
         let backup = site.backup(MONDAY.plus(DAY * 3))?;
+        assert_eq!(backup.skipped().len(), 1);
         assert_eq!(backup.restore_into(&data, open_at(&data, 1, MONDAY)?)?, 3);
         let mended = open(&data, 1)?;
         for (number, case) in (1..).zip(cases) {

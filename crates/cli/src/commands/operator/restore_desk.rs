@@ -57,13 +57,20 @@ pub(super) fn run(options: &RestoreDeskOptions, output: Output) -> Result<(), Fa
     }
     output.fields(&fields);
     let incomplete = backup.incomplete_arrivals();
-    if incomplete.is_empty() {
+    let mut faults = backup.skipped().to_vec();
+    let remedy = if incomplete.is_empty() {
+        "the readable copies were used: have the clerks check that no case is missing"
+    } else {
+        let numbers = listed(incomplete.iter().map(Digest::short), "");
+        faults.push(format!("it lacks originals of the cases {numbers}"));
+        "unless the desk still has them, ask those authorities for their files again"
+    };
+    if faults.is_empty() {
         return Ok(());
     }
-    let numbers = listed(incomplete.iter().map(Digest::short), "");
     Err(Failure::refused(
         "the backup is incomplete",
-        format!("it lacks originals of the cases {numbers}"),
-        "unless the desk still has them, ask those authorities for their files again",
+        faults.join("; "),
+        remedy,
     ))
 }
