@@ -24,7 +24,7 @@ use bailiwick_types::{Jurisdiction, Name, RejectionCode, ShardId, SubjectPseudon
 use zeroize::Zeroizing;
 
 use super::Edge;
-use super::key_choice::{Event, KeyChoice, leaderless};
+use super::key_choice::{Event, leaderless};
 use super::metrics::AccountChange;
 use super::notices::Notice;
 use super::timed_event::TimedEvent;
@@ -130,11 +130,7 @@ impl Edge {
                 Ok(ending) => {
                     self.metrics.account_change(AccountChange::Ending);
                     (result.custody, result.basis) = (Some(ending.custody), Some(ending.basis));
-                    let choose = |key: KeyChoice| match ending.record {
-                        Some(_) => key.for_named_record(),
-                        None => key.stored,
-                    };
-                    let key = keys.next().map_or(Ok(1), |key| key.map(choose));
+                    let key = keys.next().map_or(Ok(1), |key| key.map(|key| key.stored));
                     result.error = key.as_ref().err().cloned();
                     // Until the edge knows the number of partitions, it cannot tell which one has
                     // the subject. The result then stays `Unknown`.

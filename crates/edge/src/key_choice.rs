@@ -46,8 +46,6 @@ pub(super) struct KeyChoice {
     pub(super) newest: u16,
     /// The key under which the event is stored.
     pub(super) stored: u16,
-    /// Whether that key was chosen because the account has numbers under it.
-    has_numbers: bool,
 }
 
 impl KeyChoice {
@@ -55,14 +53,7 @@ impl KeyChoice {
         Self {
             newest,
             stored: newest,
-            has_numbers: false,
         }
-    }
-
-    /// Returns the key for an ending that names a record. If it has overtaken all of the account's
-    /// numbers, it waits under the first key, which the record then follows whatever its date.
-    pub(super) fn for_named_record(self) -> u16 {
-        if self.has_numbers { self.stored } else { 1 }
     }
 }
 
@@ -249,7 +240,7 @@ impl Edge {
         // The candidates ascend, so the newest pseudonym with numbers wins.
         for ((index, number), is_in_use) in candidates.into_iter().zip(in_use) {
             if is_in_use {
-                (numbers[index].stored, numbers[index].has_numbers) = (number, true);
+                numbers[index].stored = number;
             }
         }
         Ok(numbers)

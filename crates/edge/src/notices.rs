@@ -5,7 +5,7 @@
 //! ```text
 //! a number is stored -> ask whether the account may have one in another place (nearly always: no)
 //!   -> tell that place of the confirmation, which ends its earlier number
-//!   -> if that place has the same number or later events, pass each place's later events to the other
+//!   -> if that place has a later event, end the new number at that time
 //! ```
 //! A backend's ending travels in the same way.
 //!
@@ -20,7 +20,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::edge::{FieldErrorCode, RecordResult, RecordStatus};
-use bailiwick_api::numbers::{Ending, EndingKind, EndingOutcome, NumberTag, Successor};
+use bailiwick_api::numbers::{Ending, EndingKind, NumberTag, Successor};
 use bailiwick_client::normalise::NormalisedRecord;
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::record::Plaintext;
@@ -37,8 +37,6 @@ use super::timed_event::{BackendEvent, TimedEvent};
 
 /// How long a backend's call waits for the other places.
 const PATIENCE: Duration = Duration::from_secs(3);
-/// The most questions about one number's later events. The last reply counts as the number's end.
-const MOST_QUESTIONS: usize = 8;
 
 /// A jurisdiction, with an account's pseudonym there.
 pub(super) type Place = (Jurisdiction, SubjectPseudonym);
@@ -56,20 +54,6 @@ pub(super) struct Confirmation {
     tag: NumberTag,
     /// The number's tag under the spelling of the account that `other` stands for.
     other_tag: NumberTag,
-}
-
-impl Confirmation {
-    /// Returns the confirmation as if the other place had stored it.
-    fn reversed(&self) -> Self {
-        Self {
-            backend: self.backend.clone(),
-            stored_in: self.other,
-            other: self.stored_in,
-            at: self.at,
-            tag: self.other_tag,
-            other_tag: self.tag,
-        }
-    }
 }
 
 /// A stored event that one other place must hear of.
@@ -276,72 +260,19 @@ impl Edge {
         known.extend(&refused);
         let forward: Vec<_> = known.iter().map(|notice| self.forward(notice)).collect();
         let receipts = self.report_all(&forward).await?;
-        let (mut back, mut open) = (Vec::new(), Vec::new());
+        let mut back = Vec::new();
         for (notice, receipt) in known.into_iter().zip(receipts) {
             // One jurisdiction's reply must never end another's number.
-            if let Notice::Confirmation(confirmation) = notice
+            if let (Notice::Confirmation(confirmation), Some(successor)) =
+                (notice, receipt.successor)
                 && confirmation.other.0 == confirmation.stored_in.0
             {
-                if receipt.outcome == EndingOutcome::Repeated {
-                    // The number may be in both places, and either may have its ending.
-                    open.extend([confirmation.clone(), confirmation.reversed()]);
-                } else if let Some(successor) = receipt.successor {
-                    back.push(self.back(confirmation, successor));
-                }
+                back.push(self.back(confirmation, successor));
             }
         }
         self.report_all(&back).await?;
-        self.pass_on_later_events(open).await?;
         let kept: Vec<_> = kept.iter().map(|notice| self.forward(notice)).collect();
         self.keep_all(&kept).await
-    }
-
-    /// Asks each confirmation's other place for the events that concern its number, minute by minute
-    /// until one ends it, and reports them to the place that has stored the number.
-    async fn pass_on_later_events(&self, mut open: Vec<Confirmation>) -> anyhow::Result<()> {
-        for round in 1..=MOST_QUESTIONS {
-            let questions: Vec<_> = open.iter().map(|asked| self.question(asked)).collect();
-            let receipts = self.report_all(&questions).await?;
-            let (mut reports, mut unconfirmed) = (Vec::new(), Vec::new());
-            for (mut confirmation, receipt) in std::mem::take(&mut open).into_iter().zip(receipts) {
-                let Some(event) = receipt.successor else {
-                    continue;
-                };
-                if receipt.outcome == EndingOutcome::Ended || round == MOST_QUESTIONS {
-                    reports.push(self.back(&confirmation, event));
-                    continue;
-                }
-                if !event.is_ending {
-                    let repeat = Confirmation {
-                        at: earliest_time(event, confirmation.at),
-                        ..confirmation.reversed()
-                    };
-                    reports.push(self.forward(&Notice::Confirmation(repeat)));
-                }
-                if receipt.outcome == EndingOutcome::OverBudget {
-                    let mut ending = event;
-                    (ending.is_ending, ending.is_certain) = (true, true);
-                    unconfirmed.push(self.back(&confirmation, ending));
-                } else if event.is_ending {
-                    reports.push(self.back(&confirmation, event));
-                }
-                confirmation.at = Timestamp(event.minute.end().0 - 1);
-                open.push(confirmation);
-            }
-            self.report_all(&reports).await?;
-            self.keep_all(&unconfirmed).await?;
-        }
-        Ok(())
-    }
-
-    /// Returns the question for the next event in a confirmation's other place. It stores nothing, and
-    /// is understood only by a group that has answered a confirmation with `Repeated`.
-    fn question(&self, confirmation: &Confirmation) -> AddressedEnding {
-        let (jurisdiction, subject) = confirmation.other;
-        let at = self.record_key.event_time(&subject, confirmation.at);
-        let kind = EndingKind::ReplacedElsewhere(confirmation.other_tag);
-        let question = Ending::new(subject, at, kind).for_other_case();
-        (jurisdiction, confirmation.backend.clone(), question)
     }
 
     /// Returns the ending that a notice's destination gets.

@@ -31,13 +31,14 @@ pub fn join_periods(records: &mut [DisclosedRecord], account_of: impl Fn(&str) -
             .iter()
             .filter_map(|record| Some(record.in_force.as_ref()?.from.clone()))
             .min();
+        let has_end = doubt.is_some() || end.as_ref().is_some_and(|span| span.until.is_some());
         for record in holding {
             // A reported end is never set aside.
-            if record
+            let is_exact = record
                 .in_force
                 .as_ref()
-                .is_some_and(|span| span.until.is_none())
-            {
+                .is_some_and(|span| span.until.is_some());
+            if !is_exact && (has_end || record.doubt.is_none()) {
                 record.in_force.clone_from(&end);
                 record.doubt.clone_from(&doubt);
             }
@@ -48,21 +49,21 @@ pub fn join_periods(records: &mut [DisclosedRecord], account_of: impl Fn(&str) -
     }
 }
 
-/// Returns whether the account kept a number from one confirmation until the next.
+/// Returns whether the account kept a number from one confirmation until the next. The vaults stop a
+/// period with a lower bound in the minute in which another pseudonym repeats its number.
 fn continues(record: &DisclosedRecord, next: &DisclosedRecord) -> bool {
     match (&record.in_force, &next.in_force) {
-        (Some(span), Some(later)) if record.account != next.account => reaches(span, later),
+        (Some(span), Some(later)) if record.account != next.account => {
+            let has_reported_end = span.until.is_some() || record.doubt.is_some();
+            last_minute(span) == Some(&later.from)
+                && (!has_reported_end || last_minute(span) == last_minute(later))
+        }
         (span, later) => span == later,
     }
 }
 
-/// Returns whether a period lasts into a later one. Their minutes sort like their texts.
-fn reaches(span: &InForce, later: &InForce) -> bool {
-    match (&span.until, &span.at_least_until) {
-        (Some(end), _) => later.from < *end || span.until == later.until,
-        (None, Some(end)) => later.from <= *end,
-        (None, None) => true,
-    }
+fn last_minute(span: &InForce) -> Option<&String> {
+    span.until.as_ref().or(span.at_least_until.as_ref())
 }
 
 #[cfg(test)]
@@ -98,6 +99,14 @@ mod tests {
         }
     }
 
+    fn unconfirmed(pseudonym: &str, at: u32, end: Minute) -> DisclosedRecord {
+        let ending = DoubtfulEnding::new(SubjectPseudonym([1; 16]), end, Doubt::Unconfirmed);
+        DisclosedRecord {
+            doubt: Some(DoubtfulEnd::from(&ending)),
+            ..number(pseudonym, at, NotBefore(end))
+        }
+    }
+
     fn join(mut records: [DisclosedRecord; 2]) -> [DisclosedRecord; 2] {
         join_periods(&mut records, |pseudonym| pseudonym[..1].to_owned());
         records
@@ -107,19 +116,15 @@ mod tests {
     fn a_number_under_two_pseudonyms_has_one_period() {
         let (second, later) = (Minute(20), Minute(30));
         for (first_end, end) in [
-            (Open, Open),
             (NotBefore(second), Open),
             (NotBefore(second), NotBefore(second)),
             (NotBefore(second), At(later)),
             (At(second), At(second)),
-            (At(later), At(later)),
         ] {
-            let mut last = number("a2", 20, end);
-            if let NotBefore(minute) = end {
-                let ending =
-                    DoubtfulEnding::new(SubjectPseudonym([1; 16]), minute, Doubt::Unconfirmed);
-                last.doubt = Some(DoubtfulEnd::from(&ending));
-            }
+            let last = match end {
+                NotBefore(minute) => unconfirmed("a2", 20, minute),
+                _ => number("a2", 20, end),
+            };
             let expected = (Some(InForce::new(Minute(10), end)), last.doubt.clone());
             for record in join([last, number("a1", 10, first_end)]) {
                 assert_eq!(
@@ -133,10 +138,10 @@ mod tests {
 
     #[test]
     fn a_break_another_user_or_a_forgery_keeps_the_periods_apart() {
-        let open = || number("a1", 10, Open);
+        let repeated = || number("a1", 10, NotBefore(Minute(20)));
         let deleted = DisclosedRecord {
             account_deleted_at: Some(Minute(20).to_string()),
-            ..open()
+            ..repeated()
         };
         let forged = DisclosedRecord {
             storage: Some(Storage {
@@ -144,17 +149,20 @@ mod tests {
                 stored_until: String::new(),
                 suspect: true,
             }),
-            ..open()
+            ..repeated()
         };
         let other_number = DisclosedRecord {
             value: "+493023125115".to_owned(),
-            ..open()
+            ..repeated()
         };
         for first in [
             number("a1", 10, At(Minute(20))),
             number("a1", 10, NotBefore(Minute(19))),
             number("a2", 10, NotBefore(Minute(20))),
-            number("b1", 10, Open),
+            number("a1", 10, At(Minute(25))),
+            unconfirmed("a1", 10, Minute(20)),
+            unconfirmed("a1", 10, Minute(25)),
+            number("b1", 10, NotBefore(Minute(20))),
             deleted,
             forged,
             other_number,

@@ -279,7 +279,4 @@ features! {
     /// state carry rules, and the home group logs a notice of each declared theft. A number whose
     /// end was backdated is selected until its deletion is due.
     DoubtfulRecords = 18,
-    /// A number stays in force if it is confirmed again under another of the account's pseudonyms, and
-    /// an edge can ask for a pseudonym's later events one by one.
-    NumbersAcrossPseudonyms = 18,
 }

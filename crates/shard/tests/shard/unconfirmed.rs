@@ -8,7 +8,7 @@ use bailiwick_envelope::rank::{EventTime, Rank};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::theft::Sender;
 use bailiwick_shard::{CommandBody, ENDINGS_A_DAY, Outcome, Rejection, query};
-use bailiwick_types::{Minute, RecordId, Timestamp};
+use bailiwick_types::{Minute, Timestamp};
 
 use crate::deletions::purge;
 use crate::number_order::{delete, event_time, report, report_all, store, tag, time};
@@ -287,86 +287,30 @@ fn a_number_that_is_too_old_to_store_ends_a_different_one_before_it() {
 #[test]
 fn a_number_that_is_too_old_to_store_ends_one_that_arrives_later() {
     let start = numbers_in_use::ready();
-    // The account had number 1, then the refused number, and then number 1 again.
-    for (refused, has_record, from) in [(2, true, 250), (1, true, 400), (2, false, 400)] {
+    let refusal =
+        |number, days| ending(EndingKind::ConfirmedElsewhere(tag(number)), days).for_other_case();
+    // The account had number 1, then the refused number, and then number 1 again. Nothing is kept
+    // about a subject without a record, or beyond a subject's limit.
+    for (refused, has_record, others, from) in [
+        (2, true, 0, 250),
+        (1, true, 0, 400),
+        (2, false, 0, 400),
+        (2, true, 31, 250),
+        (2, true, 32, 400),
+    ] {
         let mut world = start.clone();
         if has_record {
             store(&mut world, Some(1), time(250, 0));
         }
-        let refusal = ending(EndingKind::ConfirmedElsewhere(tag(refused)), 300);
-        keep(&mut world, vec![refusal.for_other_case()]);
+        let earlier = (0..others).map(|index| refusal(3, 500 + index));
+        keep(&mut world, earlier.chain([refusal(refused, 300)]).collect());
         store(&mut world, Some(1), time(400, 0));
         assert_eq!(
             spans(&world, 2, 1),
             [(ago(from), NumberEnd::Open)],
-            "{refused} {has_record}"
+            "{refused} {has_record} {others}"
         );
     }
-}
-
-#[test]
-fn a_number_that_is_repeated_under_another_pseudonym_lasts_until_its_end() {
-    let repeat = ending(EndingKind::ConfirmedElsewhere(tag(1)), 20).for_other_case();
-    let copy = |kind| Some(ending(kind, 10).for_other_case());
-    let start = ready();
-    for (last, end) in [
-        (None, NumberEnd::Open),
-        (copy(EndingKind::AnyNumber), NumberEnd::At(ago(10))),
-        (
-            copy(EndingKind::ConfirmedElsewhere(tag(3))),
-            NumberEnd::At(ago(10)),
-        ),
-        (
-            copy(EndingKind::Record(RecordId([7; 16]))),
-            NumberEnd::NotBefore(ago(10)),
-        ),
-    ] {
-        let mut world = start.clone();
-        // The repeat has ended an earlier number, which was the last one when it arrived.
-        store(&mut world, Some(2), time(40, 0));
-        assert_eq!(
-            report_all(&mut world, vec![repeat])[0].outcome,
-            EndingOutcome::Ended
-        );
-        store(&mut world, Some(1), time(30, 0));
-        assert_eq!(
-            report_all(&mut world, vec![repeat])[0].outcome,
-            EndingOutcome::Repeated
-        );
-        report_all(&mut world, Vec::from_iter(last));
-        assert_eq!(spans(&world, 15, 14), [(ago(30), end)], "{last:?}");
-    }
-}
-
-#[test]
-fn an_edge_learns_a_numbers_later_events_minute_by_minute() {
-    let mut world = ready();
-    report(
-        &mut world,
-        EndingKind::Record(RecordId([7; 16])),
-        time(35, 0),
-    );
-    store(&mut world, Some(1), time(30, 0));
-    store(&mut world, Some(1), time(25, 0));
-    end_over_budget(&mut world, 20);
-    store(&mut world, Some(2), time(10, 0));
-    for (days, outcome, next) in [
-        (40, EndingOutcome::Repeated, Some((35, true, false))),
-        (35, EndingOutcome::Repeated, Some((30, false, false))),
-        (30, EndingOutcome::OverBudget, Some((20, true, false))),
-        (20, EndingOutcome::Ended, Some((10, false, true))),
-        (10, EndingOutcome::Ended, None),
-    ] {
-        let at = event_time(time(days, 59_999));
-        let question = Ending::new(subject(1), at, EndingKind::ReplacedElsewhere(tag(1)));
-        let receipt = report_all(&mut world, vec![question.for_other_case()])[0];
-        let event = receipt
-            .successor
-            .map(|event| (event.minute, event.is_ending, event.is_certain));
-        let expected = next.map(|(days, is_ending, is_certain)| (ago(days), is_ending, is_certain));
-        assert_eq!((receipt.outcome, event), (outcome, expected), "{days}");
-    }
-    assert_eq!(spans(&world, 2, 1), [(ago(10), NumberEnd::Open)]);
 }
 
 #[test]

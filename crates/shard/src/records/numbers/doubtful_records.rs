@@ -18,7 +18,7 @@ use bailiwick_types::{Minute, SubjectPseudonym, Timestamp};
 use super::NumberPeriod;
 use super::checks::Place;
 use super::history::{Confirmation, History};
-use super::reports::{self, Cause, Report};
+use super::reports::{self, Report};
 use crate::administration::thefts;
 use crate::compat::{Feature, has_feature};
 use crate::state::rows::{ManifestRow, read_required};
@@ -129,16 +129,7 @@ impl<'a> SortedRecords<'a> {
             }
         }
         for report in &self.reports {
-            // A repeat under another pseudonym decides whether some reports concern the record.
-            let with_repeats: Vec<Report> = self
-                .reports
-                .iter()
-                .filter(|other| matches!(other.cause, Cause::Repeated(_)))
-                .filter(|repeat| repeat.at.minute <= report.at.minute)
-                .chain([report])
-                .cloned()
-                .collect();
-            let end = end_by(vec![own], &with_repeats)?;
+            let end = end_by(vec![own], std::slice::from_ref(report))?;
             events.push((report.stored_at, end));
         }
         events.sort();

@@ -47,8 +47,6 @@ pub(super) struct Confirmation {
     doubted_at: Option<Minute>,
     /// The reason that the ending of `doubted_at` is not relied on, if it is of that kind.
     doubt: Option<Doubt>,
-    /// Whether the account confirmed this number again under another pseudonym.
-    is_continued: bool,
 }
 
 impl Confirmation {
@@ -219,7 +217,6 @@ impl History {
                     gone_from: None,
                     doubted_at: None,
                     doubt: None,
-                    is_continued: false,
                     minute,
                     period: period.number,
                     position: Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?,
@@ -270,17 +267,8 @@ impl History {
             Cause::Record(_, Some(tag)) if tag != NumberTag::NONE => (None, Some(tag)),
             Cause::Record(id, _) => match self.find_record(store, id, minute)? {
                 Some(record) => (Some(record.place()), Some(record.row().tag)),
-                // The id is probably that of the number's record under the other pseudonym.
-                None if report.is_copy && self.is_continued(report.at) => {
-                    let bound = Report {
-                        cause: Cause::Elsewhere(NumberTag::NONE),
-                        ..report.clone()
-                    };
-                    return self.apply_with(store, &bound, doubt);
-                }
                 None => return Ok(false),
             },
-            Cause::Repeated(tag) => return Ok(doubt.is_none() && self.note_repeat(report.at, tag)),
             Cause::AnyNumber | Cause::Elsewhere(_) | Cause::Deletion | Cause::Refused(_) => {
                 (None, None)
             }
@@ -291,10 +279,6 @@ impl History {
                 tag.is_same_number(record.row().tag)
             }
             (_, Cause::Refused(tag)) => tag.is_same_number(record.row().tag).map(|same| !same),
-            // The confirmation that replaced an earlier number may be the one that repeats this one.
-            (_, Cause::Elsewhere(tag)) if record.is_continued => {
-                Some(tag.is_same_number(record.row().tag) != Some(false))
-            }
             _ => Some(true),
         };
         let is_deletion = report.cause == Cause::Deletion;
@@ -316,21 +300,6 @@ impl History {
             };
         }
         Ok(has_changed)
-    }
-
-    /// Marks the record before `at` as continued if it has this tag. Returns whether that is new.
-    fn note_repeat(&mut self, at: EventTime, tag: NumberTag) -> bool {
-        self.0
-            .iter_mut()
-            .rfind(|record| at.is_after(record.time()))
-            .filter(|record| record.row().tag.is_same_number(tag) == Some(true))
-            .is_some_and(|record| !std::mem::replace(&mut record.is_continued, true))
-    }
-
-    /// Returns whether the number before `at` was confirmed again under another pseudonym.
-    fn is_continued(&self, at: EventTime) -> bool {
-        self.last_where(at.minute, |record| at.is_after(record.time()))
-            .is_some_and(|record| record.is_continued)
     }
 
     /// Returns the records of `minute` and later.
@@ -690,7 +659,6 @@ mod tests {
             gone_from: None,
             doubted_at: None,
             doubt: None,
-            is_continued: false,
         }
     }
 

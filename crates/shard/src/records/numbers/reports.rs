@@ -25,7 +25,6 @@ use serde::{Deserialize, Serialize};
 use super::history::History;
 use super::{NumberPeriod, checks, endings, number_periods, successors, unconfirmed};
 use crate::administration::thefts;
-use crate::compat::Feature;
 use crate::daily_budget::spend_budget;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -39,6 +38,9 @@ use crate::state::tables::{ENDINGS, NUMBER_REPORTS};
 /// The most endings that are kept for one subject and instant. Only the first is charged, so without
 /// a limit a backend could fill the store for free. An account has only one number to end.
 const ENDINGS_PER_INSTANT: usize = 8;
+/// The most refused numbers that are kept for one subject although they end no stored number. They are
+/// not charged, so without a limit a backend could fill the store for free.
+const REFUSALS_PER_SUBJECT: usize = 32;
 /// A minute that is later than that of every record.
 pub(super) const LAST_MINUTE: Minute = Minute(u32::MAX);
 
@@ -52,7 +54,7 @@ pub(super) struct Report {
     /// The log time at which the ending arrived.
     pub(super) stored_at: Timestamp,
     /// Whether the backend's ending was sent for the other letter case of a UUID.
-    pub(super) is_copy: bool,
+    is_copy: bool,
 }
 
 /// The reason that a number ended.
@@ -72,8 +74,6 @@ pub(super) enum Cause {
     Deletion,
     /// The account confirmed the number with this tag, which was too old to store. That ends any other.
     Refused(NumberTag),
-    /// The account confirmed the number with this tag again under another pseudonym. That ends nothing.
-    Repeated(NumberTag),
 }
 
 impl Cause {
@@ -85,8 +85,6 @@ impl Cause {
             Self::Elsewhere(tag) => [&[4][..], &tag.0].concat(),
             Self::Deletion => vec![5],
             Self::Refused(tag) => [&[6][..], &tag.0].concat(),
-            // This sorts first, because it changes how the other endings of its minute apply.
-            Self::Repeated(tag) => [&[0][..], &tag.0].concat(),
         }
     }
 }
@@ -105,16 +103,11 @@ impl Report {
 
     /// Returns whether a backend has sent this ending for this very subject.
     pub(super) fn is_backends_ending(&self) -> bool {
-        let is_ending = matches!(
+        let is_derived = matches!(
             self.cause,
-            Cause::AnyNumber | Cause::Number(_) | Cause::Record(..)
+            Cause::Elsewhere(_) | Cause::Deletion | Cause::Refused(_)
         );
-        is_ending && !self.is_copy
-    }
-
-    /// Makes this an ending that leaves the number in force, and only bounds its stated end.
-    fn reduce_to_doubt(&mut self) {
-        (self.cause, self.is_copy) = (Cause::Number(NumberTag::NONE), true);
+        !is_derived && !self.is_copy
     }
 
     /// Returns whether a stolen service has sent this ending.
@@ -186,9 +179,6 @@ pub(super) fn read_table(
 }
 
 /// Records endings, and returns one receipt for each.
-///
-/// A confirmation under another pseudonym is answered with `Repeated` if this one has the same number or
-/// later events. The edge then asks for those with copies of `ReplacedElsewhere`, which store nothing.
 pub(crate) fn record(
     machine: &mut Machine<'_>,
     shard: ShardId,
@@ -198,12 +188,9 @@ pub(crate) fn record(
     endings::check(machine, shard, endings.iter().map(|ending| &ending.subject))?;
     thefts::check_backend(machine, backend)?;
     let periods = number_periods(machine.reader())?;
-    let lists_events = machine.has(Feature::NumbersAcrossPseudonyms)?;
     let mut receipts = Vec::with_capacity(endings.len());
     for ending in endings {
         let mut successor = None;
-        // Whether the edge should ask for the later events one by one.
-        let mut has_events = false;
         let is_erased = tombstones::covers(
             tombstones::read(machine.reader(), &ending.subject)?,
             ending.at,
@@ -211,14 +198,6 @@ pub(crate) fn record(
         let cause = match ending.kind {
             EndingKind::Number(tag) => Cause::Number(tag),
             EndingKind::Record(id) => Cause::Record(id, None),
-            EndingKind::ReplacedElsewhere(tag) if lists_events && ending.is_other_case => {
-                receipts.push(if is_erased {
-                    EndingReceipt::new(EndingOutcome::Ended, None)
-                } else {
-                    successors::next_event(machine, &periods, ending, tag)?
-                });
-                continue;
-            }
             EndingKind::ReplacedElsewhere(tag) => Cause::Elsewhere(tag),
             EndingKind::ConfirmedElsewhere(tag) => {
                 let history =
@@ -231,15 +210,7 @@ pub(crate) fn record(
                     receipts.push(EndingReceipt::new(EndingOutcome::Ended, None));
                     continue;
                 }
-                let may_continue = lists_events && ending.is_other_case && !is_refused;
-                let is_repeat =
-                    may_continue && successors::repeats(machine, &history, ending.at, tag)?;
-                has_events = is_repeat || (may_continue && successor.is_some());
-                if is_repeat {
-                    Cause::Repeated(tag)
-                } else {
-                    replacement(&history, ending.at, tag)
-                }
+                replacement(&history, ending.at, tag)
             }
             _ => Cause::AnyNumber,
         };
@@ -255,11 +226,7 @@ pub(crate) fn record(
         } else {
             // A number that arrives later is compared with the other pseudonyms in its turn.
             store_if_effective(machine, &periods, &ending.subject, report)?;
-            if has_events {
-                EndingOutcome::Repeated
-            } else {
-                EndingOutcome::Ended
-            }
+            EndingOutcome::Ended
         };
         receipts.push(EndingReceipt::new(outcome, successor));
     }
@@ -416,8 +383,8 @@ fn replacement(history: &History, at: EventTime, tag: NumberTag) -> Cause {
     Cause::Elsewhere(replaced.unwrap_or(NumberTag::NONE))
 }
 
-/// Ends a number at the time of another one that was refused because it arrived after the account's
-/// erasure.
+/// Ends a number at the time of another one that was refused, because it is too old or arrived after
+/// the account's erasure.
 ///
 /// # Security
 /// An end starts the time for which the law keeps the number, so false numbers could have it deleted
@@ -434,46 +401,41 @@ fn record_late_number(
     }
     // If the tags cannot be compared, the late number may only repeat the stored one.
     let is_uncertain = report.is_copy && report.cause == Cause::Elsewhere(NumberTag::NONE);
-    if is_uncertain || !pay_for_refusal(machine)? {
-        report.reduce_to_doubt();
+    if is_uncertain || !spend_budget(machine, ENDINGS, b"late", 1, ENDINGS_A_DAY)? {
+        (report.cause, report.is_copy) = (Cause::Number(NumberTag::NONE), true);
     }
     store_if_effective(machine, periods, subject, report)
 }
 
-/// Stores the time and the tag of a number that was refused as too old. If the policy keeps numbers in
-/// use, the number before it can still arrive, so every subject with a phone record gets the row.
+/// Works like [`record_late_number`] for a number that is too old. If the policy keeps numbers in use,
+/// the number before it can still arrive, so a subject with any phone record gets the row.
 ///
 /// # Security
-/// A row that ends a stored number has the budget of [`record_late_number`]. Any other is free, because
-/// it can only end a record that arrives later, as a stored number could.
+/// A row that ends no stored number is free, because it can only end a record that arrives later, as a
+/// stored number could.
 fn record_old_number(
     machine: &mut Machine<'_>,
     periods: &[NumberPeriod],
     subject: &SubjectPseudonym,
-    mut report: Report,
+    report: Report,
 ) -> Result<(), StoreError> {
     let mut history = History::read(machine.reader(), periods, subject, LAST_MINUTE)?;
-    if !history.apply(machine.reader(), &report)? {
-        let terms = retention_terms(machine.reader(), machine.stamp)?;
-        let accepts_earlier = terms.is_ok_and(|terms| terms.keeps_numbers_in_use);
-        if !accepts_earlier || history.since(Minute(0)).is_empty() {
-            return Ok(());
-        }
-    } else if !pay_for_refusal(machine)? {
-        report.reduce_to_doubt();
+    if history.apply(machine.reader(), &report)? {
+        return record_late_number(machine, periods, subject, report);
     }
+    let terms = retention_terms(machine.reader(), machine.stamp)?;
+    let accepts_earlier = terms.is_ok_and(|terms| terms.keeps_numbers_in_use);
+    if !accepts_earlier || history.since(Minute(0)).is_empty() {
+        return Ok(());
+    }
+    let mut known = read(machine.reader(), subject, LAST_MINUTE)?;
+    known.retain(|other| matches!(other.cause, Cause::Refused(_)));
     // A repeated report keeps its sender and its time of arrival.
-    let known = read(machine.reader(), subject, report.at.minute)?;
-    let is_known = |other: &Report| (other.at, other.cause) == (report.at, report.cause);
-    if known.iter().any(is_known) {
+    let is_repeat = |other: &Report| (other.at, other.cause) == (report.at, report.cause);
+    if known.len() >= REFUSALS_PER_SUBJECT || known.iter().any(is_repeat) {
         return Ok(());
     }
     store(machine, &history, subject, report)
-}
-
-/// Returns false if refused numbers have already ended as many others as they may today.
-fn pay_for_refusal(machine: &mut Machine<'_>) -> Result<bool, StoreError> {
-    spend_budget(machine, ENDINGS, b"late", 1, ENDINGS_A_DAY)
 }
 
 /// Stores an ending only if it changes the subject's history, so that a group keeps nothing about
