@@ -66,6 +66,8 @@ pub(super) struct CaseRow {
     /// The case number and the jurisdiction.
     pub(super) number: String,
     arrival: Option<Digest>,
+    /// Whether the request whose state the row has was refused or stopped.
+    has_ended: bool,
     pub(super) received: String,
     pub(super) clerk: String,
     pub(super) standing: RequestStatus,
@@ -99,6 +101,7 @@ impl CaseRow {
             reference: detail.reference.clone(),
             number: format!("{number} · {}", detail.jurisdiction),
             arrival,
+            has_ended: detail.state.is_end(),
             received: moments::day(visit.language, detail.received_at.0),
             clerk: detail.entered_by.to_string(),
             standing,
@@ -107,7 +110,7 @@ impl CaseRow {
 }
 
 /// Adds a request to a list with one row for each case. The row of a case with several requests has the
-/// state of the first one that is not finished.
+/// state of the first one that is not finished. A refused part does not stand for a case that goes on.
 fn add_row(
     visit: &Visit,
     rows: &mut Vec<CaseRow>,
@@ -123,7 +126,10 @@ fn add_row(
     if !row.number.contains(detail.jurisdiction.as_str()) {
         row.number = format!("{}, {}", row.number, detail.jurisdiction);
     }
-    if row.standing.steps.is_empty() && !standing.steps.is_empty() {
+    let has_ended = detail.state.is_end();
+    let gives_way = row.standing.steps.is_empty() || (row.has_ended && !has_ended);
+    if gives_way && !standing.steps.is_empty() {
+        row.has_ended = has_ended;
         row.standing = standing;
     }
 }
