@@ -14,6 +14,7 @@ const SAME: &[&str] = &[
     "April",
     "August",
     "Date",
+    "Message",
     "November",
     "September",
     "Signature",
