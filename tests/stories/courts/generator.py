@@ -129,7 +129,8 @@ class Generator:
             (1, (STRANGER, True, False)),
         ])
         mail = self.mail(kind, sender, is_verified, is_genuine=is_genuine, about=case, link=self.pick_evenly(Link))
-        # A correction that keeps the account must be approved anew too.
-        if self.random.random() < 0.3:
+        # A correction that keeps the account must be approved anew too. After a release, rule R20 refuses
+        # it instead (docs/clerks/corrections.md), which the model does not cover.
+        if self.random.random() < 0.3 and case.stage in (Stage.WAITING, Stage.ENTERED):
             mail.account = case.version.account
         return mail
