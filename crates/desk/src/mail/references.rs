@@ -19,7 +19,7 @@ const MIN_REFERENCE_CHARS: usize = 4;
 
 /// The field in which an order has its authority's reference.
 #[derive(Deserialize)]
-struct Referenced {
+struct OrderReference {
     reference: String,
 }
 
@@ -46,7 +46,7 @@ impl Case {
             && self.is_of(authorities)
             && self
                 .current_entries()
-                .filter_map(|entry| serde_json::from_str::<Referenced>(&entry.order).ok())
+                .filter_map(|entry| serde_json::from_str::<OrderReference>(&entry.order).ok())
                 .any(|order| has_reference(mail_words, &order.reference))
     }
 }
