@@ -149,7 +149,7 @@ fn a_desk_with_damage_takes_no_case_out_of_its_backup() -> anyhow::Result<()> {
             lose(&data, case)?;
             cases.push(case);
         }
-        // Nobody deals with the damage until those copies would have expired.
+        // The desk runs with the damage for longer than it keeps a sound backup.
         let mut writer = site.writer("old", &open(&data, 1)?);
         for day in 1..=3 {
             writer.update(MONDAY.plus(DAY * day))?;
