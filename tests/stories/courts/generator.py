@@ -78,7 +78,9 @@ class Generator:
         """Returns what a careful clerk does with an e-mail that is shown in a case."""
         if not mail.is_genuine:
             return "move_out"
-        if mail.kind is Kind.CORRECTION and mail.case.stage is not Stage.WITHDRAWN:
+        # A correction that asks for a number which the court already has needs no second answer.
+        is_answered = (mail.case, mail.account) in self.model.answers
+        if mail.kind is Kind.CORRECTION and mail.case.stage is not Stage.WITHDRAWN and not is_answered:
             return "correct"
         return "withdraw" if mail.kind is Kind.WITHDRAWAL and mail.case.is_open else "read"
 
@@ -129,8 +131,7 @@ class Generator:
             (1, (STRANGER, True, False)),
         ])
         mail = self.mail(kind, sender, is_verified, is_genuine=is_genuine, about=case, link=self.pick_evenly(Link))
-        # A correction that keeps the account must be approved anew too. After a release, rule R20 refuses
-        # it instead (docs/clerks/corrections.md), which the model does not cover.
-        if self.random.random() < 0.3 and case.stage in (Stage.WAITING, Stage.ENTERED):
+        # A correction that keeps the account must be approved anew too.
+        if self.random.random() < 0.3:
             mail.account = case.version.account
         return mail

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
+use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::case::EarlierFact;
 use bailiwick_policy::is_same_reference;
 use bailiwick_types::limits::CASES_KEPT;
@@ -319,12 +320,15 @@ impl EarlierRequests {
             if same_case || same_subject || earlier.documents == request.documents {
                 let recalled = history.is_some_and(|history| history.recall().is_some());
                 let is_over = refused || recalled || earlier.not_after <= follower.log_time();
+                // A correction can recall a request between its release and its answer. The
+                // request stays in this list, so reviewers must still judge the repetition.
+                let may_ask_again = !released || (recalled && !is_overruled(follower, id));
                 related.push(EarlierFact {
                     authority: earlier.authority.clone(),
                     reference: earlier.reference.clone(),
                     scope: earlier.scope.clone(),
                     documents: earlier.documents,
-                    answered: released || !is_over,
+                    answered: !(is_over && may_ask_again),
                 });
             }
         }
@@ -353,6 +357,16 @@ fn count_subjects(request: &DisclosureRequest) -> u32 {
 fn has_order(follower: &LogFollower, request: RequestId) -> bool {
     let case = follower.order_history().case(request);
     case.is_some_and(|case| case.order().is_some())
+}
+
+/// Returns whether a court has annulled a request's order, or the enforcing authority has objected.
+fn is_overruled(follower: &LogFollower, request: RequestId) -> bool {
+    let case = follower.order_history().case(request);
+    case.is_some_and(|case| {
+        case.statements().iter().any(|(statement, _)| {
+            matches!(statement.what, Stated::Annulled | Stated::EnforcingObjected)
+        })
+    })
 }
 
 /// Returns whether `request` replaces an earlier request, either as its later generation or by

@@ -635,6 +635,50 @@ fn later_generation_of_a_refused_request_is_a_second_attempt() {
     }
 }
 
+/// A correction recalls a request whose records were released but not sent. The corrected order may
+/// ask for the same records, and reviewers are told of the first request. An order that was annulled
+/// or objected to stays a duplicate.
+#[test]
+fn an_order_may_be_repeated_after_a_recall_unless_it_was_overruled() {
+    let duplicate = refusing_disposition(20, RefusalCode::Duplicate);
+    for (stated, is_recalled, expected) in [
+        (None, false, duplicate),
+        (None, true, AssessedDisposition::Review),
+        (Some(Stated::Annulled), true, duplicate),
+        (Some(Stated::EnforcingObjected), true, duplicate),
+    ] {
+        let mut story = Story::new();
+        let filing = story.filing(1);
+        let first = story.submit_filing(filing);
+        let seat = seat(Role::Workflow, 2);
+        story.world.log_leaf(LeafContent::Release(ReleaseIntent {
+            request: first.request.id(),
+            selection: first.selection.id(),
+            role: seat.role,
+            slot: seat.slot,
+            count: first.selection.count,
+            recipient: first.request.recipient.key.recipient_hash(),
+            signature: Signature([0; 64]),
+        }));
+        if let Some(stated) = stated.clone() {
+            story.log_statement(&first, "otto", stated);
+        }
+        if is_recalled {
+            story.world.log_leaf(LeafContent::Recall {
+                request: first.request.id(),
+                reason: "corrected".to_owned(),
+                by: name("clerk"),
+            });
+        }
+        let filing = story.filing(2);
+        let again = story.submit_filing(filing);
+        assert_eq!(story.assess(&again), expected, "{stated:?} {is_recalled}");
+        let (_, known_case) = story.world.assemble_case(&again, seat).unwrap();
+        let earlier = known_case.facts().unwrap().earlier.as_ref();
+        assert_eq!(earlier.map(Vec::len), Some(1));
+    }
+}
+
 /// A clerk may enter an order before its officer has signed it, and may type its reference
 /// differently. That request cannot be released, so the signed order is not a duplicate, unless an
 /// approver released it anyway.

@@ -475,8 +475,8 @@ reasons-de-facto-impossibility = Wir können die Anordnung aus einem Grund nicht
 reasons-de-facto-impossibility-remedy = {""}
 reasons-enforcing-authority = Die Vollstreckungsbehörde hat einen Ablehnungsgrund geltend gemacht.
 reasons-enforcing-authority-remedy = Bitte wenden Sie sich an diese Behörde.
-reasons-duplicate = Eine Anordnung zu diesen Daten in derselben Sache haben wir bereits beantwortet.
-reasons-duplicate-remedy = Haben Sie die Antwort nicht erhalten, teilen Sie uns das bitte mit.
+reasons-duplicate = Eine Anordnung zu diesen Daten in derselben Sache haben wir bereits erhalten.
+reasons-duplicate-remedy = Liegt Ihnen darauf keine Antwort vor oder soll die neue Anordnung die frühere ersetzen, teilen Sie uns das bitte mit.
 
 ## record: The details of one record.
 

@@ -613,7 +613,7 @@ codes-refusal-data-not-held = keine solchen Daten vorhanden
 codes-refusal-expired = Anordnung abgelaufen
 codes-refusal-de-facto-impossibility = nicht ausführbar
 codes-refusal-enforcing-authority = Einwand der Vollstreckungsbehörde
-codes-refusal-duplicate = bereits beantwortet
+codes-refusal-duplicate = wiederholt eine frühere Anordnung
 
 ## codes, issuer: The role in which an order was issued.
 
@@ -1417,7 +1417,7 @@ reasons-other-reference = Die Anordnung nennt ein anderes Aktenzeichen.
 reasons-offence-missing = Die Straftat ist nicht angegeben.
 reasons-conduct-not-described = Die Tat ist nicht beschrieben.
 reasons-earlier-not-looked-up = Niemand hat nach früheren Ersuchen gesucht.
-reasons-answered-before = Dieselbe Behörde hat im selben Verfahren auf dieselbe Frage schon eine Antwort erhalten.
+reasons-answered-before = Dieselbe Behörde hat im selben Verfahren schon dasselbe Ersuchen gestellt. Es ist noch offen, oder seine Daten wurden freigegeben.
 reasons-asked-elsewhere = Dieselbe Anordnung oder dieselbe Person war Gegenstand eines anderen Ersuchens.
 reasons-no-emergency-for-category = Für solche Daten sehen die Regeln kein Notfallverfahren vor.
 reasons-threat-missing = Die Anordnung nennt keine Gefahr.

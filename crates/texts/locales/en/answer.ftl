@@ -650,8 +650,8 @@ reasons-de-facto-impossibility = We cannot carry out the order, for reasons beyo
 reasons-de-facto-impossibility-remedy = {""}
 reasons-enforcing-authority = The enforcing authority has raised a ground for refusal.
 reasons-enforcing-authority-remedy = Please contact that authority.
-reasons-duplicate = We have already answered an order in the same case for these data.
-reasons-duplicate-remedy = If you did not receive that answer, please tell us.
+reasons-duplicate = We have already received an order in the same case for these data.
+reasons-duplicate-remedy = If you have no answer to that order, or this one replaces it, please tell us.
 
 ## record: The details of one record.
 

@@ -757,7 +757,7 @@ codes-refusal-data-not-held = there are no such records
 codes-refusal-expired = the order has expired
 codes-refusal-de-facto-impossibility = it cannot be done
 codes-refusal-enforcing-authority = the enforcing authority objects
-codes-refusal-duplicate = it has already been answered
+codes-refusal-duplicate = it repeats an earlier order
 
 ## codes, issuer: The role in which an order was issued.
 
@@ -1716,7 +1716,7 @@ reasons-other-reference = The order has a different case reference from the requ
 reasons-offence-missing = No offence is named.
 reasons-conduct-not-described = The alleged conduct is not described.
 reasons-earlier-not-looked-up = Nobody has checked for earlier requests.
-reasons-answered-before = This authority has already had an answer to the same request in the same case.
+reasons-answered-before = This authority has made the same request in the same case before. That request is still open, or its records were released.
 reasons-asked-elsewhere = Another request concerned the same order or the same person.
 reasons-no-emergency-for-category = The policy has no emergency procedure for this category of data.
 reasons-threat-missing = The order does not say what the danger is.

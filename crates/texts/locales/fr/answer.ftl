@@ -479,8 +479,8 @@ reasons-de-facto-impossibility = Nous ne pouvons pas exécuter l'injonction, pou
 reasons-de-facto-impossibility-remedy = {""}
 reasons-enforcing-authority = L'autorité chargée de l'exécution a invoqué un motif de refus.
 reasons-enforcing-authority-remedy = Veuillez prendre contact avec cette autorité.
-reasons-duplicate = Nous avons déjà répondu, dans la même affaire, à une injonction portant sur ces données.
-reasons-duplicate-remedy = Si vous n'avez pas reçu cette réponse, veuillez nous en informer.
+reasons-duplicate = Nous avons déjà reçu, dans la même affaire, une injonction portant sur ces données.
+reasons-duplicate-remedy = Si vous n'avez pas reçu de réponse à cette injonction, ou si la présente la remplace, veuillez nous en informer.
 
 ## record: The details of one record.
 

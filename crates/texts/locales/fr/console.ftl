@@ -609,7 +609,7 @@ codes-refusal-data-not-held = données inexistantes
 codes-refusal-expired = injonction expirée
 codes-refusal-de-facto-impossibility = exécution impossible
 codes-refusal-enforcing-authority = opposition de l'autorité chargée de l'exécution
-codes-refusal-duplicate = déjà répondu
+codes-refusal-duplicate = répète une injonction antérieure
 
 ## codes, issuer: The role in which an order was issued.
 
@@ -1413,7 +1413,7 @@ reasons-other-reference = L'injonction porte une autre référence.
 reasons-offence-missing = L'infraction n'est pas indiquée.
 reasons-conduct-not-described = Les faits ne sont pas décrits.
 reasons-earlier-not-looked-up = Personne n'a recherché de demandes antérieures.
-reasons-answered-before = La même autorité a déjà reçu une réponse à la même demande, dans la même affaire.
+reasons-answered-before = La même autorité a déjà fait la même demande dans la même affaire. Cette demande est encore en cours, ou ses données ont été remises au destinataire.
 reasons-asked-elsewhere = La même injonction, ou la même personne, a fait l'objet d'une autre demande.
 reasons-no-emergency-for-category = Les règles ne prévoient pas de procédure d'urgence pour ces données.
 reasons-threat-missing = L'injonction n'indique aucun danger.
