@@ -70,6 +70,7 @@ const HEADERS: [(&str, &str); 6] = [
 pub(crate) async fn guard(State(site): State<Arc<Site>>, request: Request, next: Next) -> Response {
     let begun = Instant::now();
     let method = request.method().clone();
+    let posted_to = (method == Method::POST).then(|| request.uri().path().to_owned());
     let language = language(request.headers());
     let route = request.extensions().get::<MatchedPath>().cloned();
     let mut response = match site.objection(&request) {
@@ -77,7 +78,7 @@ pub(crate) async fn guard(State(site): State<Arc<Site>>, request: Request, next:
         Some(page_error) => page_error.into_response(),
     };
     if let Some(page_error) = response.extensions_mut().remove::<PageError>() {
-        response = pages::error_page(&site, language, &page_error);
+        response = pages::error_page(&site, language, &page_error, posted_to.as_deref());
     }
     let headers = response.headers_mut();
     for (name, value) in HEADERS {

@@ -372,9 +372,8 @@ pub(super) async fn order(desk: Call<Desk>, asked: OfRequest) -> Result<KeptOrde
         .inbox
         .of_request(asked.jurisdiction, asked.request)
         .ok_or_else(no_such_arrival)?;
-    let (unread, _) = desk.inbox.measure(|reply| reply.is_unread_reply(id));
     let mut kept = KeptOrder::new(entry.order, id);
-    kept.has_unread_mail = Some(unread > 0);
+    kept.has_unread_mail = Some(desk.inbox.has_unread_message(id));
     kept.restored_from = desk.inbox.unchecked_since(id).map(Into::into);
     Ok(kept)
 }

@@ -30,6 +30,12 @@ pub struct Conversation {
     pub is_withdrawing: bool,
     /// Whether any version of the order has a request.
     pub is_entered: bool,
+    /// The other cases that wait for a clerk's decision about the arrival.
+    #[serde(default)]
+    pub unread_in: Vec<Digest>,
+    /// Whether an unread message about the arrival is damaged, and so is not among `messages`.
+    #[serde(default)]
+    pub has_damaged_message: bool,
 }
 
 /// An e-mail or an upload.

@@ -134,6 +134,8 @@ struct ErrorPage {
     shell: Shell,
     explained: Explanation,
     again: Option<ResendOffer>,
+    /// The URL of the case whose form was refused.
+    case: Option<String>,
 }
 
 /// A form with which an unconfirmed signature can be sent again.
@@ -142,8 +144,22 @@ struct ResendOffer {
     ticket: String,
 }
 
-/// Renders the error page for `page_error`.
-pub(crate) fn error_page(site: &Site, language: Language, page_error: &PageError) -> Response {
+/// Returns the path of the case that has the form which is posted to `path`.
+fn case_of_form(path: &str) -> Option<String> {
+    match path.split('/').collect::<Vec<_>>()[..] {
+        ["", "orders", id, _] => Some(format!("/orders/{id}/case")),
+        ["", "requests", jurisdiction, id, _] => Some(format!("/requests/{jurisdiction}/{id}")),
+        _ => None,
+    }
+}
+
+/// Renders the error page for `page_error`. `posted_to` is the request's path, if it was a form.
+pub(crate) fn error_page(
+    site: &Site,
+    language: Language,
+    page_error: &PageError,
+    posted_to: Option<&str>,
+) -> Response {
     let (title, explained) = page_errors::title_and_explanation(language, page_error, &site.origin);
     let again = match page_error.clone() {
         PageError::Unconfirmed { action, ticket } => Some(ResendOffer { action, ticket }),
@@ -153,6 +169,10 @@ pub(crate) fn error_page(site: &Site, language: Language, page_error: &PageError
         shell: Shell::outside(site, language, title),
         explained,
         again,
+        case: posted_to
+            .filter(|_| matches!(page_error, PageError::Refused { .. } | PageError::NotFound))
+            .and_then(case_of_form)
+            .map(|path| site.address(&path)),
     });
     *response.status_mut() = page_error.status();
     response

@@ -5,7 +5,7 @@ use bailiwick_answer::Language;
 use bailiwick_api::desk::RequestDetail;
 use bailiwick_api::queue::QueueEntry;
 use bailiwick_casework::tasks::{Actor, CaseTask, Duty, RequestStanding, request_tasks};
-use bailiwick_envelope::case::PendingStep;
+use bailiwick_envelope::case::{Awaited, PendingStep};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_service::clock;
 use bailiwick_types::{Name, RequestState, Slot, Timestamp};
@@ -294,8 +294,16 @@ fn shown_state(detail: &RequestFacts<'_>) -> RequestState {
         (_, RequestState::Closed) if detail.standing.unsent == Some(true) => {
             RequestState::Delivered
         }
+        // The vaults keep this state while the approvers check a new statement.
+        (_, RequestState::Incomplete) if detail.standing.steps.iter().any(is_check) => {
+            RequestState::Triage
+        }
         (_, state) => state,
     }
+}
+
+fn is_check(step: &PendingStep) -> bool {
+    matches!(step, PendingStep::Action(Awaited::Assessment(..)))
 }
 
 fn label(reader: &Reader<'_>, detail: &RequestFacts<'_>) -> codes::State {
@@ -330,6 +338,7 @@ fn label(reader: &Reader<'_>, detail: &RequestFacts<'_>) -> codes::State {
 #[cfg(test)]
 mod tests {
     use bailiwick_envelope::case::Correction;
+    use bailiwick_types::Role;
 
     use super::*;
     use crate::testing::{name, request};
@@ -448,6 +457,18 @@ mod tests {
         assert_eq!(step.in_charge, "A colleague of clerk-1");
         let due = step.due.as_ref().map(|due| due.text.as_str());
         assert_eq!(due, Some("3 Dec 2026, 09:00 UTC"));
+    }
+
+    #[test]
+    fn a_request_is_not_called_incomplete_while_a_new_statement_is_checked() {
+        let mut detail = RequestDetail {
+            state: RequestState::Incomplete,
+            ..request()
+        };
+        let slot = Slot::new(1).expect("a slot");
+        detail.set_steps(&[Awaited::Assessment(Role::Workflow, slot).into()]);
+        let standing = RequestStatus::new(&clerk(&name("mila"), detail.received_at.0), &detail);
+        assert_eq!(standing.state.name, "Being checked");
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! Reads the inbox when the desk starts, and finds out what is damaged or lost.
 
+use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
@@ -12,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::contents::Contents;
 use super::parts::PARTS;
-use super::{CASE, Inbox, UNWANTED, checked, compat};
+use super::{CASE, Inbox, UNREAD, UNWANTED, checked, compat};
 use crate::backup;
 use crate::case::{Case, RequestKey};
 use crate::part::Part;
@@ -42,6 +43,15 @@ fn is_unwanted(folder: &Path) -> bool {
 
 fn name_of(path: &Path) -> Option<&str> {
     path.file_name()?.to_str()
+}
+
+/// Returns the cases in which the message in `folder` is marked as unread.
+fn marked_cases(folder: &Path) -> Vec<Digest> {
+    files::entries(folder)
+        .unwrap_or_default()
+        .iter()
+        .filter_map(|path| name_of(path)?.strip_prefix(UNREAD)?.parse().ok())
+        .collect()
 }
 
 fn request_of(path: &Path) -> Option<RequestKey> {
@@ -84,6 +94,7 @@ impl Inbox {
             adding: Mutex::default(),
             unreadable: 0,
             has_hidden_cases: false,
+            with_damaged_message: BTreeSet::new(),
             began_at: header.as_ref().map_or(now, |header| header.began_at),
         };
         files::create_private_folder(&inbox.folder.join(PARTS))?;
@@ -139,6 +150,7 @@ impl Inbox {
                 Err(_) => {
                     self.unreadable += 1;
                     self.has_hidden_cases = true;
+                    self.with_damaged_message.extend(marked_cases(&folder));
                 }
             }
             count += 1;
@@ -148,6 +160,8 @@ impl Inbox {
 
     fn load_case(&mut self, id: Digest, mut case: Case) -> io::Result<()> {
         self.remove_file(id, UNWANTED)?;
+        // Earlier releases wrote no marks.
+        self.mark_unread(id, &case.unread_in())?;
         let originals = 0..case.files.len();
         let sizes: Vec<u64> = originals
             .filter_map(|number| self.folder.join(format!("{id}/{number}")).metadata().ok())

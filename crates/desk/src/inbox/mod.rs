@@ -5,6 +5,7 @@
 //! inbox/<case>/case         the case, as JSON
 //! inbox/<case>/<number>     each of its files
 //! inbox/<case>/<id>         the attachment of an e-mail that waits to be sent
+//! inbox/<case>/unread-<id>  a mark that stands while this message holds another case back
 //! inbox/<case>/unwanted     a mark that stands while the case is being added or deleted
 //! inbox/parts/DE-<request>  a part whose case has been deleted, or was entered elsewhere
 //! <name>.damaged-<hash>     a report of damage, which stays until an operator deletes it
@@ -23,6 +24,7 @@ pub(super) mod testing;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -45,6 +47,8 @@ use contents::Contents;
 const CASE: &str = "case";
 /// The mark without which the desk never deletes the files of an arrival that lacks its `case`.
 const UNWANTED: &str = "unwanted";
+/// The start of a mark's name, which a case's id follows. The mark outlasts damage to the message's `case`.
+const UNREAD: &str = "unread-";
 /// The room that an arrival takes in addition to its files, for the clerk's notes and the orders.
 const CASE_BYTES: u64 = 2 * ORDER_BYTES as u64;
 
@@ -65,6 +69,8 @@ pub(super) struct Inbox {
     pub(super) unreadable: usize,
     /// Whether some of those are missing from `contents`, and not only lack an original.
     has_hidden_cases: bool,
+    /// The cases in which one of the hidden arrivals was unread.
+    with_damaged_message: BTreeSet<Digest>,
     /// The time since which each request has had a line for the yearly sheet.
     pub(super) began_at: Timestamp,
 }
@@ -91,9 +97,35 @@ impl Inbox {
 
     /// Writes a case to disk, and then puts it into `contents`.
     fn store(&self, contents: &mut Contents, id: Digest, case: Case) -> io::Result<()> {
+        let unread_in = case.unread_in();
+        let before = contents.cases().get(&id).map(Case::unread_in);
+        self.mark_unread(id, &unread_in)?;
         self.write(id, CASE, &serde_json::to_vec(&case)?)?;
         contents.insert(id, case);
-        Ok(())
+        before
+            .iter()
+            .flatten()
+            .filter(|case| !unread_in.contains(case))
+            .try_for_each(|case| self.remove_file(id, &format!("{UNREAD}{case}")))
+    }
+
+    fn mark_unread(&self, message: Digest, cases: &[Digest]) -> io::Result<()> {
+        cases
+            .iter()
+            .map(|case| self.folder.join(format!("{message}/{UNREAD}{case}")))
+            .filter(|mark| !mark.exists())
+            .try_for_each(|mark| files::replace(&mark, &[]))
+    }
+
+    /// Returns whether a message that was unread in the case `id` can no longer be read.
+    pub(super) fn has_damaged_message(&self, id: Digest) -> bool {
+        self.with_damaged_message.contains(&id)
+    }
+
+    /// Returns whether a message about the case `id` is unread, including a damaged one.
+    pub(super) fn has_unread_message(&self, id: Digest) -> bool {
+        let (unread, _) = self.measure(|reply| reply.is_unread_reply(id));
+        unread > 0 || self.has_damaged_message(id)
     }
 
     /// Adds a case whose originals have been written.
@@ -306,8 +338,7 @@ impl Inbox {
     pub(super) fn forget_closed(&self, kept: Duration, now: Timestamp) -> io::Result<()> {
         for (id, arrival) in self.select(|arrival| arrival.has_expired(kept, now)) {
             let mut cases = arrival.cases().filter_map(|case| self.get(case));
-            let (unread, _) = self.measure(|reply| reply.is_unread_reply(id));
-            let is_awaited = unread > 0 && !arrival.mail.is_aside;
+            let is_awaited = self.has_unread_message(id) && !arrival.mail.is_aside;
             if !is_awaited && cases.all(|case| case.mail.is_aside && case.has_expired(kept, now)) {
                 self.remove(id)?;
             }

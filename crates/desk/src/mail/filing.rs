@@ -74,6 +74,13 @@ impl Case {
         !self.mail.is_bounce && self.is_unread_in(case)
     }
 
+    /// Returns the cases in which this message waits to be read.
+    pub(crate) fn unread_in(&self) -> Vec<Digest> {
+        self.cases()
+            .filter(|case| self.is_unread_reply(*case))
+            .collect()
+    }
+
     fn is_unread_in(&self, case: Digest) -> bool {
         let mut others = self.mail.other_cases.iter();
         (self.mail.reply_to == Some(case) && self.is_unsorted())

@@ -89,10 +89,12 @@ impl Mailroom {
         // Another sender gets the usual acknowledgement, and so cannot test whether a case exists.
         let is_follow_up = answered.is_some() || cases.iter().any(is_own);
         let mail_words = if is_verified { mail.words.as_str() } else { "" };
-        let named = self.find_by_reference(&authorities, mail_words, &cases);
         let id = twin
             .as_ref()
             .map_or_else(|| Digest(bailiwick_random::bytes()), |(id, _)| *id);
+        let named = self.find_by_reference(id, &authorities, mail_words, &cases);
+        // A correction must not get a second case number.
+        let numbered = named.is_empty().then_some(id);
         let received_at = mail.received_at.min(now);
         // Only a registered address is asked to confirm an e-mail, because any other may be a forger's victim.
         let is_acknowledged = (mail.is_authenticated || (mail.has_failed_lookup && is_registered))
@@ -134,7 +136,8 @@ impl Mailroom {
                 .map(|case| CaseLink::unread(*case))
                 .collect(),
             dispatches: Vec::from_iter(
-                is_acknowledged.then(|| acknowledgement(mail, id, received_at, language, now)),
+                is_acknowledged
+                    .then(|| acknowledgement(mail, numbered, received_at, language, now)),
             ),
             ..MailRecord::default()
         };
@@ -309,17 +312,17 @@ impl State {
     }
 }
 
-/// Writes the acknowledgement of the arrival `id`. It quotes nothing that the sender wrote. If the
-/// sender could not be checked, it asks for a reply, which the mail server checks again.
+/// Writes an acknowledgement, with the number of `case` if there is one. It quotes nothing that the sender
+/// wrote. If the sender could not be checked, it asks for a reply, which the mail server checks again.
 fn acknowledgement(
     mail: &Incoming,
-    id: Digest,
+    case: Option<Digest>,
     received_at: Timestamp,
     language: Language,
     now: Timestamp,
 ) -> Dispatch {
     let time = format!("{} UTC", received_at.to_string()[..16].replace('T', " "));
-    let number = id.short();
+    let number = case.map(|id| id.short());
     Dispatch {
         mail: SentMail {
             id: Digest(bailiwick_random::bytes()),
@@ -330,11 +333,14 @@ fn acknowledgement(
             delivery: Delivery::Waiting,
             changed_at: now,
         },
-        subject: super::outgoing::subject(language, &number),
-        text: if mail.is_authenticated {
-            text::acknowledgement(language, &time, &number)
-        } else {
-            text::unchecked(language, &time, &number)
+        subject: match &number {
+            Some(number) => super::outgoing::subject(language, number),
+            None => language.of(text::YOUR_MESSAGE).to_owned(),
+        },
+        text: match &number {
+            Some(number) if mail.is_authenticated => text::acknowledgement(language, &time, number),
+            Some(number) => text::unchecked(language, &time, number),
+            None => text::without_number(language, &time),
         },
         in_reply_to: mail.message_id.clone(),
         receipt: None,

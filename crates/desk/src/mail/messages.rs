@@ -115,6 +115,8 @@ impl Inbox {
             awaits_entry: versions.awaits_entry(),
             is_withdrawing: !versions.to_stop.is_empty(),
             is_entered: !stored.entries.is_empty(),
+            unread_in: stored.unread_in(),
+            has_damaged_message: self.has_damaged_message(id),
         })
     }
 }

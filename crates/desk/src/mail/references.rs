@@ -42,27 +42,41 @@ fn has_reference(mail_words: &str, reference: &str) -> bool {
 impl Case {
     /// Returns whether this order still needs its reply, and an e-mail of `authorities` with these words names it.
     fn is_named_by(&self, authorities: &[Name], mail_words: &str) -> bool {
-        self.due_requests().next().is_some()
+        (self.is_waiting() || self.due_requests().next().is_some())
             && self.is_of(authorities)
             && self
-                .current_entries()
-                .filter_map(|entry| serde_json::from_str::<OrderReference>(&entry.order).ok())
-                .any(|order| has_reference(mail_words, &order.reference))
+                .references()
+                .any(|reference| has_reference(mail_words, &reference))
+    }
+
+    /// Iterates over the order's reference as it was entered, and as it is typed.
+    fn references(&self) -> impl Iterator<Item = String> {
+        let typed = self
+            .notes
+            .typed
+            .iter()
+            .filter(|field| field.name == "reference")
+            .map(|field| field.value.clone());
+        self.current_entries()
+            .filter_map(|entry| serde_json::from_str::<OrderReference>(&entry.order).ok())
+            .map(|order| order.reference)
+            .chain(typed)
     }
 }
 
 impl Mailroom {
-    /// Returns the cases that a verified e-mail names by their reference. Returns none if one of them is among
+    /// Returns the cases that the verified e-mail `own` names by their reference. Returns none if one of them is among
     /// `known`, because the e-mail then says which order of the investigation it means.
     pub(super) fn find_by_reference(
         &self,
+        own: Digest,
         authorities: &[Name],
         mail_words: &str,
         known: &[Digest],
     ) -> Vec<Digest> {
-        let mut cases = self
-            .inbox
-            .collect(|id, case| case.is_named_by(authorities, mail_words).then_some(id));
+        let mut cases = self.inbox.collect(|id, case| {
+            (id != own && case.is_named_by(authorities, mail_words)).then_some(id)
+        });
         if cases.iter().any(|case| known.contains(case)) {
             cases.clear();
         }

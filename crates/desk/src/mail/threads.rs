@@ -108,6 +108,6 @@ impl Mailroom {
         let (unread, _) = self.inbox.measure(|reply| {
             reply.is_unread_reply(case) && !(is_copy && reply.mail.confirms_receipt)
         });
-        dispatch.has_records() && unread > 0
+        dispatch.has_records() && (unread > 0 || self.inbox.has_damaged_message(case))
     }
 }

@@ -43,11 +43,12 @@ impl Inbox {
             let order = latest.and_then(|latest| self.get(latest.change.message));
             let note = MailNote {
                 sender: order.as_ref().unwrap_or(&case).sender_check(&case),
-                has_unread: unread.iter().any(|(_, message)| {
-                    message.is_unread_reply(id)
-                        && (message.is_from_authority_of(&case)
-                            || message.state_in(id, &case) == MessageState::Unread)
-                }),
+                has_unread: self.has_damaged_message(id)
+                    || unread.iter().any(|(_, message)| {
+                        message.is_unread_reply(id)
+                            && (message.is_from_authority_of(&case)
+                                || message.state_in(id, &case) == MessageState::Unread)
+                    }),
                 is_corrected: latest.is_some(),
                 is_unknown: false,
             };

@@ -172,7 +172,7 @@ impl Listing<'_> {
                 received_at: message.received_at,
                 urgency: urgency_of(message),
             };
-            Some((unread, unread_in(message))).filter(|(_, cases)| !cases.is_empty())
+            Some((unread, message.unread_in())).filter(|(_, cases)| !cases.is_empty())
         });
         let mut unread = Unread::new();
         for (message, cases) in messages {
@@ -212,7 +212,8 @@ impl Listing<'_> {
     /// An unread message is a task of the case that it is about, unless that case is missing.
     fn unentered(&self, case: &Case, unread: &Unread) -> Option<UnenteredOrder> {
         let is_in_case = || {
-            case.mail.reply_to.is_some() && unread_in(case).iter().any(|id| unread.contains_key(id))
+            case.mail.reply_to.is_some()
+                && case.unread_in().iter().any(|id| unread.contains_key(id))
         };
         let duty = if case.is_waiting() && case.notes.preservation {
             Duty::Preserve
@@ -254,14 +255,6 @@ impl Listing<'_> {
             .collect();
         listed
     }
-}
-
-/// Returns the cases in which a message waits to be read.
-fn unread_in(message: &Case) -> Vec<Digest> {
-    message
-        .cases()
-        .filter(|case| message.is_unread_reply(*case))
-        .collect()
 }
 
 /// The vaults' wait for a notice can last for years, and does not keep a case on the list.

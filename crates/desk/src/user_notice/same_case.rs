@@ -72,9 +72,9 @@ impl Inbox {
 
     /// Returns whether an unsorted e-mail replies to any arrival of the case.
     pub(super) fn has_unread_reply(&self, id: Digest) -> bool {
-        let case = self.whole_case(id);
-        let (replies, _) = self.measure(|it| case.iter().any(|id| it.is_unread_reply(*id)));
-        replies > 0
+        self.whole_case(id)
+            .into_iter()
+            .any(|id| self.has_unread_message(id))
     }
 
     /// Returns the time of the backup if any arrival of the case was restored, and has not been checked.

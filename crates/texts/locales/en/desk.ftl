@@ -8,6 +8,13 @@ arrival-acknowledgement =
     We received your message at { $time }.
     Its case number is { $number }.
     This automatic reply confirms only the receipt.
+arrival-your-message = Your message
+
+# Values: $time
+arrival-without-number =
+    We received your message at { $time }.
+    It names the reference of an earlier order. We will check whether it belongs to that order or is a new one.
+    This automatic reply confirms only the receipt.
 
 # Values: $time, $number
 arrival-unchecked =

@@ -7,6 +7,11 @@ arrival-acknowledgement =
     Nous avons reçu votre message le { $time }.
     Son numéro de dossier est { $number }.
     Cette réponse automatique confirme uniquement la réception.
+arrival-your-message = Votre message
+arrival-without-number =
+    Nous avons reçu votre message le { $time }.
+    Il cite la référence d'une injonction antérieure. Nous vérifierons s'il s'y rapporte ou s'il s'agit d'une nouvelle injonction.
+    Cette réponse automatique confirme uniquement la réception.
 arrival-unchecked =
     Nous avons reçu un message de votre adresse le { $time } et lui avons attribué le numéro { $number }.
     Nous n'avons pas pu vérifier son expéditeur, car une requête DNS a échoué.

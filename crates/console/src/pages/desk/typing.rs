@@ -4,12 +4,14 @@
 //! therefore saves the whole order, and `merge` can compare it with a colleague's changes.
 
 use bailiwick_answer::Language;
+use bailiwick_types::Timestamp;
 
 use super::authority_search::{AUTHORITY_NAME, is_search};
 use super::draft::{AIM, DraftStatus, OrderDraft};
 use super::fields::{Field, OrderForm};
 use super::merge;
 use super::targets::SUBJECTS;
+use crate::moments;
 use crate::visit::Visit;
 use crate::words::{arrival, cases, desk, typing as w};
 
@@ -297,7 +299,13 @@ fn answer(form: &OrderForm<'_>, field: &Field) -> Option<Answer> {
     if is_search(&field.name) && !(field.name == AUTHORITY_NAME && form.stand.is_unregistered()) {
         return None;
     }
-    let values = if !field.options.is_empty() {
+    // Later pages show the end of validity that the desk assumes, so the clerk must see it here.
+    let implied_end = Some(field.name.as_str())
+        .filter(|name| *name == "valid_until" && field.value.is_empty())
+        .and_then(|name| Timestamp::parse_rfc3339(form.stand.filled.value(name)?).ok());
+    let values = if let Some(end) = implied_end {
+        vec![moments::at(form.language, end)]
+    } else if !field.options.is_empty() {
         let chosen = field.options.iter().filter(|option| option.is_chosen);
         chosen.map(|option| option.text.clone()).collect()
     } else if field.kind == "datetime-local" && !field.value.is_empty() {
@@ -311,6 +319,8 @@ fn answer(form: &OrderForm<'_>, field: &Field) -> Option<Answer> {
         values,
         note: form
             .assumption(&field.name)
-            .map(|_| form.language.of(cases::ASSUMED)),
+            .map(|_| cases::ASSUMED)
+            .or(implied_end.map(|_| w::IMPLIED_END))
+            .map(|note| form.language.of(note)),
     })
 }

@@ -70,6 +70,10 @@ async fn the_steps_lead_to_the_answers_and_stop_at_a_missing_field() {
         }
         assert_eq!(page.text.contains("/enter\""), next.is_empty());
     }
+    assert_says(
+        &page,
+        &["2022, 08:00 UTC</bdi><small>The order names no end"],
+    );
     let change = format!("{order}?step=data#scope.subjects");
     assert_says(
         &page,

@@ -165,6 +165,54 @@ fn an_e_mail_with_only_the_authoritys_reference_holds_the_case_back() -> io::Res
 }
 
 #[test]
+fn an_e_mail_with_an_open_orders_reference_gets_no_second_number() -> io::Result<()> {
+    for is_entered in [true, false] {
+        let data = tempfile::tempdir()?;
+        let room = open(&data);
+        let case = deliver(&room, &from(COURT));
+        send_all(&room);
+        if is_entered {
+            enter(&room, case, 0, request(), "tribunal-paris");
+        } else {
+            let typed = TypedField::new("reference".to_owned(), "26/0808".to_owned());
+            room.inbox
+                .update(case, |case| case.notes.typed = vec![typed])?;
+        }
+        let message = deliver(&room, &with_reference(COURT));
+        let sent = send_all(&room);
+        assert!(sent.len() == 1 && sent[0].subject == "Votre message");
+        assert!(!sent[0].text.contains(message.short().as_str()));
+        assert_eq!(states(&room, case), [Suggested]);
+        let own = room.inbox.conversation(message).expect("an arrival");
+        assert_eq!(own.unread_in, [case]);
+    }
+    Ok(())
+}
+
+#[test]
+fn a_damaged_message_holds_its_case_back_unless_it_was_read() -> io::Result<()> {
+    for is_read in [false, true] {
+        let data = tempfile::tempdir()?;
+        let room = open(&data);
+        let case = entered_case(&room);
+        let other = deliver(&room, &from(COURT));
+        let message = deliver(&room, &about(&[case], COURT));
+        if is_read {
+            assert_eq!(file(&room, Read, message, case), Ok(()));
+        }
+        std::fs::write(data.path().join(format!("inbox/{message}/case")), "damage")?;
+
+        let room = open(&data);
+        assert_eq!(post_answer(&room, case, 1)?, is_read);
+        assert_eq!(room.inbox.has_unread_message(case), !is_read);
+        let shown = room.inbox.conversation(case).expect("a case");
+        assert_eq!(shown.has_damaged_message, !is_read);
+        assert!(post_answer(&room, other, 2)?);
+    }
+    Ok(())
+}
+
+#[test]
 fn entering_a_reference_finds_the_e_mails_that_have_named_it_since() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);

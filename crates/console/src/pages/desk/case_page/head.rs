@@ -88,8 +88,12 @@ impl CaseHead {
         }
     }
 
-    /// A withdrawn order has no deadline, whatever became of its requests.
-    pub(super) fn note_withdrawal(&mut self, visit: &Visit, messages: &Messages) {
+    /// A corrected order keeps the arrival of its first version. A withdrawn order has no deadline,
+    /// whatever became of its requests.
+    pub(super) fn note_changes(&mut self, visit: &Visit, messages: &Messages) {
+        if !messages.conversation.corrections.is_empty() {
+            self.arrived = Some(instant(visit.language, messages.conversation.own.at));
+        }
         if messages.is_withdrawn() {
             self.state = State {
                 name: visit.say(office::mail::STATE_WITHDRAWN),

@@ -206,7 +206,7 @@ async fn at_order(
     if let Some(tasks) = tasks.as_ref().filter(|_| whole.is_none()) {
         head.note_closing(visit, &section.head, tasks);
     }
-    head.note_withdrawal(visit, &messages);
+    head.note_changes(visit, &messages);
     Ok(CasePage {
         shell: Shell::in_section(visit, visit.say(case::TITLE), "/cases"),
         head,
@@ -275,7 +275,7 @@ async fn at_part(
     if is_held_back {
         head.note_hold(visit);
     }
-    head.note_withdrawal(visit, &messages);
+    head.note_changes(visit, &messages);
     let mut answer = Answer::read(visit, &requests, whole.as_ref()).await;
     let has_original = request.has_original();
     let mut part = PartView::new(visit, request, open).await;

@@ -173,10 +173,10 @@ pub(in crate::pages::desk) async fn refuse_while_held_back(
             .has_lost_order(of.request)
             .then_some(w::ORDER_CHANGED)
     };
-    let mut sheet = Sheet::below(visit, w::HELD_BACK, "/");
+    let case = format!("/orders/{}/case", kept.arrival);
+    let mut sheet = Sheet::below(visit, w::HELD_BACK, &case);
     if let Some(reason) = reason {
         sheet.note(visit.say(reason));
-        let case = format!("/orders/{}/case", kept.arrival);
         sheet.add(Part::Links(vec![link(visit, &case, visit.say(w::TO_CASE))]));
     }
     if let Some(taken_at) = kept.restored_from {

@@ -9,7 +9,7 @@ use bailiwick_casework::mail::messages::{
     SenderCheck,
 };
 use bailiwick_service::clock;
-use bailiwick_types::{Digest, RequestId};
+use bailiwick_types::{Digest, RequestId, Timestamp};
 
 use crate::testing::{World, name};
 
@@ -79,6 +79,38 @@ async fn no_route_gives_out_records_until_a_message_is_settled() {
             );
         }
     }
+}
+
+#[tokio::test]
+async fn a_case_shows_its_first_arrival_and_what_its_messages_call_for() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let other = Digest([4; 32]);
+    let request = serve(&world, MessageState::Suggested, |case| {
+        case.own.at = Timestamp::from_seconds(1_800_000_000);
+        case.corrections.push(OrderChange {
+            message: MESSAGE,
+            by: name("ada"),
+            at: clock::now(),
+        });
+        case.unread_in.push(other);
+        case.has_damaged_message = true;
+    });
+    let page = world.get(&request, &ada).await.text;
+    let link = format!("/orders/{other}/case");
+    for text in [
+        "15 Jan 2027, 08:00 UTC</time></dd>",
+        link.as_str(),
+        "is damaged on the desk",
+        "call the number in the register before you dismiss it",
+    ] {
+        assert!(page.contains(text), "{text}: {page}");
+    }
+
+    // The mock desk has no requests for this case, as after a correction.
+    let refused = world.post(&format!("/orders/{CASE}/mail"), &[], &ada).await;
+    assert_eq!(refused.status, StatusCode::NOT_FOUND);
+    assert!(refused.text.contains(&format!("/orders/{CASE}/case")));
 }
 
 #[tokio::test]

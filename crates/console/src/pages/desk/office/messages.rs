@@ -86,6 +86,7 @@ impl Messages {
         let notes = [
             (conversation.awaits_entry, "note", w::CORRECTED),
             (conversation.is_withdrawing, "problem", w::STILL_STOPPING),
+            (conversation.has_damaged_message, "problem", w::DAMAGED),
             (
                 conversation.own.state != MessageState::Order,
                 "note",
@@ -108,6 +109,12 @@ impl Messages {
 
     pub(in crate::pages::desk) fn is_withdrawn(&self) -> bool {
         self.conversation.withdrawal.is_some()
+    }
+
+    /// Returns whether this order may really be a message about another case.
+    pub(in crate::pages::desk) fn names_other_case(&self) -> bool {
+        self.conversation.own.state == MessageState::Order
+            && !self.conversation.unread_in.is_empty()
     }
 
     /// Returns whether the authority has withdrawn or replaced the order of a request.
