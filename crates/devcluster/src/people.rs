@@ -16,7 +16,7 @@ pub const PANEL: [(u8, &str); 3] = [(1, "gina"), (2, "hugo"), (3, "iris")];
 /// The name of the key that opens the reasons for objections.
 pub const PANEL_KEY: &str = "rights-panel";
 
-/// The phone number for call-backs, which is the same for every authority.
+/// The phone number for call-backs, which all authorities share except [`MAILING_COURT`].
 pub const CALLBACK_CONTACT: &str = "+33 1 99 00 12 34";
 
 /// The police force that asks for records to be preserved. It has no key, and writes by e-mail.
@@ -33,6 +33,9 @@ pub const MAILING_COURT: (&str, &str) = (
     "amtsgericht-musterstadt",
     "poststelle@musterstadt.example.org",
 );
+
+/// That court's phone number, which is reserved for films.
+const MAILING_COURTS_PHONE: &str = "+49 69 90009 123";
 
 /// A court that is in no register file, for trying a first order. The policy names it and the vaults have
 /// [its entry](NEW_COURTS_ENTRY), so that registering it does not take a day.
@@ -116,7 +119,7 @@ valid_until = "2036-01-01T00:00:00Z"
             MAILING_COURT.0,
             "court",
             r#""subscriber", "identification", "traffic""#,
-            format!("{CALLBACK_CONTACT}, {}", MAILING_COURT.1),
+            format!("{MAILING_COURTS_PHONE}, {}", MAILING_COURT.1),
         ),
     ] {
         write!(

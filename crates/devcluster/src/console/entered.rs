@@ -2,7 +2,11 @@
 //! progress and offer to approve it.
 
 use std::cmp::Reverse;
+use std::time::Duration;
 
+use axum::body::Bytes;
+use axum::http::Request;
+use bailiwick_api::desk::{ARRIVAL_BODY_BYTES, KeptOrder};
 use bailiwick_api::queue::QUEUE_PAGE;
 use bailiwick_api::request::RequestView;
 use bailiwick_client::Cluster;
@@ -10,13 +14,19 @@ use bailiwick_client::queue::{QueueAsk, review_queue};
 use bailiwick_commands::caller::Caller;
 use bailiwick_commands::lookup::read;
 use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_service::local;
+use bailiwick_transport::http::{HttpConnection, read_body};
 use futures::future::LocalBoxFuture;
+use tokio::net::UnixStream;
 
+use super::clerk;
 use crate::court;
 use crate::layout::{CLERK, INTAKE, Layout};
 
 /// How many of the newest waiting cases are searched for the clerk's. Programs may enter cases too.
 const MAX_CASES_SEARCHED: usize = 10;
+/// How long the start page waits for the clerk's desk.
+const DESK_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Returns the current state of the clerk's newest case. `known` is the case that was shown last.
 /// It is still returned after it has left the review queue, until the clerk enters a newer one.
@@ -41,6 +51,30 @@ pub(super) fn read_newest_case<'a>(
             None => Ok(waiting),
         }
     })
+}
+
+/// Returns whether the clerk's desk says that an unread e-mail holds a request's records back.
+pub(super) async fn is_held_back(layout: &Layout, view: &RequestView) -> bool {
+    let kept = tokio::time::timeout(DESK_TIMEOUT, read_kept_order(layout, view)).await;
+    matches!(kept, Ok(Ok(kept)) if kept.has_unread_mail == Some(true))
+}
+
+async fn read_kept_order(layout: &Layout, view: &RequestView) -> anyhow::Result<KeptOrder> {
+    let path = format!(
+        "/v1/requests/{}/{}/order",
+        view.request.jurisdiction, view.id
+    );
+    let call = Request::get(path)
+        .header("host", "desk")
+        .header(local::PERSON, CLERK)
+        .body(Bytes::new())?;
+    let socket = clerk::backends(layout, CLERK).socket;
+    let address = local::address(&socket)?;
+    let stream = UnixStream::connect(address.path()).await?;
+    let mut connection = HttpConnection::over(stream).await?;
+    let response = connection.send(call).await?;
+    let body = read_body(response.into_body(), ARRIVAL_BODY_BYTES).await?;
+    Ok(serde_json::from_slice(&body)?)
 }
 
 /// Returns the clerk's newest case in the review queue.

@@ -49,6 +49,8 @@ impl Stage {
             RequestState::Triage | RequestState::Incomplete if is_transcribed => Self::CallBack,
             RequestState::Triage | RequestState::Incomplete => Self::Typing,
             RequestState::InReview | RequestState::Escalated => Self::Review,
+            // A corrected order must be typed again.
+            RequestState::Withdrawn | RequestState::Recalled => Self::Typing,
             // A refusal is mailed too.
             _ => Self::Sending,
         }
@@ -143,6 +145,7 @@ struct CaseLine {
     /// The sentence that says where it stands.
     status: String,
     is_in_review: bool,
+    is_held_back: bool,
     /// Whether it has ended without any records being released.
     has_failed: bool,
 }
@@ -176,7 +179,7 @@ pub(super) fn start(around: &Surroundings, progress: &Progress) -> askama::Resul
             .mailed
             .as_ref()
             .map(|order| order.reference.as_str()),
-        case: entered.map(case_line),
+        case: entered.map(|view| case_line(view, progress.is_held_back)),
         reviewers: entered.map_or_else(Vec::new, |view| reviewer_lines(around, view)),
         can_decide: around.can_decide,
         answer: progress.answer.as_deref().map(readable),
@@ -187,8 +190,12 @@ pub(super) fn start(around: &Surroundings, progress: &Progress) -> askama::Resul
     page.render()
 }
 
-fn case_line(view: &RequestView) -> CaseLine {
+fn case_line(view: &RequestView, is_held_back: bool) -> CaseLine {
     let state = match view.state {
+        _ if is_held_back => "held back until the clerk has read an e-mail about it".to_owned(),
+        RequestState::Withdrawn | RequestState::Recalled => {
+            "stopped. If the court has corrected its order, the clerk enters it again".to_owned()
+        }
         RequestState::Disclosed => "ready to open".to_owned(),
         RequestState::Delivered => "opened".to_owned(),
         RequestState::NoData => "without records".to_owned(),
@@ -204,6 +211,7 @@ fn case_line(view: &RequestView) -> CaseLine {
         path: format!("requests/{}/{}", view.request.jurisdiction, view.id),
         status: format!("Case {} is {state}{next}.", view.request.reference),
         is_in_review: view.state == RequestState::InReview,
+        is_held_back,
         has_failed: matches!(
             view.state,
             RequestState::Refused
@@ -351,6 +359,23 @@ mod tests {
                 .collect();
             assert_eq!(offered, [expected], "{page}");
             assert_eq!(page.matches("aria-current").count(), 1);
+        }
+    }
+
+    #[test]
+    fn a_held_or_corrected_case_offers_no_answer() {
+        let held = Progress {
+            is_held_back: true,
+            ..case(RequestState::Disclosed)
+        };
+        for (progress, action) in [
+            (held, "Read the e-mail as mila"),
+            (case(RequestState::Recalled), "Finish it as mila"),
+            (case(RequestState::Withdrawn), "Finish it as mila"),
+        ] {
+            let page = shown(&progress);
+            assert!(page.contains(action), "{page}");
+            assert!(!page.contains("Send the answer") && !page.contains("ready to open"));
         }
     }
 

@@ -41,6 +41,8 @@ pub(super) struct Progress {
     pub(super) mailed: Option<MailedOrder>,
     /// The clerk's case.
     pub(super) entered: Option<RequestView>,
+    /// Whether an unread e-mail holds that case's released records back.
+    pub(super) is_held_back: bool,
     /// The e-mail with the answer to the clerk's case.
     pub(super) answer: Option<String>,
     /// The reason why the action failed.
@@ -126,13 +128,21 @@ impl<'a> Steps<'a> {
             Act::Approve => self.approve().await,
         };
         let seen = self.refresh().await;
+        let answer = self
+            .entered
+            .as_ref()
+            .and_then(|view| mailbox::find_answer(self.layout, &view.request.reference));
+        let is_held_back = match &self.entered {
+            Some(view) if view.state.is_disclosed() && answer.is_none() => {
+                entered::is_held_back(self.layout, view).await
+            }
+            _ => false,
+        };
         Progress {
             mailed: self.mailed.as_ref().map(|(order, _)| order.clone()),
             entered: self.entered.clone(),
-            answer: self
-                .entered
-                .as_ref()
-                .and_then(|view| mailbox::find_answer(self.layout, &view.request.reference)),
+            is_held_back,
+            answer,
             failure: done.and(seen).err(),
         }
     }
