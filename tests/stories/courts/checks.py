@@ -100,7 +100,7 @@ class Checks:
     def check_to_do(self):
         """Each open case has one row, with its first number, its deadline and its next step. Emergencies come first."""
         cases = {self.office.ids[case.order.name]: case for case in self.model.cases}
-        rows = self.ask("/v1/todo")["cases"]
+        rows = self.office.to_do()
         for arrival, case in cases.items():
             own = [row for row in rows if row.get("arrival") == arrival]
             duties = [task["duty"] for row in own for task in row["tasks"]]

@@ -179,10 +179,23 @@ class Office:
         self.file(mail, "read")
 
     def correct(self, mail):
-        self.file(mail, "correct")
+        self.change_order(mail, "correct")
 
     def withdraw(self, mail):
-        self.file(mail, "withdraw")
+        self.change_order(mail, "withdraw")
+
+    def change_order(self, mail, action):
+        """The desk stops the old requests in the background if the vaults are slow, and says when it has."""
+        self.file(mail, action)
+        path = f"/v1/arrivals/{self.ids[mail.case.order.name]}/messages"
+        wait_for(f"the requests of {mail.case} to stop", lambda: not self.services.ask(path)["is_withdrawing"])
+
+    def to_do(self):
+        """Returns the rows of the clerks' list, once it does not say that a jurisdiction has failed to answer."""
+        def attempt():
+            listed = self.services.ask("/v1/todo")
+            return not listed["missing"] and listed
+        return wait_for("a complete list", attempt)["cases"]
 
     def move_in(self, mail):
         self.file(mail, "move", self.case_number(mail.about))

@@ -77,11 +77,13 @@ impl Desk {
 
     async fn stop_request(&self, id: Digest, key: RequestKey, reason: &str) -> Result<(), Problem> {
         let (jurisdiction, request) = key;
+        // Another call may stop and settle the request meanwhile, which must not look like an answer.
+        let was_due = self.inbox.is_due(key);
         let view = find_request(&self.cluster, jurisdiction, request).await?;
         let state = view.map(|view| view.state).filter(|state| !state.is_end());
         // Records that the authority already has cannot be taken back.
-        let is_answered = matches!(state, Some(RequestState::Delivered | RequestState::Closed))
-            && !self.inbox.is_due(key);
+        let is_answered =
+            matches!(state, Some(RequestState::Delivered | RequestState::Closed)) && !was_due;
         if state.is_some() && !is_answered {
             let intake = Intake::new(self.cluster.clone());
             intake.recall(jurisdiction, request, reason).await?;
