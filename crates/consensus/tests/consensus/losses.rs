@@ -47,12 +47,19 @@ async fn cluster_with_two_copies() -> (Cluster, SimulatedDisk) {
     (cluster, earlier)
 }
 
+/// Returns whether a replica serves exactly these rows. A sound replica also stops serving while it
+/// differs from one voter and has not heard from the other.
+fn serves_rows(cluster: &Cluster, node: u64, rows: &[&[u8]]) -> bool {
+    let view = cluster.host(node).read_local(GROUP);
+    view.is_ok_and(|view| crate::support::rows(&view) == rows)
+}
+
 /// Waits until the running voters have exactly these rows.
 async fn wait_for_rows(cluster: &Cluster, rows: &[&[u8]]) {
     until("the voters to have the rows", || {
         let mut voters = cluster.nodes.keys().filter(|node| **node <= 3);
         voters
-            .all(|node| cluster.local_rows(*node) == rows)
+            .all(|node| serves_rows(cluster, *node, rows))
             .then_some(())
     })
     .await;
@@ -152,13 +159,16 @@ async fn the_replica_that_kept_lost_entries_has_the_loss_recorded_and_is_not_ove
     cluster.ensure(HOLDER).await;
     let recorded: [&[u8]; 4] = [b"everywhere", b"again", b"instead", LOSS];
     until("the loss to be recorded", || {
-        (cluster.local_rows(ABSENT) == recorded).then_some(())
+        serves_rows(&cluster, ABSENT, &recorded).then_some(())
     })
     .await;
     let holder = cluster.host(HOLDER);
     let fault = until("the holder to stop", || holder.replica_fault(GROUP)).await;
     assert!(fault.contains("entries that its group has lost"), "{fault}");
-    let kept = crate::support::rows(&holder.inspect(GROUP).unwrap());
+    let mut kept = crate::support::rows(&holder.inspect(GROUP).unwrap());
+    // If the forgetful node has led one term twice, both commands have the same id. Only the digests
+    // then show the loss, and the holder still applies the entries that follow.
+    kept.pop_if(|row| row == LOSS);
     assert_eq!(kept[2..], [b"on two disks"]);
 
     holder.rebuild_replica(GROUP).await.unwrap();
@@ -191,7 +201,7 @@ async fn a_leader_that_most_voters_refuse_gives_way() {
     restart(&mut cluster, FORGETFUL).await;
     rows.push(LOSS);
     until("the others to go on", || {
-        (cluster.local_rows(ABSENT) == rows).then_some(())
+        serves_rows(&cluster, ABSENT, &rows).then_some(())
     })
     .await;
     until("the holder to stop", || {
@@ -256,7 +266,7 @@ async fn a_group_does_not_wait_for_ever_for_a_replica_that_cannot_lead() {
     let cluster = cluster_with_two_damaged_logs(<[u8]>::len).await;
     let recorded: [&[u8]; 3] = [b"everywhere", b"again", LOSS];
     until("the loss to be recorded", || {
-        (cluster.local_rows(ABSENT) == recorded).then_some(())
+        serves_rows(&cluster, ABSENT, &recorded).then_some(())
     })
     .await;
 }
