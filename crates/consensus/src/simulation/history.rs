@@ -13,6 +13,7 @@ use bailiwick_envelope::sha256;
 use bailiwick_storage::Layout;
 use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
 use bailiwick_types::{Digest, GroupId, ShardId, Timestamp};
+use tokio::sync::Notify;
 
 use crate::locks::lock;
 use crate::state_machine::{self, StateMachine, shard_layout};
@@ -27,6 +28,8 @@ pub(super) struct History {
     violations: Mutex<Vec<String>>,
     /// The group whose loss of committed commands was the first violation.
     first_loss: OnceLock<ShardId>,
+    /// Wakes the task that waits for that loss.
+    loss_signal: Notify,
 }
 
 #[derive(Default)]
@@ -77,19 +80,21 @@ impl History {
     fn record_loss(&self, shard: ShardId, what: String) {
         if lock(&self.violations).is_empty() {
             self.first_loss.get_or_init(|| shard);
+            self.loss_signal.notify_one();
         }
         self.record_violation(what);
     }
 
-    /// Returns the group whose loss of committed commands was the first violation.
-    pub(super) fn first_loss(&self) -> Option<ShardId> {
-        self.first_loss.get().copied()
+    /// Waits until a loss of committed commands is the first violation, and returns its group.
+    pub(super) async fn wait_for_loss(&self) -> ShardId {
+        self.loss_signal.notified().await;
+        *self.first_loss.get().expect("set before the signal")
     }
 
     /// Forgets all violations if they began with a loss that `is_declared` for its group, because the
     /// later ones follow from it. Returns whether it did.
     pub(super) fn excuse_loss(&self, is_declared: impl FnOnce(ShardId) -> bool) -> bool {
-        let is_excused = self.first_loss().is_some_and(is_declared);
+        let is_excused = self.first_loss.get().copied().is_some_and(is_declared);
         if is_excused {
             lock(&self.violations).clear();
         }

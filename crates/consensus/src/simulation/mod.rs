@@ -491,6 +491,7 @@ async fn live(seed: u64, is_told: bool) -> run::Report {
     let storm = tokio::spawn(faults::go_wrong(cluster.clone()));
     if damage::hits_all_nodes() {
         tokio::spawn(scattered_damage::damage_all_nodes(cluster.clone()));
+        tokio::spawn(scattered_damage::repeat_first_commands(cluster.clone()));
     } else if damage::is_on() {
         tokio::spawn(damage::damage_files(cluster.clone()));
     }
@@ -529,7 +530,6 @@ async fn live(seed: u64, is_told: bool) -> run::Report {
         }
     }
     if damage::hits_all_nodes() {
-        scattered_damage::repeat_first_commands(&cluster).await;
         scattered_damage::excuse_declared_loss(&cluster);
     }
     cluster.report()

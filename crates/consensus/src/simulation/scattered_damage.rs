@@ -7,15 +7,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use bailiwick_shard::query;
+use bailiwick_shard::{Feature, query};
 use bailiwick_storage::{RecordStore, RecordStoreOptions, Scrub, SimulatedDisk, inspect_entries};
 use bailiwick_types::NodeId;
 use bailiwick_types::store::{ALL_KEYS, ReadStore, Table};
 use tokio::time::{sleep, timeout};
 
+use super::clients::carry_out;
 use super::damage::{VICTIM, compare_reads, damage_file};
 use super::node::{End, Node};
-use super::{Cluster, Group, RECOVERY, REPAIR_POLL_INTERVAL, faults, ms, records, trace};
+use super::{Cluster, Group, RECOVERY, faults, ms, records, trace};
 use crate::locks::lock;
 use crate::storage::group_machine::AppliedState;
 
@@ -258,27 +259,26 @@ fn describe_gaps(cluster: &Cluster, store: &RecordStore, readable: &[BTreeSet<Ro
     }
 }
 
-/// Sends the first commands again to a group that has lost some, as a vault's leader does if they are
-/// missing. A shard cannot record a loss without them, and rejects them if it still has them.
-pub(super) async fn repeat_first_commands(cluster: &Cluster) {
-    let shard = cluster.history.first_loss();
-    let mut groups = cluster.groups.iter();
-    let Some(group) = groups.find(|group| Some(group.shard) == shard) else {
+/// Sends a group's first commands again as soon as it has lost them, as a vault's leader does. A shard
+/// cannot record a loss without them.
+pub(super) async fn repeat_first_commands(cluster: Arc<Cluster>) {
+    let shard = cluster.history.wait_for_loss().await;
+    let group = cluster.groups.iter().find(|group| group.shard == shard);
+    let group = group.expect("the history names only the cluster's groups");
+    let hosts = cluster.nodes.values().filter_map(|node| node.host());
+    let has_lost_them = hosts
+        .filter_map(|host| host.read_local(group.id).ok())
+        .any(|view| query::adopted_version(&view).is_ok_and(|it| !Feature::Losses.is_in(it)));
+    if !has_lost_them {
         return;
-    };
-    let mut hosts = cluster.nodes.values().filter_map(|node| node.host());
-    let Some(leader) = hosts.find(|host| host.is_leader(group.id)) else {
-        return;
-    };
+    }
     for (what, body) in [
-        ("repeated genesis", records::genesis(group.shard)),
+        ("repeated genesis", records::genesis(shard)),
         ("repeated adoption", records::adoption()),
     ] {
-        let command = records::command("system", what, body);
         // If this fails, the loss stays undeclared, and the seed fails.
-        let _ = timeout(RECOVERY, leader.propose(group.id, command)).await;
+        carry_out(&cluster, group, &records::command("system", what, body)).await;
     }
-    sleep(REPAIR_POLL_INTERVAL).await;
 }
 
 /// Accepts a loss of committed entries if a disk has gone back in time and the group has declared the
