@@ -7,9 +7,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::statement::Stated;
+use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::case::EarlierFact;
 use bailiwick_policy::is_same_reference;
 use bailiwick_types::limits::CASES_KEPT;
@@ -19,6 +21,10 @@ use crate::facts::{LeafPlace, RequestHistory, utc_day};
 use crate::follower::LogFollower;
 use crate::follower::daily_releases::DailyRelease;
 use crate::trust::Seat;
+
+/// The time in which an emergency's recall can count as a correction. Vaults also recall an emergency
+/// that was not validated, for which the shipped policies allow at least twice as long.
+const EMERGENCY_CORRECTION_TIME: Duration = Duration::from_secs(24 * 3600);
 
 /// The fields that the approver keeps of an earlier request.
 #[derive(Clone, Debug)]
@@ -322,7 +328,7 @@ impl EarlierRequests {
                 let is_over = refused || recalled || earlier.not_after <= follower.log_time();
                 // A correction can recall a request between its release and its answer. The
                 // request stays in this list, so reviewers must still judge the repetition.
-                let may_ask_again = !released || (recalled && !is_overruled(follower, id));
+                let may_ask_again = !released || may_be_corrected(follower, id, request.id());
                 related.push(EarlierFact {
                     authority: earlier.authority.clone(),
                     reference: earlier.reference.clone(),
@@ -359,14 +365,28 @@ fn has_order(follower: &LogFollower, request: RequestId) -> bool {
     case.is_some_and(|case| case.order().is_some())
 }
 
-/// Returns whether a court has annulled a request's order, or the enforcing authority has objected.
-fn is_overruled(follower: &LogFollower, request: RequestId) -> bool {
-    let case = follower.order_history().case(request);
-    case.is_some_and(|case| {
-        case.statements().iter().any(|(statement, _)| {
-            matches!(statement.what, Stated::Annulled | Stated::EnforcingObjected)
-        })
-    })
+/// Returns whether a correction can explain the recall of the released request `earlier`. It cannot
+/// if `later` has the very same order, if the order was annulled or objected to, or if an emergency
+/// was recalled so late that its validation may have been missed.
+fn may_be_corrected(follower: &LogFollower, earlier: RequestId, later: RequestId) -> bool {
+    let orders = follower.order_history();
+    let recall = follower
+        .facts()
+        .request(earlier)
+        .and_then(RequestHistory::recall);
+    let (Some(recall), Some(case)) = (recall, orders.case(earlier)) else {
+        return false;
+    };
+    let later_order = orders.case(later).and_then(|case| case.order());
+    let Some(((order, logged), (later_order, _))) = case.order().zip(later_order) else {
+        return false;
+    };
+    let is_overruled = case.statements().iter().any(|(statement, _)| {
+        matches!(statement.what, Stated::Annulled | Stated::EnforcingObjected)
+    });
+    let may_lack_validation = order.ticket.priority == TicketPriority::Emergency
+        && logged.logged_at.plus(EMERGENCY_CORRECTION_TIME) <= recall.logged_at;
+    order.ticket.order != later_order.ticket.order && !is_overruled && !may_lack_validation
 }
 
 /// Returns whether `request` replaces an earlier request, either as its later generation or by

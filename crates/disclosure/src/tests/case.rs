@@ -635,47 +635,89 @@ fn later_generation_of_a_refused_request_is_a_second_attempt() {
     }
 }
 
+fn log_release(story: &mut Story, case: &Case) {
+    let seat = seat(Role::Workflow, 2);
+    story.world.log_leaf(LeafContent::Release(ReleaseIntent {
+        request: case.request.id(),
+        selection: case.selection.id(),
+        role: seat.role,
+        slot: seat.slot,
+        count: case.selection.count,
+        recipient: case.request.recipient.key.recipient_hash(),
+        signature: Signature([0; 64]),
+    }));
+}
+
+fn log_recall(story: &mut Story, case: &Case) {
+    story.world.log_leaf(LeafContent::Recall {
+        request: case.request.id(),
+        reason: "corrected".to_owned(),
+        by: name("clerk"),
+    });
+}
+
 /// A correction recalls a request whose records were released but not sent. The corrected order may
-/// ask for the same records, and reviewers are told of the first request. An order that was annulled
-/// or objected to stays a duplicate.
+/// ask for the same records, and reviewers are told of the first request. The very same order stays a
+/// duplicate, and so does any after an annulment or an objection.
 #[test]
-fn an_order_may_be_repeated_after_a_recall_unless_it_was_overruled() {
+fn only_a_corrected_order_may_repeat_a_recalled_release() {
     let duplicate = refusing_disposition(20, RefusalCode::Duplicate);
-    for (stated, is_recalled, expected) in [
-        (None, false, duplicate),
-        (None, true, AssessedDisposition::Review),
-        (Some(Stated::Annulled), true, duplicate),
-        (Some(Stated::EnforcingObjected), true, duplicate),
+    for (stated, is_recalled, is_corrected, expected) in [
+        (None, true, true, AssessedDisposition::Review),
+        (None, false, true, duplicate),
+        (None, true, false, duplicate),
+        (Some(Stated::Annulled), true, true, duplicate),
+        (Some(Stated::EnforcingObjected), true, true, duplicate),
     ] {
+        let row = format!("{stated:?} {is_recalled} {is_corrected}");
         let mut story = Story::new();
         let filing = story.filing(1);
         let first = story.submit_filing(filing);
-        let seat = seat(Role::Workflow, 2);
-        story.world.log_leaf(LeafContent::Release(ReleaseIntent {
-            request: first.request.id(),
-            selection: first.selection.id(),
-            role: seat.role,
-            slot: seat.slot,
-            count: first.selection.count,
-            recipient: first.request.recipient.key.recipient_hash(),
-            signature: Signature([0; 64]),
-        }));
-        if let Some(stated) = stated.clone() {
+        log_release(&mut story, &first);
+        if let Some(stated) = stated {
             story.log_statement(&first, "otto", stated);
         }
         if is_recalled {
-            story.world.log_leaf(LeafContent::Recall {
-                request: first.request.id(),
-                reason: "corrected".to_owned(),
-                by: name("clerk"),
-            });
+            log_recall(&mut story, &first);
         }
-        let filing = story.filing(2);
+        let mut filing = story.filing(2);
+        if is_corrected {
+            filing.attachments = vec![Digest([9; 32])];
+        }
         let again = story.submit_filing(filing);
-        assert_eq!(story.assess(&again), expected, "{stated:?} {is_recalled}");
-        let (_, known_case) = story.world.assemble_case(&again, seat).unwrap();
+        assert_eq!(story.assess(&again), expected, "{row}");
+        let (_, known_case) = story
+            .world
+            .assemble_case(&again, seat(Role::Workflow, 1))
+            .unwrap();
         let earlier = known_case.facts().unwrap().earlier.as_ref();
         assert_eq!(earlier.map(Vec::len), Some(1));
+    }
+}
+
+/// Attack: an emergency is recalled because no judge has validated it. A clerk types it again, so
+/// that its records open with a new deadline for the validation.
+#[test]
+fn an_emergency_that_was_recalled_late_stays_a_duplicate() {
+    for (hours, is_duplicate) in [(1_u32, false), (48, true)] {
+        let mut story = Story::new();
+        let filing = story.emergency_filing();
+        let first = story.submit_filing(filing);
+        log_release(&mut story, &first);
+        story.world.now = NOON.plus(hours * HOUR);
+        log_recall(&mut story, &first);
+        let mut filing = story.emergency_filing();
+        filing.attachments = vec![Digest([9; 32])];
+        let again = story.submit_filing(filing).request;
+        story.world.sync();
+        let follower = &story.world.follower;
+        let place = follower.facts().request(again.id()).unwrap().logged();
+        let related = story
+            .world
+            .earlier
+            .related_earlier_requests(follower, place.unwrap(), &again)
+            .unwrap();
+        assert_eq!(related[0].answered, is_duplicate, "{hours}");
     }
 }
 
@@ -697,16 +739,7 @@ fn a_signed_order_is_no_duplicate_of_its_unsigned_version() {
             "it has no order"
         );
         if released {
-            let seat = seat(Role::Workflow, 2);
-            story.world.log_leaf(LeafContent::Release(ReleaseIntent {
-                request: typed.id(),
-                selection: unsigned.selection.id(),
-                role: seat.role,
-                slot: seat.slot,
-                count: unsigned.selection.count,
-                recipient: typed.recipient.key.recipient_hash(),
-                signature: Signature([0; 64]),
-            }));
+            log_release(&mut story, &unsigned);
         }
         let filing = story.filing(2);
         let signed = story.submit_filing(filing);
