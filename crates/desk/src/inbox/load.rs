@@ -46,7 +46,7 @@ fn name_of(path: &Path) -> Option<&str> {
 }
 
 /// Returns the cases in which the message in `folder` is marked as unread.
-fn marked_cases(folder: &Path) -> Vec<Digest> {
+pub(super) fn marked_cases(folder: &Path) -> Vec<Digest> {
     files::entries(folder)
         .unwrap_or_default()
         .iter()

@@ -248,6 +248,10 @@ impl Inbox {
         for (request, part) in std::mem::take(&mut case.parts) {
             self.merge_part(request, &part)?;
         }
+        // The message may have been linked to a case after the backup was written.
+        for marked in load::marked_cases(&self.folder.join(id.to_string())) {
+            case.keep_unread_in(marked);
+        }
         self.store_new(id, case)?;
         self.gather(arrival.request_keys())?;
         Ok(true)

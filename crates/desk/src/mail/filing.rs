@@ -203,6 +203,14 @@ impl Case {
         }
     }
 
+    /// Makes this message unread in `case`, unless it is already.
+    pub(crate) fn keep_unread_in(&mut self, case: Digest) {
+        if !self.is_unread_in(case) {
+            self.mail.other_cases.retain(|link| link.case != case);
+            self.mail.other_cases.push(CaseLink::unread(case));
+        }
+    }
+
     /// Takes this message out of `case`. It is then unsorted, because it may be an order of its own.
     pub(super) fn take_out(&mut self, case: Digest) {
         self.mail.dismissed_from.insert(case);

@@ -65,7 +65,7 @@ impl Case {
 }
 
 impl Mailroom {
-    /// Returns the cases that the verified e-mail `own` names by their reference. Returns none if one of them is among
+    /// Returns the cases that the verified e-mail `own` names by their reference. Returns none if an entered one is among
     /// `known`, because the e-mail then says which order of the investigation it means.
     pub(super) fn find_by_reference(
         &self,
@@ -77,9 +77,13 @@ impl Mailroom {
         let mut cases = self.inbox.collect(|id, case| {
             (id != own && case.is_named_by(authorities, mail_words)).then_some(id)
         });
-        if cases.iter().any(|case| known.contains(case)) {
+        let is_meant = |id: &Digest| {
+            known.contains(id) && self.inbox.get(*id).is_some_and(|case| !case.is_waiting())
+        };
+        if cases.iter().any(is_meant) {
             cases.clear();
         }
+        cases.retain(|id| !known.contains(id));
         cases
     }
 

@@ -190,6 +190,26 @@ fn an_e_mail_with_an_open_orders_reference_gets_no_second_number() -> io::Result
 }
 
 #[test]
+fn a_reply_to_a_waiting_order_holds_an_entered_one_with_its_reference() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let case = entered_case(&room);
+    let waiting = deliver(&room, &from(COURT));
+    let typed = TypedField::new("reference".to_owned(), "26/0808".to_owned());
+    room.inbox
+        .update(waiting, |case| case.notes.typed = vec![typed])?;
+    let reply = Incoming {
+        case_numbers: vec![waiting.short()],
+        ..with_reference(COURT)
+    };
+    assert_eq!(
+        stored(&room, deliver(&room, &reply)).unread_in(),
+        [waiting, case]
+    );
+    Ok(())
+}
+
+#[test]
 fn a_damaged_message_holds_its_case_back_unless_it_was_read() -> io::Result<()> {
     for is_read in [false, true] {
         let data = tempfile::tempdir()?;
@@ -208,6 +228,11 @@ fn a_damaged_message_holds_its_case_back_unless_it_was_read() -> io::Result<()> 
         let shown = room.inbox.conversation(case).expect("a case");
         assert_eq!(shown.has_damaged_message, !is_read);
         assert!(post_answer(&room, other, 2)?);
+
+        // The backup has the message from before it was linked.
+        room.inbox
+            .add_missing(message, &Case::default(), |_| None)?;
+        assert_eq!(open(&data).inbox.has_unread_message(case), !is_read);
     }
     Ok(())
 }
