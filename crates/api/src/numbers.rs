@@ -9,10 +9,10 @@ use serde::{Deserialize, Serialize};
 
 pub use bailiwick_envelope::ending::{
     Doubt, DoubtfulEnding, Ending, EndingAcceptance, EndingKind, EndingReceipt, Successor,
-    UnconfirmedEndings,
+    UnconfirmedEndings, WaitingEnding,
 };
 pub use bailiwick_envelope::numbers::{
-    EndingOutcome, ExpiringNumbers, NumberEnd, NumberSpan, NumberTag, StoredEnd,
+    EndingOutcome, ExpiringNumbers, NumberEnd, NumberLink, NumberSpan, NumberTag, StoredEnd,
 };
 pub use bailiwick_envelope::rank::{EventTime, Rank};
 
@@ -54,7 +54,8 @@ impl AppendRanked {
 }
 
 /// The arguments of `Procedure::ReportEndings`, which stores up to 1,000 endings of phone numbers.
-/// The reply has one [`EndingReceipt`] for each. `Procedure::KeepEndings` takes the same arguments.
+/// The reply has one [`EndingReceipt`] for each. `Procedure::KeepEndings` takes the same arguments,
+/// and replies with an optional [`WaitingEnding`] for each.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ReportEndings {
@@ -119,6 +120,30 @@ pub struct ReadNumberSpans {
     pub request: DisclosureRequest,
     /// Each record's position and id.
     pub records: Vec<(RecordPosition, RecordId)>,
+}
+
+/// The arguments of `Procedure::ReadNumberLinks`, which takes up to 1,024 ids. The reply has a
+/// [`NumberLink`] for each that belongs to a phone record of the request's subjects in this shard.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ReadNumberLinks {
+    /// The partition.
+    pub shard: ShardId,
+    /// The request in full, because only the home group stores it.
+    pub request: DisclosureRequest,
+    /// The records' ids.
+    pub records: Vec<RecordId>,
+}
+
+impl ReadNumberLinks {
+    /// Creates the arguments.
+    pub fn new(shard: ShardId, request: DisclosureRequest, records: Vec<RecordId>) -> Self {
+        Self {
+            shard,
+            request,
+            records,
+        }
+    }
 }
 
 /// The arguments of `Procedure::ReadPartDoubts`. The reply is a list of [`DoubtfulEnding`].

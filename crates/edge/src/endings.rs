@@ -12,7 +12,7 @@ use bailiwick_api::edge::{
     RecordStatus,
 };
 use bailiwick_api::numbers::{
-    EndNumbers, Ending, EndingKind, EndingOutcome, EndingReceipt, ReportEndings,
+    EndNumbers, Ending, EndingKind, EndingOutcome, EndingReceipt, ReportEndings, WaitingEnding,
 };
 use bailiwick_client::normalise::{NormalisedEnding, normalise_named_ending};
 use bailiwick_client::{SendError, calls};
@@ -291,19 +291,30 @@ impl Edge {
         Ok(by_place.into_values().collect())
     }
 
-    /// Has the vaults store endings that were over the budget, and the times of numbers that are too
-    /// old.
-    pub(super) async fn keep_all(&self, endings: &[AddressedEnding]) -> anyhow::Result<()> {
-        for ((shard, backend), (_, endings)) in self.by_group(endings)? {
-            for page in endings.chunks(BATCH_RECORDS) {
+    /// Has the vaults store endings that were over the budget, the times of numbers that are too old,
+    /// and notes of earlier records. Returns the unconfirmed endings that concern those records, by the
+    /// index of each note.
+    pub(super) async fn keep_all(
+        &self,
+        endings: &[AddressedEnding],
+    ) -> anyhow::Result<BTreeMap<usize, WaitingEnding>> {
+        let mut waiting = BTreeMap::new();
+        for ((shard, backend), (places, endings)) in self.by_group(endings)? {
+            for (places, page) in places
+                .chunks(BATCH_RECORDS)
+                .zip(endings.chunks(BATCH_RECORDS))
+            {
                 let action = Action::KeepEndings(backend.clone(), page.to_vec());
                 let message = ReportEndings::new(shard, backend.clone(), page.to_vec());
-                self.cluster
+                let reply = self
+                    .cluster
                     .send_signed(shard, calls::KEEP_ENDINGS, message, action)
                     .await?;
+                let found = places.iter().zip(reply);
+                waiting.extend(found.filter_map(|(place, ending)| Some((*place, ending?))));
             }
         }
-        Ok(())
+        Ok(waiting)
     }
 
     /// Sorts endings by their shard and their backend.

@@ -7,7 +7,8 @@
 //!   -> tell that place of the confirmation, which ends its earlier number
 //!   -> if that place has a later event, end the new number at that time
 //! ```
-//! A backend's ending travels in the same way.
+//! A backend's ending travels in the same way. A place under a later key also gets the record's id, and
+//! returns the unconfirmed ending that has overtaken the record, if there is one.
 //!
 //! A number is refused if it is too old, or arrives after its account's deletion. It still ends the
 //! account's earlier number, which a hold or the law may keep.
@@ -21,11 +22,12 @@ use std::time::Duration;
 
 use bailiwick_api::edge::{FieldErrorCode, RecordResult, RecordStatus};
 use bailiwick_api::numbers::{Ending, EndingKind, NumberTag, Successor};
+use bailiwick_client::SendError;
 use bailiwick_client::normalise::NormalisedRecord;
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::record::Plaintext;
 use bailiwick_threshold::pseudonym;
-use bailiwick_types::{Jurisdiction, Name, ShardId, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Jurisdiction, Name, RecordId, ShardId, SubjectPseudonym, Timestamp};
 use futures::future::join_all;
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
@@ -54,6 +56,9 @@ pub(super) struct Confirmation {
     tag: NumberTag,
     /// The number's tag under the spelling of the account that `other` stands for.
     other_tag: NumberTag,
+    /// The record's id, if `other` is the same spelling under a later key.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    record: Option<RecordId>,
 }
 
 /// A stored event that one other place must hear of.
@@ -121,6 +126,7 @@ impl Edge {
         let other_cases = Zeroizing::new(other_cases(&record.account));
         let mut confirmations = Vec::new();
         for account in std::iter::once(&*record.account).chain(other_cases.iter()) {
+            let mut is_later_key = false;
             for (number, subject) in (1..).zip(key.all_pseudonyms(pseudonym(key, account))) {
                 let name = key.private_name(number, account);
                 confirmations.push(Confirmation {
@@ -130,7 +136,9 @@ impl Edge {
                     at: phone.confirmed_at,
                     tag,
                     other_tag: self.record_key.tag_of_number(&name, &phone.digits),
+                    record: is_later_key.then_some(record.id),
                 });
+                is_later_key |= subject == stored_as;
             }
         }
         confirmations
@@ -257,6 +265,8 @@ impl Edge {
         let (kept, mut known): (Vec<&Notice>, Vec<&Notice>) = known
             .into_iter()
             .partition(|notice| matches!(notice, Notice::Kept(_)));
+        // This comes first, so that the question below finds the endings that name a record's id.
+        self.note_records(&known).await?;
         known.extend(&refused);
         let forward: Vec<_> = known.iter().map(|notice| self.forward(notice)).collect();
         let receipts = self.report_all(&forward).await?;
@@ -272,7 +282,38 @@ impl Edge {
         }
         self.report_all(&back).await?;
         let kept: Vec<_> = kept.iter().map(|notice| self.forward(notice)).collect();
-        self.keep_all(&kept).await
+        self.keep_all(&kept).await.map(drop)
+    }
+
+    /// Tells the places under later keys of the records in `notices`. If an unconfirmed ending of a
+    /// record's number is waiting there, the record's own place gets a copy.
+    async fn note_records(&self, notices: &[&Notice]) -> anyhow::Result<()> {
+        let (mut confirmations, mut notes) = (Vec::new(), Vec::new());
+        for notice in notices {
+            if let Notice::Confirmation(confirmation) = notice
+                && let Some(id) = confirmation.record
+            {
+                let (jurisdiction, backend, mut note) = self.forward(notice);
+                note.kind = EndingKind::EarlierRecord(id, confirmation.other_tag);
+                confirmations.push(confirmation);
+                notes.push((jurisdiction, backend, note));
+            }
+        }
+        let waiting = match self.keep_all(&notes).await {
+            // Vaults of release 1.1.0 take no notes, and must still hear of the confirmations.
+            Err(error) if matches!(error.downcast_ref(), Some(SendError::TooOld(_))) => {
+                return Ok(());
+            }
+            waiting => waiting?,
+        };
+        let copies: Vec<AddressedEnding> = waiting
+            .into_iter()
+            .map(|(index, ending)| {
+                let (jurisdiction, _, copy) = self.back(confirmations[index], ending.successor);
+                (jurisdiction, ending.backend, copy)
+            })
+            .collect();
+        self.keep_all(&copies).await.map(drop)
     }
 
     /// Returns the ending that a notice's destination gets.

@@ -2,7 +2,7 @@
 //! changed nothing.
 
 use bailiwick_envelope::change::PreservationPhase;
-use bailiwick_envelope::ending::EndingReceipt;
+use bailiwick_envelope::ending::{EndingReceipt, WaitingEnding};
 use bailiwick_envelope::numbers::EndingOutcome;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_types::codec::{self, CodecError};
@@ -144,6 +144,8 @@ pub enum Outcome {
     },
     /// One receipt for each reported ending, in the same order.
     EndingsRecorded(Vec<EndingReceipt>),
+    /// One entry for each kept ending, in the same order. Only that of an earlier record can have a value.
+    EndingsKept(Vec<Option<WaitingEnding>>),
 }
 
 impl Outcome {

@@ -425,6 +425,8 @@ operations! {
     FreezeExtendedPart = 0x0367, "freeze-extended-part", VAULTS => Vault;
     /// Read when the ends of the phone numbers that a search has found were stored.
     ReadNumberEnds = 0x0368, "read-number-ends", &[Recipient] => Vault;
+    /// Read which phone records repeat a number that is stored under an earlier pseudonym key.
+    ReadNumberLinks = 0x0369, "read-number-links", &[Recipient] => Vault;
     /// Fetch the headers of the sessions in which a released selection's records were stored. A vault
     /// of an earlier release does not know this operation, and the answer then states no times of
     /// storage.

@@ -296,6 +296,7 @@ impl Vault {
             answer(calls::READ_SEARCH_GAPS, |m| self.read_search_gaps(m));
             answer(calls::READ_NUMBER_SPANS, |m| self.read_number_spans(name, m));
             answer(calls::READ_NUMBER_ENDS, |m| self.read_number_ends(name, m));
+            answer(calls::READ_NUMBER_LINKS, |m| self.read_number_links(name, m));
             answer(calls::FIND_RECORDS, |m| self.find_records(name, m));
             answer(calls::FIND_RECORD_PAGE, |m| self.find_record_page(name, m));
             answer(calls::READ_WHOLE_RECORDS, |m| self.read_whole_records(name, m));

@@ -102,7 +102,8 @@ calls! {
     APPEND_RANKED = AppendRanked: Call<numbers::AppendRanked, session::RecordsStored>;
     REPORT_ENDINGS = ReportEndings: SignedCall<numbers::ReportEndings, Vec<numbers::EndingReceipt>>;
     FIND_NUMBERS = FindNumbers: Call<numbers::FindNumbers, Vec<bool>>;
-    KEEP_ENDINGS = KeepEndings: SignedCall<numbers::ReportEndings, ()>;
+    KEEP_ENDINGS = KeepEndings:
+        SignedCall<numbers::ReportEndings, Vec<Option<numbers::WaitingEnding>>>;
     FIND_ENDABLE = FindEndable: Call<numbers::FindNumbers, Vec<bool>>;
     ACCEPT_ENDINGS = AcceptEndings: SignedCall<(ShardId, Timestamp), numbers::UnconfirmedEndings>;
     COUNT_UNCONFIRMED_ENDINGS = CountUnconfirmedEndings: Call<ShardId, numbers::UnconfirmedEndings>;
@@ -215,6 +216,7 @@ calls! {
     READ_NUMBER_SPANS = ReadNumberSpans:
         Call<numbers::ReadNumberSpans, Vec<Option<numbers::NumberSpan>>>;
     READ_NUMBER_ENDS = ReadNumberEnds: Call<numbers::ReadNumberSpans, Vec<Vec<numbers::StoredEnd>>>;
+    READ_NUMBER_LINKS = ReadNumberLinks: Call<numbers::ReadNumberLinks, Vec<numbers::NumberLink>>;
     ACKNOWLEDGE_DELIVERY = AcknowledgeDelivery: Call<request::AcknowledgeDelivery, Accepted>;
     LOG_ANSWER = LogAnswer: Call<request::LogAnswer, Accepted>;
 

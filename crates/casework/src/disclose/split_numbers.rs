@@ -50,12 +50,13 @@ pub fn join_periods(records: &mut [DisclosedRecord], account_of: impl Fn(&str) -
 }
 
 /// Returns whether the account kept a number from one confirmation until the next. The vaults stop a
-/// period with a lower bound in the minute in which another pseudonym repeats its number.
+/// period with a lower bound in the minute in which another pseudonym repeats its number. The later
+/// period begins in that minute, unless the vaults have linked it to the earlier one.
 fn continues(record: &DisclosedRecord, next: &DisclosedRecord) -> bool {
     match (&record.in_force, &next.in_force) {
         (Some(span), Some(later)) if record.account != next.account => {
             let has_reported_end = span.until.is_some() || record.doubt.is_some();
-            last_minute(span) == Some(&later.from)
+            (last_minute(span) == Some(&later.from) || span.from == later.from)
                 && (!has_reported_end || last_minute(span) == last_minute(later))
         }
         (span, later) => span == later,
@@ -133,6 +134,18 @@ mod tests {
                     "{first_end:?} {end:?}"
                 );
             }
+        }
+    }
+
+    #[test]
+    fn a_period_that_the_vaults_have_linked_gives_its_end_to_the_earlier_record() {
+        let whole = Some(InForce::new(Minute(10), At(Minute(30))));
+        let linked = DisclosedRecord {
+            in_force: whole.clone(),
+            ..number("a2", 20, Open)
+        };
+        for record in join([linked, number("a1", 10, NotBefore(Minute(20)))]) {
+            assert_eq!(record.in_force, whole);
         }
     }
 

@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use bailiwick_api::evidence::{Ciphertexts, ReadCiphertext, ReadEvidence};
-use bailiwick_api::numbers::{DoubtfulEnding, NumberSpan, ReadNumberSpans, StoredEnd};
+use bailiwick_api::numbers::{
+    DoubtfulEnding, NumberLink, NumberSpan, ReadNumberLinks, ReadNumberSpans, StoredEnd,
+};
 use bailiwick_api::order::ReadOrder;
 use bailiwick_api::request::ReadRequest;
 use bailiwick_api::search::{FindRecordPage, FoundRecords};
@@ -102,6 +104,15 @@ pub(crate) async fn read_number_ends(
     message: &ReadNumberSpans,
 ) -> Result<Vec<Vec<StoredEnd>>, CallFailure> {
     let call = calls::READ_NUMBER_ENDS;
+    empty_if_too_old(cluster.send(message.shard, call, message).await)
+}
+
+/// Reads the links between phone records. None are stored until all vaults support them.
+pub(crate) async fn read_number_links(
+    cluster: &Cluster,
+    message: &ReadNumberLinks,
+) -> Result<Vec<NumberLink>, CallFailure> {
+    let call = calls::READ_NUMBER_LINKS;
     empty_if_too_old(cluster.send(message.shard, call, message).await)
 }
 

@@ -15,8 +15,8 @@ pub(crate) mod web;
 
 pub use answers::{FreezeState, read_freeze, try_log_answer};
 pub(crate) use answers::{
-    find_record_page, read_doubtful_endings, read_number_ends, read_number_spans, read_search_gaps,
-    read_session_headers, read_thefts, read_whole_records,
+    find_record_page, read_doubtful_endings, read_number_ends, read_number_links,
+    read_number_spans, read_search_gaps, read_session_headers, read_thefts, read_whole_records,
 };
 pub use bailiwick_calls::orders::{read_files, read_objection};
 pub(crate) use certificates::{list_certificates, newest_certificates};

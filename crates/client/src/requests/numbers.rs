@@ -4,9 +4,9 @@
 //! The numbers and their confirmation times are proven. The start and end of a span are only the
 //! vault's claim, because they come from records that were not released.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use bailiwick_api::numbers::ReadNumberSpans;
+use bailiwick_api::numbers::{NumberLink, ReadNumberLinks, ReadNumberSpans};
 use bailiwick_api::order::ReadOrder;
 use bailiwick_envelope::label::Label;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
@@ -16,7 +16,9 @@ use bailiwick_types::{
 use futures::future::BoxFuture;
 
 use crate::cluster::{CallFailure, Cluster};
-use crate::compat::{read_doubtful_endings, read_number_ends, read_number_spans};
+use crate::compat::{
+    read_doubtful_endings, read_number_ends, read_number_links, read_number_spans,
+};
 use crate::partitions::layout;
 use crate::recipient::Recipient;
 
@@ -102,8 +104,50 @@ impl Recipient {
                         .await?;
                 }
             }
+            if request.purpose != Purpose::Search && request.pseudonym_keys() > 1 {
+                let lines = request.scope.iter();
+                let partitions = lines.map(|line| layout.of_numbers(&line.subject)).collect();
+                self.find_earlier_starts(request, &partitions, &mut spans)
+                    .await?;
+            }
             Ok(spans)
         })
+    }
+
+    /// Moves the start of each span back through the account's records under earlier pseudonym keys.
+    /// Those need not be selected, and can be in any of `partitions`.
+    async fn find_earlier_starts(
+        &self,
+        request: &DisclosureRequest,
+        partitions: &BTreeSet<u16>,
+        spans: &mut NumberSpans,
+    ) -> Result<(), CallFailure> {
+        let mut links: Vec<NumberLink> = Vec::new();
+        let mut asked: Vec<RecordId> = spans.0.keys().map(|(_, _, id)| *id).collect();
+        for _ in 0..request.pseudonym_keys() {
+            let known = links.len();
+            for page in asked.chunks(PAGE) {
+                for &partition in partitions {
+                    let shard = ShardId {
+                        jurisdiction: request.jurisdiction,
+                        partition,
+                    };
+                    let message = ReadNumberLinks::new(shard, request.clone(), page.to_vec());
+                    links.extend(read_number_links(&self.cluster, &message).await?);
+                }
+            }
+            asked = links[known..]
+                .iter()
+                .filter_map(|link| link.earlier)
+                .collect();
+        }
+        for ((_, _, id), (span, _)) in &mut spans.0 {
+            let is_own = |link: &&NumberLink| link.record == *id && link.span.from == span.from;
+            if let Some(link) = links.iter().find(is_own) {
+                span.from = link.start(&links);
+            }
+        }
+        Ok(())
     }
 
     async fn read_spans(

@@ -39,6 +39,9 @@ pub enum EndingKind {
     /// The account confirmed a number under another pseudonym, which differs from the one with this
     /// tag. The tag is [`NumberTag::NONE`] if the two may be the same.
     ReplacedElsewhere(NumberTag),
+    /// This record, whose number has this tag, is stored under an earlier pseudonym key. That ends
+    /// nothing. Only `Procedure::KeepEndings` takes this kind.
+    EarlierRecord(RecordId, NumberTag),
 }
 
 impl Ending {
@@ -73,6 +76,7 @@ impl Ending {
             EndingKind::Record(id) => e.u8(3).bytes(&id.0),
             EndingKind::ConfirmedElsewhere(tag) => e.u8(4).bytes(&tag.0),
             EndingKind::ReplacedElsewhere(tag) => e.u8(5).bytes(&tag.0),
+            EndingKind::EarlierRecord(id, tag) => e.u8(6).bytes(&id.0).bytes(&tag.0),
         };
     }
 }
@@ -126,6 +130,27 @@ impl Successor {
         Self {
             is_ending: true,
             ..Self::confirmation(at, is_certain)
+        }
+    }
+}
+
+/// An unconfirmed ending that concerns an [`EndingKind::EarlierRecord`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct WaitingEnding {
+    /// The ending's time.
+    pub successor: Successor,
+    /// The backend that has sent it. A copy must name that backend, so that the declaration of a theft
+    /// takes back both.
+    pub backend: Option<Name>,
+}
+
+impl WaitingEnding {
+    /// Describes an ending at the time `at`, without its rank.
+    pub fn new(at: EventTime, backend: Option<Name>) -> Self {
+        Self {
+            successor: Successor::ending(at, true),
+            backend,
         }
     }
 }

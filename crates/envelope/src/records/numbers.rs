@@ -14,7 +14,7 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_types::{Category, Minute, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::label::Label;
@@ -161,6 +161,41 @@ impl NumberSpan {
     }
 }
 
+/// A phone record's span under its own pseudonym, and the record that this span may continue.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct NumberLink {
+    /// The record's id.
+    pub record: RecordId,
+    /// The record's span.
+    pub span: NumberSpan,
+    /// The id of a record of the same number under an earlier pseudonym key, if nothing under this
+    /// pseudonym lies between the two.
+    pub earlier: Option<RecordId>,
+}
+
+impl NumberLink {
+    /// Creates a link.
+    pub fn new(record: RecordId, span: NumberSpan, earlier: Option<RecordId>) -> Self {
+        Self {
+            record,
+            span,
+            earlier,
+        }
+    }
+
+    /// Returns the minute since which the account has had the number under any pseudonym. An earlier
+    /// record among `links` counts only if its own span lasts until this one begins.
+    pub fn start(&self, links: &[Self]) -> Minute {
+        let earlier = links.iter().find(|other| {
+            Some(other.record) == self.earlier
+                && other.span.from < self.span.from
+                && other.span.end.minute() == Some(self.span.from)
+        });
+        earlier.map_or(self.span.from, |earlier| earlier.start(links))
+    }
+}
+
 /// The end of a [`NumberSpan`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -243,7 +278,7 @@ impl ExpiringNumbers {
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_types::{RecordId, SessionId};
+    use bailiwick_types::SessionId;
 
     use super::*;
 

@@ -89,8 +89,8 @@ pub use confirmations::confirmations;
 pub use holds::{held_evidence, holds, kept_by_holds, urgent_holds};
 pub use labels::{labels, lines_with_records};
 pub use numbers::{
-    doubtful_endings, endable_subjects, endings_without_effect, number_ends, number_spans,
-    subjects_with_numbers,
+    doubtful_endings, endable_subjects, endings_without_effect, number_ends, number_links,
+    number_spans, subjects_with_numbers,
 };
 pub use overview::{ShardOverview, overview};
 pub use requests::{

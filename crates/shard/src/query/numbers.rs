@@ -1,14 +1,16 @@
 //! Tells a recipient during which time an account had a phone number that was disclosed to it or
 //! found by a search, and tells an edge what it needs to know to end numbers.
 
+use std::collections::BTreeSet;
+
 use bailiwick_envelope::ending::DoubtfulEnding;
-use bailiwick_envelope::numbers::{NumberEnd, NumberSpan, StoredEnd};
+use bailiwick_envelope::numbers::{NumberEnd, NumberLink, NumberSpan, StoredEnd};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Minute, RecordId, SubjectPseudonym};
+use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
 
-use crate::records::numbers::spans::{SpanUse, doubts, ends, spans};
+use crate::records::numbers::spans::{SpanUse, doubts, ends, links, spans};
 use crate::records::numbers::{has_numbers, is_confirmed_and_kept, number_periods};
 use crate::retention::tombstones;
 use crate::state::PAGE;
@@ -42,11 +44,46 @@ pub fn number_spans(
     let asked = &records[..records.len().min(PAGE)];
     let mut found = spans(store, asked, allowed, last, span_use)?;
     for span in found.iter_mut().flatten() {
-        if span.end.minute().is_some_and(|end| last < end) {
-            span.end = NumberEnd::Open;
-        }
+        hide_end_after(span, last);
     }
     Ok(found)
+}
+
+/// Returns a link for each of up to 1,024 ids that belongs to a phone record of the request's subjects.
+/// A search names no subjects, and gets none.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn number_links(
+    store: &dyn ReadStore,
+    request: &DisclosureRequest,
+    records: &[RecordId],
+) -> Result<Vec<NumberLink>, StoreError> {
+    let mut found = Vec::new();
+    if request.purpose == Purpose::Search {
+        return Ok(found);
+    }
+    let asked = &records[..records.len().min(PAGE)];
+    let (periods, last) = (number_periods(store)?, request.not_after.minute());
+    let subjects: BTreeSet<SubjectPseudonym> = request
+        .scope
+        .iter()
+        .filter(|line| line.categories.contains(&Category::Phone))
+        .map(|line| line.subject)
+        .collect();
+    for subject in &subjects {
+        found.extend(links(store, &periods, subject, asked, last)?);
+    }
+    for link in &mut found {
+        hide_end_after(&mut link.span, last);
+    }
+    Ok(found)
+}
+
+fn hide_end_after(span: &mut NumberSpan, last: Minute) {
+    if span.end.minute().is_some_and(|end| last < end) {
+        span.end = NumberEnd::Open;
+    }
 }
 
 /// Returns, for each of up to 1,024 phone records that a search has found, the reports that made the

@@ -62,6 +62,7 @@ mod searches;
 mod secret_case;
 mod sessions;
 mod signed;
+mod split_numbers;
 mod stolen_backend;
 mod tally;
 mod thefts;

@@ -36,19 +36,23 @@ pub fn tag(number: u8) -> NumberTag {
 }
 
 /// Returns the id of the record of this time.
-fn id(at: Timestamp) -> RecordId {
+pub fn id(at: Timestamp) -> RecordId {
     RecordId(u128::from(at.0).to_be_bytes())
 }
 
 /// Sends a record of subject 1: a phone number, or an IP address for `None`.
 pub fn store(world: &mut World, number: Option<u8>, at: Timestamp) {
+    store_for(world, 1, number, at);
+}
+
+pub fn store_for(world: &mut World, subject_number: u8, number: Option<u8>, at: Timestamp) {
     let session = world.open("edge-1", 100 + world.records as u8);
     let category = number.map_or(Category::Ip, |_| Category::Phone);
     let record = SealedRecord {
         record: id(at),
         category,
         ciphertext: vec![1; SealedRecord::ciphertext_length(category)],
-        ..world.record(1, at.minute())
+        ..world.record(subject_number, at.minute())
     };
     let body = CommandBody::AppendRanked {
         block: session.block(world.now, vec![record]).to_wire().into(),

@@ -23,7 +23,7 @@ fn ending(kind: EndingKind, days: u32) -> Ending {
     Ending::new(subject(1), event_time(time(days, 0)), kind)
 }
 
-fn keeping(world: &World, endings: Vec<Ending>) -> CommandBody {
+pub fn keeping(world: &World, endings: Vec<Ending>) -> CommandBody {
     CommandBody::KeepEndings {
         shard: world.shard,
         backend: "backend-1".parse().ok(),
@@ -37,8 +37,9 @@ pub fn over_budget(world: &World) -> CommandBody {
 }
 
 fn keep(world: &mut World, endings: Vec<Ending>) {
+    let expected = Outcome::EndingsKept(vec![None; endings.len()]);
     let body = keeping(world, endings);
-    assert_eq!(world.by("edge-1", body), Outcome::Accepted);
+    assert_eq!(world.by("edge-1", body), expected);
 }
 
 /// Returns as many endings of another subject as one day's budget allows.
@@ -59,7 +60,7 @@ fn end_over_budget(world: &mut World, days: u32) {
 }
 
 /// Confirms endings as a leader does, and returns how many are left.
-fn confirm(world: &mut World) -> u64 {
+pub fn confirm(world: &mut World) -> u64 {
     for _ in 0..10 {
         if !query::must_confirm_endings(&world.store, world.now).unwrap() {
             return query::unconfirmed_endings(&world.store).unwrap().count;

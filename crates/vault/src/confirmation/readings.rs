@@ -8,7 +8,8 @@ use std::ops::Range;
 use bailiwick_api::confirmations::LookUpConfirmations;
 use bailiwick_api::evidence::Evidence;
 use bailiwick_api::numbers::{
-    DoubtfulEnding, NumberSpan, ReadNumberSpans, ReadPartDoubts, StoredEnd,
+    DoubtfulEnding, NumberLink, NumberSpan, ReadNumberLinks, ReadNumberSpans, ReadPartDoubts,
+    StoredEnd,
 };
 use bailiwick_api::request::{LabelList, ListLabels};
 use bailiwick_api::search::{FindRecordPage, FoundRecords, ReadPartGaps};
@@ -83,6 +84,7 @@ readings![
     LookUpConfirmations,
     ReadPartDoubts,
     NumberEnds,
+    ReadNumberLinks,
 ];
 
 /// Reads some leaves of the audit log, and the root hash of the log that ends with them. The result
@@ -218,6 +220,14 @@ impl Reading for NumberEnds {
 
     fn read(&self, store: &dyn ReadStore) -> Result<Self::Output, StoreError> {
         query::number_ends(store, &self.0.request, &self.0.records)
+    }
+}
+
+impl Reading for ReadNumberLinks {
+    type Output = Vec<NumberLink>;
+
+    fn read(&self, store: &dyn ReadStore) -> Result<Self::Output, StoreError> {
+        query::number_links(store, &self.request, &self.records)
     }
 }
 

@@ -6,15 +6,15 @@ use std::collections::BTreeSet;
 use bailiwick_api::Refusal;
 use bailiwick_api::numbers::{
     DoubtfulEnding, EndingAcceptance, FindNumbers, ReadPartDoubts, ReportEndings,
-    UnconfirmedEndings,
+    UnconfirmedEndings, WaitingEnding,
 };
 use bailiwick_api::order::ReadOrder;
 use bailiwick_client::calls;
-use bailiwick_shard::{CommandBody, CommandVersion, Feature, Proof, query};
+use bailiwick_shard::{CommandBody, CommandVersion, Feature, Outcome, Proof, query};
 use bailiwick_types::{Identity, PeerRole, RejectionCode, ShardId, Timestamp};
 
 use crate::Vault;
-use crate::proposals::{CallContext, refuse_unless};
+use crate::proposals::{CallContext, refuse_unless, unexpected_outcome};
 
 const VERSION: CommandVersion = Feature::UnconfirmedEndings.version();
 
@@ -26,7 +26,7 @@ impl Vault {
         call: &CallContext<'_>,
         message: ReportEndings,
         proof: Option<Proof>,
-    ) -> Result<(), Refusal> {
+    ) -> Result<Vec<Option<WaitingEnding>>, Refusal> {
         self.versions
             .serve(VERSION, calls::KEEP_ENDINGS.unsigned())?;
         let shard = message.shard;
@@ -44,8 +44,10 @@ impl Vault {
             backend: message.backend,
             endings: message.endings,
         };
-        self.propose_repeatable(call, shard, body, proof).await?;
-        Ok(())
+        match self.propose_repeatable(call, shard, body, proof).await? {
+            Outcome::EndingsKept(waiting) => Ok(waiting),
+            outcome => Err(unexpected_outcome(&outcome)),
+        }
     }
 
     /// Returns which subjects may have a number that an event under another pseudonym ends.

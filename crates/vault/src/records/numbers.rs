@@ -4,18 +4,19 @@
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::numbers::{
-    AppendNumbers, AppendRanked, CountExpiringNumbers, EndNumbers, EndingOutcome, EndingReceipt,
-    ExpiringNumbers, FindNumbers, NumberSpan, ReadNumberSpans, ReportEndings, StoredEnd,
+    AppendNumbers, AppendRanked, CountExpiringNumbers, EndNumbers, EndingKind, EndingOutcome,
+    EndingReceipt, ExpiringNumbers, FindNumbers, NumberLink, NumberSpan, ReadNumberLinks,
+    ReadNumberSpans, ReportEndings, StoredEnd,
 };
 use bailiwick_api::partition::CheckRelease;
 use bailiwick_api::session::RecordsStored;
 use bailiwick_client::calls;
 use bailiwick_shard::{CommandBody, Feature, Outcome, Proof, query};
-use bailiwick_types::{Name, RequestId, ShardId};
+use bailiwick_types::{Name, RejectionCode, RequestId, ShardId};
 
 use crate::Vault;
 use crate::confirmation::readings::NumberEnds;
-use crate::proposals::{CallContext, unexpected_outcome};
+use crate::proposals::{CallContext, refuse_unless, unexpected_outcome};
 
 impl Vault {
     /// Stores a block together with the tags that identify its phone numbers, so that they can
@@ -70,6 +71,13 @@ impl Vault {
             Feature::OrderedEvents.version(),
             calls::REPORT_ENDINGS.unsigned(),
         )?;
+        // A replica of release 1.1.0 could not read such a command.
+        let has_record = endings
+            .iter()
+            .any(|ending| matches!(ending.kind, EndingKind::EarlierRecord(..)));
+        refuse_unless(!has_record, RejectionCode::Malformed, || {
+            "an earlier record must be sent with keep-endings".to_owned()
+        })?;
         let body = CommandBody::ReportEndings {
             shard,
             backend,
@@ -157,6 +165,21 @@ impl Vault {
             .await?;
         self.confirmed_query(message.shard, NumberEnds(message))
             .await
+    }
+
+    /// Returns the links of phone records to those under earlier pseudonym keys, to a request's recipient.
+    pub(crate) async fn read_number_links(
+        &self,
+        recipient: &Name,
+        message: ReadNumberLinks,
+    ) -> Result<Vec<NumberLink>, Refusal> {
+        self.versions.serve(
+            Feature::UnconfirmedEndings.version(),
+            calls::READ_NUMBER_LINKS,
+        )?;
+        self.check_released(recipient, message.shard, message.request.id())
+            .await?;
+        self.confirmed_query(message.shard, message).await
     }
 
     /// Refuses unless a request is being released to this recipient. Only the home group knows that.

@@ -58,6 +58,16 @@ impl Confirmation {
         (self.period, self.position)
     }
 
+    /// Reads the record's id. A record is missing while it is being deleted.
+    pub(super) fn id(&self, store: &dyn ReadStore) -> Result<Option<RecordId>, StoreError> {
+        let table = records(self.period);
+        let Some(row) = store.get(table, &self.position.key())? else {
+            return Ok(None);
+        };
+        let record = BorrowedRecord::from_row(&row).map_err(|_| corrupt(table))?;
+        Ok(Some(record.record))
+    }
+
     pub(super) fn time(&self) -> EventTime {
         EventTime::new(self.minute, self.rank)
     }
@@ -272,6 +282,7 @@ impl History {
             Cause::AnyNumber | Cause::Elsewhere(_) | Cause::Deletion | Cause::Refused(_) => {
                 (None, None)
             }
+            Cause::EarlierRecord(..) => return Ok(false),
         };
         // Whether the ending concerns a record's number, or `None` if that cannot be told.
         let concerns = |record: &Confirmation| match (named_tag, report.cause) {
@@ -345,14 +356,7 @@ impl History {
         last: Minute,
     ) -> Result<Option<Confirmation>, StoreError> {
         for record in self.until(last).iter().rev() {
-            let table = records(record.period);
-            // A record is missing while it is being deleted.
-            if let Some(row) = store.get(table, &record.position.key())?
-                && BorrowedRecord::from_row(&row)
-                    .map_err(|_| corrupt(table))?
-                    .record
-                    == id
-            {
+            if record.id(store)? == Some(id) {
                 return Ok(Some(*record));
             }
         }

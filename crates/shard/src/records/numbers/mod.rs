@@ -8,6 +8,7 @@
 
 pub(crate) mod checks;
 mod doubtful_records;
+mod earlier_records;
 pub(crate) mod endings;
 pub(crate) mod expiring;
 mod history;

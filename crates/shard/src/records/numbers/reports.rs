@@ -23,7 +23,9 @@ use bailiwick_types::{Minute, Name, RecordId, ShardId, SubjectPseudonym, Timesta
 use serde::{Deserialize, Serialize};
 
 use super::history::History;
-use super::{NumberPeriod, checks, endings, number_periods, successors, unconfirmed};
+use super::{
+    NumberPeriod, checks, earlier_records, endings, number_periods, successors, unconfirmed,
+};
 use crate::administration::thefts;
 use crate::daily_budget::spend_budget;
 use crate::machine::{Machine, Stop};
@@ -74,9 +76,22 @@ pub(super) enum Cause {
     Deletion,
     /// The account confirmed the number with this tag, which was too old to store. That ends any other.
     Refused(NumberTag),
+    /// This record, whose number has this tag, is stored under an earlier pseudonym key. That ends
+    /// nothing.
+    EarlierRecord(RecordId, NumberTag),
 }
 
 impl Cause {
+    /// Returns whether this ends the number with `tag`, or `None` if the tags cannot be compared.
+    pub(super) fn ends(self, tag: NumberTag) -> Option<bool> {
+        match self {
+            Self::AnyNumber | Self::Elsewhere(_) | Self::Deletion => Some(true),
+            Self::Number(named) | Self::Record(_, Some(named)) => named.is_same_number(tag),
+            Self::Refused(other) => other.is_same_number(tag).map(|is_same| !is_same),
+            Self::Record(_, None) | Self::EarlierRecord(..) => Some(false),
+        }
+    }
+
     fn key(self) -> Vec<u8> {
         match self {
             Self::AnyNumber => vec![1],
@@ -85,6 +100,7 @@ impl Cause {
             Self::Elsewhere(tag) => [&[4][..], &tag.0].concat(),
             Self::Deletion => vec![5],
             Self::Refused(tag) => [&[6][..], &tag.0].concat(),
+            Self::EarlierRecord(id, _) => [&[7][..], &id.0].concat(),
         }
     }
 }
@@ -105,7 +121,7 @@ impl Report {
     pub(super) fn is_backends_ending(&self) -> bool {
         let is_derived = matches!(
             self.cause,
-            Cause::Elsewhere(_) | Cause::Deletion | Cause::Refused(_)
+            Cause::Elsewhere(_) | Cause::Deletion | Cause::Refused(_) | Cause::EarlierRecord(..)
         );
         !is_derived && !self.is_copy
     }
@@ -171,11 +187,37 @@ pub(super) fn read_table(
     subject: &SubjectPseudonym,
     last: Minute,
 ) -> Result<Vec<Report>, StoreError> {
+    let mut reports = read_rows(store, table, subject, last)?;
+    let lacks_tag = |report: &Report| matches!(report.cause, Cause::Record(_, None));
+    if reports.iter().any(lacks_tag) {
+        let notes = read_rows(store, NUMBER_REPORTS, subject, last)?;
+        earlier_records::add_tags(&mut reports, &notes);
+    }
+    Ok(reports)
+}
+
+fn read_rows(
+    store: &dyn ReadStore,
+    table: Table,
+    subject: &SubjectPseudonym,
+    last: Minute,
+) -> Result<Vec<Report>, StoreError> {
     let first = prefix(subject);
     let end = [&first[..], &last.0.saturating_add(1).to_be_bytes()].concat();
     rows_between(store, table, first, Some(end), PAGE)
         .map(|row| parse(table, &row?.1))
         .collect()
+}
+
+/// Returns a report that is not known to be earlier than another.
+pub(super) fn latest<'a>(reports: impl Iterator<Item = &'a Report>) -> Option<&'a Report> {
+    reports.reduce(|known, next| {
+        if next.at.is_after(known.at) {
+            next
+        } else {
+            known
+        }
+    })
 }
 
 /// Records endings, and returns one receipt for each.
@@ -234,7 +276,8 @@ pub(crate) fn record(
 }
 
 /// Stores backends' endings and their copies as unconfirmed. A confirmation among `endings` is that of
-/// a number which the edge has refused as too old, and ends the number before it.
+/// a number which the edge has refused as too old, and ends the number before it. A record under an
+/// earlier key is only noted.
 pub(crate) fn keep(
     machine: &mut Machine<'_>,
     shard: ShardId,
@@ -244,7 +287,8 @@ pub(crate) fn keep(
     endings::check(machine, shard, endings.iter().map(|ending| &ending.subject))?;
     thefts::check_backend(machine, backend)?;
     let periods = number_periods(machine.reader())?;
-    for ending in endings {
+    let mut waiting = vec![None; endings.len()];
+    for (index, ending) in endings.iter().enumerate() {
         let (subject, at) = (&ending.subject, ending.at);
         let history = History::read(machine.reader(), &periods, subject, at.minute)?;
         let is_erased = tombstones::covers(tombstones::read(machine.reader(), subject)?, at);
@@ -258,6 +302,7 @@ pub(crate) fn keep(
             EndingKind::ConfirmedElsewhere(tag) if may_repeat(&history, at, tag) => continue,
             EndingKind::ConfirmedElsewhere(tag) => replacement(&history, at, tag),
             EndingKind::ReplacedElsewhere(tag) => Cause::Elsewhere(tag),
+            EndingKind::EarlierRecord(id, tag) => Cause::EarlierRecord(id, tag),
             _ => Cause::AnyNumber,
         };
         let report = Report {
@@ -267,10 +312,13 @@ pub(crate) fn keep(
         match cause {
             Cause::Refused(_) => record_old_number(machine, &periods, subject, report)?,
             Cause::Elsewhere(_) => record_late_number(machine, &periods, subject, report)?,
+            Cause::EarlierRecord(_, tag) => {
+                waiting[index] = earlier_records::note(machine, &periods, subject, (report, tag))?;
+            }
             _ => unconfirmed::add(machine, subject, &report)?,
         }
     }
-    Ok(Outcome::Accepted)
+    Ok(Outcome::EndingsKept(waiting))
 }
 
 /// Whether an ending counts against the daily budget.
@@ -454,7 +502,7 @@ fn store_if_effective(
 }
 
 /// Writes an ending, and schedules the deletion of the number that it may have ended.
-fn store(
+pub(super) fn store(
     machine: &mut Machine<'_>,
     history: &History,
     subject: &SubjectPseudonym,

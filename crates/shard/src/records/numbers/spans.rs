@@ -7,7 +7,7 @@ use std::collections::btree_map::{BTreeMap, Entry};
 
 use bailiwick_envelope::block::SealedRecord;
 use bailiwick_envelope::ending::{Doubt, DoubtfulEnding};
-use bailiwick_envelope::numbers::{NumberEnd, NumberSpan, StoredEnd};
+use bailiwick_envelope::numbers::{NumberEnd, NumberLink, NumberSpan, StoredEnd};
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -16,7 +16,7 @@ use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
 use super::checks::Place;
 use super::doubtful_records::SortedRecords;
 use super::history::{EndedBy, History, NumberRecord};
-use super::{NumberPeriod, number_periods, reports, unconfirmed};
+use super::{NumberPeriod, earlier_records, number_periods, reports, unconfirmed};
 use crate::administration::thefts;
 use crate::compat::{Feature, has_feature};
 use crate::records::sessions;
@@ -104,6 +104,34 @@ pub(crate) fn ends(
         ends.push(records.ends((period, position))?);
     }
     Ok(ends)
+}
+
+/// Returns a link for each of a subject's phone records, up to the minute `last`, whose id is `asked`.
+/// Only the subject's first span can continue a record under an earlier key.
+pub(crate) fn links(
+    store: &dyn ReadStore,
+    periods: &[NumberPeriod],
+    subject: &SubjectPseudonym,
+    asked: &[RecordId],
+    last: Minute,
+) -> Result<Vec<NumberLink>, StoreError> {
+    let phones = History::read_records(store, periods, subject, last)?;
+    let Some(first) = phones.first() else {
+        return Ok(Vec::new());
+    };
+    let earlier = earlier_records::repeated_by(store, subject, first)?;
+    let stated = stated_spans(store, periods, subject, last, SpanUse::Answer)?;
+    let mut found = Vec::new();
+    for phone in &phones {
+        if let Some(id) = phone.id(store)?.filter(|id| asked.contains(id))
+            && let Some(own) = stated.get(&phone.place())
+        {
+            let is_first =
+                phone.row().tag == first.row().tag && stated.get(&first.place()) == Some(own);
+            found.push(NumberLink::new(id, own.0, earlier.filter(|_| is_first)));
+        }
+    }
+    Ok(found)
 }
 
 /// Returns the doubtful endings, up to the minute `last`, of the numbers that a scope line's subject

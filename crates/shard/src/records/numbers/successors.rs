@@ -23,6 +23,11 @@ use crate::state::tables::ENDINGS;
 /// another pseudonym. A stolen edge could otherwise test guesses without limit.
 const COMPARISONS_A_DAY: u32 = ENDINGS_A_DAY;
 
+/// Uses up one of the day's comparisons, and returns false if none is left.
+pub(super) fn may_compare(machine: &mut Machine<'_>) -> Result<bool, StoreError> {
+    spend_budget(machine, ENDINGS, b"compared", 1, COMPARISONS_A_DAY)
+}
+
 /// Returns the first confirmation or ending that ends the number with `tag`, which the subject has
 /// `confirmed` elsewhere. Once the day's comparisons are used up, the result depends only on minutes.
 ///
@@ -57,7 +62,7 @@ pub(super) fn find(
     if records.is_empty() && endings.is_empty() {
         return Ok(None);
     }
-    let may_compare = spend_budget(machine, ENDINGS, b"compared", 1, COMPARISONS_A_DAY)?;
+    let may_compare = may_compare(machine)?;
     let is_later = |time: EventTime| at.minute < time.minute || (may_compare && time.is_after(at));
     let is_same = |other: NumberTag| other.is_same_number(tag).filter(|_| may_compare);
     let replacement = records

@@ -1,0 +1,104 @@
+//! Relates a subject's history to the phone records that the account has under earlier pseudonym keys
+//! (docs/explanation/cryptography.md section 20).
+//!
+//! ```text
+//! earlier key   A                        arrives last, and ends at the second A with a lower bound
+//! this key     (A)     A      ending     (A) is a note with the record's id, time and tag
+//! ```
+//! A note is a row among the endings that ends nothing. It gives a tag to the endings that name its
+//! record, and tells a recipient where to look for a number's start.
+
+use bailiwick_envelope::ending::WaitingEnding;
+use bailiwick_envelope::numbers::NumberTag;
+use bailiwick_envelope::theft::Sender;
+use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{RecordId, SubjectPseudonym};
+
+use super::history::{Confirmation, History};
+use super::reports::{self, Cause, LAST_MINUTE, Report};
+use super::{NumberPeriod, has_numbers, successors, unconfirmed};
+use crate::administration::thefts;
+use crate::machine::Machine;
+
+/// Stores the note of a record whose number has `tag`, unless the subject has no numbers. Returns the
+/// first unconfirmed ending of that number, which the record's own pseudonym must get too.
+pub(super) fn note(
+    machine: &mut Machine<'_>,
+    periods: &[NumberPeriod],
+    subject: &SubjectPseudonym,
+    (note, tag): (Report, NumberTag),
+) -> Result<Option<WaitingEnding>, StoreError> {
+    if !has_numbers(machine.reader(), periods, subject)? {
+        return Ok(None);
+    }
+    let at = note.at;
+    let history = History::read(machine.reader(), periods, subject, LAST_MINUTE)?;
+    // A repeated note keeps its sender and its time of arrival.
+    let known = reports::read(machine.reader(), subject, at.minute)?;
+    if !known.iter().any(|other| other.cause == note.cause) {
+        reports::store(machine, &history, subject, note)?;
+    }
+    let next = history.since(at.minute).first().map(Confirmation::time);
+    let mut waiting = unconfirmed::read(machine.reader(), subject, LAST_MINUTE)?;
+    waiting.retain(|ending| {
+        ending.is_backends_ending()
+            && ending.at.is_after(at)
+            && next.is_none_or(|next| !ending.at.is_after(next))
+    });
+    if waiting.is_empty() {
+        return Ok(None);
+    }
+    let may_compare = successors::may_compare(machine)?;
+    let concerns = |ending: &Report| {
+        ending.cause == Cause::AnyNumber || (may_compare && ending.cause.ends(tag) == Some(true))
+    };
+    let Some(ending) = waiting.into_iter().find(concerns) else {
+        return Ok(None);
+    };
+    // The vaults refuse a stolen backend's name, and this ending is from before the theft.
+    let backend = match ending.backend {
+        Some(name) if thefts::is_stolen(machine.reader(), Sender::Backend, &name)? => None,
+        backend => backend,
+    };
+    Ok(Some(WaitingEnding::new(ending.at, backend)))
+}
+
+/// Gives each of `endings` that names a noted record the tag of that record's number.
+pub(super) fn add_tags(endings: &mut [Report], notes: &[Report]) {
+    for ending in endings {
+        if let Cause::Record(named, tag @ None) = &mut ending.cause {
+            *tag = notes.iter().find_map(|note| match note.cause {
+                Cause::EarlierRecord(id, tag) if id == *named => Some(tag),
+                _ => None,
+            });
+        }
+    }
+}
+
+/// Returns the id of the last noted record before the subject's `first` own one, if both have the same
+/// number and nothing under this pseudonym may have ended it in between.
+pub(super) fn repeated_by(
+    store: &dyn ReadStore,
+    subject: &SubjectPseudonym,
+    first: &Confirmation,
+) -> Result<Option<RecordId>, StoreError> {
+    let mut events = reports::read(store, subject, first.minute)?;
+    events.extend(unconfirmed::read(store, subject, first.minute)?);
+    events.retain(|event| !event.at.is_after(first.time()));
+    let notes = events
+        .iter()
+        .filter(|event| matches!(event.cause, Cause::EarlierRecord(..)));
+    let Some(&Report {
+        at,
+        cause: Cause::EarlierRecord(id, tag),
+        ..
+    }) = reports::latest(notes)
+    else {
+        return Ok(None);
+    };
+    let is_unbroken = events
+        .iter()
+        .all(|event| at.is_after(event.at) || event.cause.ends(tag) == Some(false));
+    let is_same = tag.is_same_number(first.row().tag) == Some(true);
+    Ok((is_same && is_unbroken).then_some(id))
+}
