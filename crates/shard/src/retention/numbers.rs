@@ -27,7 +27,9 @@ use crate::machine::Machine;
 use crate::records::indexes;
 use crate::records::numbers::checks::{self, Place};
 use crate::records::numbers::endings::{self, DeletedMinutes};
-use crate::records::numbers::{NumberRecord, number_periods, number_records, number_records_as_of};
+use crate::records::numbers::{
+    NumberRecord, number_periods, number_records, number_records_as_of, reports,
+};
 use crate::state::rows::{PeriodStatistics, corrupt, read, rows_after};
 use crate::state::tables::{Position, STATISTICS, records};
 
@@ -108,6 +110,8 @@ struct Findings {
     gone: BTreeMap<u32, Vec<PlacedRecord>>,
     /// Those of the records to delete whose number has ended.
     ended: DeletedMinutes,
+    /// The records to delete that are in their number's first minute, each with its subject.
+    starts: Vec<(SubjectPseudonym, (Minute, Place))>,
     /// The later checks for former phone numbers to schedule, each with its minute and the record
     /// that it names.
     again: Vec<(Minute, Place)>,
@@ -126,6 +130,12 @@ pub(super) fn check(
     let mut allowance = Allowance::read(machine, Removal::FormerNumber)?;
     let findings = examine(machine, terms, places, &mut allowance)?;
     allowance.save(machine)?;
+    if machine.has(Feature::UnconfirmedEndings)? {
+        let periods = number_periods(machine.reader())?;
+        for (subject, record) in findings.starts {
+            reports::keep_start(machine, &periods, &subject, record)?;
+        }
+    }
     let mut deleted = 0;
     for (period, mut gone) in findings.gone {
         gone.sort_unstable_by_key(|(position, _)| *position);
@@ -222,6 +232,9 @@ fn examine(
                     .entry(subject)
                     .or_default()
                     .insert(phone.minute);
+                if phone.minute == phone.span.from {
+                    findings.starts.push((subject, (phone.minute, place)));
+                }
             }
             findings
                 .gone

@@ -291,13 +291,13 @@ fn a_number_that_is_too_old_to_store_ends_one_that_arrives_later() {
     let refusal =
         |number, days| ending(EndingKind::ConfirmedElsewhere(tag(number)), days).for_other_case();
     // The account had number 1, then the refused number, and then number 1 again. Nothing is kept
-    // about a subject without a record, or beyond a subject's limit.
+    // about a subject without a record, and the latest refusal is kept beyond a subject's limit.
     for (refused, has_record, others, from) in [
         (2, true, 0, 250),
         (1, true, 0, 400),
         (2, false, 0, 400),
         (2, true, 31, 250),
-        (2, true, 32, 400),
+        (2, true, 40, 250),
     ] {
         let mut world = start.clone();
         if has_record {
@@ -311,6 +311,30 @@ fn a_number_that_is_too_old_to_store_ends_one_that_arrives_later() {
             [(ago(from), NumberEnd::Open)],
             "{refused} {has_record} {others}"
         );
+    }
+}
+
+#[test]
+fn a_number_that_the_retention_has_deleted_ends_one_that_arrives_later() {
+    for is_confirmed_again in [true, false] {
+        let mut world = numbers_in_use::ready();
+        store(&mut world, Some(2), time(300, 0));
+        if is_confirmed_again {
+            store(&mut world, Some(1), time(250, 0));
+        } else {
+            report(&mut world, EndingKind::Number(tag(2)), time(250, 0));
+        }
+        world.wait(8 * 86_400);
+        sweep(&mut world);
+        assert_eq!(kept(&world, 1), usize::from(is_confirmed_again));
+        store(&mut world, Some(1), time(400, 0));
+        let expected = is_confirmed_again.then_some((ago(250), NumberEnd::Open));
+        assert_eq!(spans(&world, 2, 1), Vec::from_iter(expected));
+
+        // The deleted record may have been forged, and then it must not hide the real number.
+        let thief = (Sender::Backend, "backend-1");
+        declare(&mut world, &["olga", "omar"], thief, START);
+        assert_eq!(selected(&world, 2, 1)[0], 400);
     }
 }
 

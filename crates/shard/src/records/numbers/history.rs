@@ -279,9 +279,11 @@ impl History {
                 Some(record) => (Some(record.place()), Some(record.row().tag)),
                 None => return Ok(false),
             },
-            Cause::AnyNumber | Cause::Elsewhere(_) | Cause::Deletion | Cause::Refused(_) => {
-                (None, None)
-            }
+            Cause::AnyNumber
+            | Cause::Elsewhere(_)
+            | Cause::Deletion
+            | Cause::Refused(_)
+            | Cause::DeletedRecord => (None, None),
             Cause::EarlierRecord(..) => return Ok(false),
         };
         // Whether the ending concerns a record's number, or `None` if that cannot be told.
@@ -621,6 +623,11 @@ fn reported_end(report: &Report, record: &Confirmation) -> (NumberEnd, EndedBy) 
         Cause::Elsewhere(_) => (
             NumberEnd::NotBefore(minute),
             EndedBy::Elsewhere(report.stored_at),
+        ),
+        // The delay and the budget for deletions have applied to the deleted record already.
+        Cause::DeletedRecord => (
+            NumberEnd::NotBefore(minute),
+            EndedBy::Elsewhere(Timestamp(0)),
         ),
         Cause::Refused(_) => (NumberEnd::At(minute), EndedBy::Elsewhere(report.stored_at)),
         _ => (NumberEnd::At(minute), EndedBy::Backend(report.stored_at)),

@@ -18,10 +18,12 @@ use bailiwick_envelope::numbers::{EndingOutcome, NumberTag};
 use bailiwick_envelope::rank::EventTime;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_envelope::{HashTag, hash};
+use bailiwick_types::limits::{SESSION_GRACE, SESSION_LIFETIME_CEILING};
 use bailiwick_types::store::{ReadStore, StoreError, Table};
 use bailiwick_types::{Minute, Name, RecordId, ShardId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use super::checks::Place;
 use super::history::History;
 use super::{
     NumberPeriod, checks, earlier_records, endings, number_periods, successors, unconfirmed,
@@ -34,8 +36,8 @@ use crate::retention::partitioned::retention_terms;
 use crate::retention::removal_budget::{ENDINGS_A_DAY, Removal};
 use crate::retention::tombstones;
 use crate::state::PAGE;
-use crate::state::rows::{parse, rows_between, write};
-use crate::state::tables::{ENDINGS, NUMBER_REPORTS};
+use crate::state::rows::{SessionRow, parse, read_required, rows_between, write};
+use crate::state::tables::{ENDINGS, NUMBER_REPORTS, sessions};
 
 /// The most endings that are kept for one subject and instant. Only the first is charged, so without
 /// a limit a backend could fill the store for free. An account has only one number to end.
@@ -79,13 +81,18 @@ pub(super) enum Cause {
     /// This record, whose number has this tag, is stored under an earlier pseudonym key. That ends
     /// nothing.
     EarlierRecord(RecordId, NumberTag),
+    /// The account confirmed a number whose record the retention has deleted. The edge and the time of
+    /// arrival are those of the record's session.
+    DeletedRecord,
 }
 
 impl Cause {
     /// Returns whether this ends the number with `tag`, or `None` if the tags cannot be compared.
     pub(super) fn ends(self, tag: NumberTag) -> Option<bool> {
         match self {
-            Self::AnyNumber | Self::Elsewhere(_) | Self::Deletion => Some(true),
+            Self::AnyNumber | Self::Elsewhere(_) | Self::Deletion | Self::DeletedRecord => {
+                Some(true)
+            }
             Self::Number(named) | Self::Record(_, Some(named)) => named.is_same_number(tag),
             Self::Refused(other) => other.is_same_number(tag).map(|is_same| !is_same),
             Self::Record(_, None) | Self::EarlierRecord(..) => Some(false),
@@ -101,6 +108,7 @@ impl Cause {
             Self::Deletion => vec![5],
             Self::Refused(tag) => [&[6][..], &tag.0].concat(),
             Self::EarlierRecord(id, _) => [&[7][..], &id.0].concat(),
+            Self::DeletedRecord => vec![8],
         }
     }
 }
@@ -121,13 +129,26 @@ impl Report {
     pub(super) fn is_backends_ending(&self) -> bool {
         let is_derived = matches!(
             self.cause,
-            Cause::Elsewhere(_) | Cause::Deletion | Cause::Refused(_) | Cause::EarlierRecord(..)
+            Cause::Elsewhere(_)
+                | Cause::Deletion
+                | Cause::Refused(_)
+                | Cause::EarlierRecord(..)
+                | Cause::DeletedRecord
         );
         !is_derived && !self.is_copy
     }
 
     /// Returns whether a stolen service has sent this ending.
     pub(super) fn is_void(&self, declared: &[DeclaredTheft]) -> bool {
+        if self.cause == Cause::DeletedRecord {
+            // A session does not say which backend has sent a record.
+            let until = self
+                .stored_at
+                .plus(SESSION_LIFETIME_CEILING + SESSION_GRACE);
+            return declared
+                .iter()
+                .any(|theft| theft.may_have_stored(&self.edge, self.stored_at, until));
+        }
         thefts::is_void(declared, &self.edge, self.backend.as_ref(), self.stored_at)
     }
 
@@ -477,13 +498,62 @@ fn record_old_number(
         return Ok(());
     }
     let mut known = read(machine.reader(), subject, LAST_MINUTE)?;
-    known.retain(|other| matches!(other.cause, Cause::Refused(_)));
+    let refusals = known
+        .iter()
+        .filter(|other| matches!(other.cause, Cause::Refused(_)));
     // A repeated report keeps its sender and its time of arrival.
     let is_repeat = |other: &Report| (other.at, other.cause) == (report.at, report.cause);
-    if known.len() >= REFUSALS_PER_SUBJECT || known.iter().any(is_repeat) {
+    if known.iter().any(is_repeat) {
         return Ok(());
     }
+    // At the limit, the latest refusal takes the last place. An earlier number then still ends before
+    // the retention's start, because the edge refuses a number only if another one follows it.
+    if refusals.clone().count() >= REFUSALS_PER_SUBJECT {
+        let replaced = latest(refusals).filter(|last| report.at.is_after(last.at));
+        let Some(replaced) = replaced.cloned() else {
+            return Ok(());
+        };
+        known.retain(|other| (other.at, other.cause) != (replaced.at, replaced.cause));
+        let records = History::read_records(machine.reader(), periods, subject, LAST_MINUTE)?;
+        let mut without = History::of(machine.reader(), records, &known)?;
+        if !without.apply(machine.reader(), &replaced)? {
+            machine
+                .store
+                .delete(NUMBER_REPORTS, &replaced.key(subject))?;
+        }
+    }
     store(machine, &history, subject, report)
+}
+
+/// Keeps the time of a number's first record, which the retention is about to delete. It ends an earlier
+/// number that arrives afterwards, which would otherwise seem to have lasted through this one's period.
+pub(crate) fn keep_start(
+    machine: &mut Machine<'_>,
+    periods: &[NumberPeriod],
+    subject: &SubjectPseudonym,
+    (minute, place): (Minute, Place),
+) -> Result<(), StoreError> {
+    let mut records = History::read_records(machine.reader(), periods, subject, minute)?;
+    let Some(index) = records.iter().position(|record| record.place() == place) else {
+        return Ok(());
+    };
+    let at = records.remove(index).time();
+    // The row would put a number of the same minute in doubt if their order is not known.
+    if records
+        .iter()
+        .any(|other| other.time().compare(at).is_none())
+    {
+        return Ok(());
+    }
+    let (period, position) = place;
+    let key = position.session.to_be_bytes();
+    let session: SessionRow = read_required(machine.reader(), sessions(period), &key)?;
+    let report = Report {
+        edge: session.edge,
+        stored_at: session.committed_at,
+        ..Report::new(machine, None, at, Cause::DeletedRecord)
+    };
+    write(machine.store, NUMBER_REPORTS, &report.key(subject), &report)
 }
 
 /// Stores an ending only if it changes the subject's history, so that a group keeps nothing about
