@@ -326,9 +326,10 @@ impl Judge<'_> {
             StatedEnd::NotReported => Class::NoEnd,
             _ => Class::End,
         };
-        let is_true = fitting
-            .iter()
-            .any(|index| ends_so(world, account, *index, *end));
+        let is_true = fitting.iter().any(|index| {
+            ends_so(world, account, *index, *end)
+                || stops_after_window(world, order, &holdings[*index], *end)
+        });
         self.check(is_true, class, names, text);
         let is_named = order
             .targets
@@ -381,7 +382,8 @@ impl Judge<'_> {
                     } if *number == holding.number
                         && starts.iter().any(|start| from <= start)
                         && (reaches(*end, holding)
-                            || stops_at_erased_record(world, account, holding, *end)) =>
+                            || stops_at_erased_record(world, account, holding, *end)
+                            || stops_after_window(world, order, holding, *end)) =>
                     {
                         Some(*last_confirmed)
                     }
@@ -457,6 +459,17 @@ fn stops_at_erased_record(
         && holding.start() < new_key
         && confirmations.find(|at| new_key <= **at).is_some_and(|at| {
             *at <= account.erased_today && stated == StatedEnd::AtLeast(minute(*at))
+        })
+}
+
+/// Returns whether the stated end is a lower bound at the first confirmation under the new pseudonym
+/// key, and that is after the ordered period. The request need not name that pseudonym.
+fn stops_after_window(world: &World, order: &Order, holding: &Holding, stated: StatedEnd) -> bool {
+    let new_key = world.during(Stage::History).to;
+    let repeated = holding.confirmations.iter().find(|at| new_key <= **at);
+    holding.start() < new_key
+        && repeated.is_some_and(|at| {
+            order.window.to <= minute(*at) && stated == StatedEnd::AtLeast(minute(*at))
         })
 }
 
