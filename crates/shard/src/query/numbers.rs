@@ -74,6 +74,11 @@ pub fn number_links(
     for subject in &subjects {
         found.extend(links(store, &periods, subject, asked, last)?);
     }
+    // A number that had certainly ended before the request's period is not the recipient's concern.
+    let start = request.scope.iter().map(|line| line.from).min();
+    found.retain(|link| {
+        link.earlier.is_some() || !matches!(link.span.end, NumberEnd::At(end) if Some(end) < start)
+    });
     for link in &mut found {
         hide_end_after(&mut link.span, last);
     }

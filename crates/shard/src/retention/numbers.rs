@@ -110,8 +110,8 @@ struct Findings {
     gone: BTreeMap<u32, Vec<PlacedRecord>>,
     /// Those of the records to delete whose number has ended.
     ended: DeletedMinutes,
-    /// The records to delete that are in their number's first minute, each with its subject.
-    starts: Vec<(SubjectPseudonym, (Minute, Place))>,
+    /// The records to delete that are in their number's first minute, by subject.
+    starts: BTreeMap<SubjectPseudonym, BTreeSet<Place>>,
     /// The later checks for former phone numbers to schedule, each with its minute and the record
     /// that it names.
     again: Vec<(Minute, Place)>,
@@ -132,8 +132,8 @@ pub(super) fn check(
     allowance.save(machine)?;
     if machine.has(Feature::UnconfirmedEndings)? {
         let periods = number_periods(machine.reader())?;
-        for (subject, record) in findings.starts {
-            reports::keep_start(machine, &periods, &subject, record)?;
+        for (subject, places) in &findings.starts {
+            reports::keep_starts(machine, &periods, subject, places)?;
         }
     }
     let mut deleted = 0;
@@ -233,7 +233,7 @@ fn examine(
                     .or_default()
                     .insert(phone.minute);
                 if phone.minute == phone.span.from {
-                    findings.starts.push((subject, (phone.minute, place)));
+                    findings.starts.entry(subject).or_default().insert(place);
                 }
             }
             findings

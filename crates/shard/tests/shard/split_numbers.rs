@@ -10,6 +10,8 @@ use bailiwick_types::Minute;
 
 use crate::number_order::{event_time, id, report_all, store_for, tag, time};
 use crate::numbers::{ago, enter_scope, ready, window};
+use crate::numbers_in_use;
+use crate::retention::{kept, sweep};
 use crate::thefts::declare;
 use crate::unconfirmed::{confirm, keeping};
 use crate::world::*;
@@ -186,4 +188,46 @@ fn the_reply_to_a_note_names_the_endings_sender_and_leaves_out_a_thief() {
         endings: vec![note],
     };
     assert_eq!(world.by("edge-1", body), Outcome::EndingsKept(vec![None]));
+}
+
+#[test]
+fn a_deleted_or_refused_number_is_the_successor_of_a_late_record() {
+    for is_refused in [false, true] {
+        let mut world = numbers_in_use::ready();
+        store_for(&mut world, 2, Some(1), time(250, 0));
+        if is_refused {
+            keep(
+                &mut world,
+                ending(2, 300, EndingKind::ConfirmedElsewhere(tag(2))),
+            );
+        } else {
+            store_for(&mut world, 2, Some(2), time(300, 0));
+            world.wait(8 * 86_400);
+            sweep(&mut world);
+        }
+        assert_eq!(kept(&world, 2), 1);
+        let question = ending(2, 400, EndingKind::ConfirmedElsewhere(tag(1)));
+        let receipts = report_all(&mut world, vec![question.for_other_case()]);
+        let expected = Successor::confirmation(event_time(time(300, 0)), is_refused);
+        assert_eq!(receipts[0].successor, Some(expected));
+    }
+}
+
+#[test]
+fn a_thiefs_note_stops_disarming_an_ending_once_the_theft_is_declared() {
+    let mut world = ready();
+    let record = id(time(20, 0));
+    report_all(&mut world, vec![ending(2, 10, EndingKind::Record(record))]);
+    keep(
+        &mut world,
+        ending(2, 30, EndingKind::EarlierRecord(record, tag(9))),
+    );
+    let thief = (Sender::Backend, "backend-1");
+    declare(&mut world, &["olga", "omar"], thief, START);
+    world.wait(86_400);
+    store_for(&mut world, 2, Some(1), time(20, 0));
+    assert_eq!(
+        periods(&world, 15),
+        [(ago(20), NumberEnd::At(ago(10)), false)]
+    );
 }

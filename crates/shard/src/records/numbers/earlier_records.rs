@@ -20,6 +20,10 @@ use super::{NumberPeriod, has_numbers, successors, unconfirmed};
 use crate::administration::thefts;
 use crate::machine::Machine;
 
+/// The most notes that are kept for one subject. They are not charged, so without a limit an edge could
+/// make every read of the subject's history slow.
+const NOTES_PER_SUBJECT: usize = 256;
+
 /// Stores the note of a record whose number has `tag`, unless the subject has no numbers. Returns the
 /// first unconfirmed ending of that number, which the record's own pseudonym must get too.
 pub(super) fn note(
@@ -34,8 +38,9 @@ pub(super) fn note(
     let at = note.at;
     let history = History::read(machine.reader(), periods, subject, LAST_MINUTE)?;
     // A repeated note keeps its sender and its time of arrival.
-    let known = reports::read(machine.reader(), subject, at.minute)?;
-    if !known.iter().any(|other| other.cause == note.cause) {
+    let mut known = reports::read(machine.reader(), subject, LAST_MINUTE)?;
+    known.retain(|other| matches!(other.cause, Cause::EarlierRecord(..)));
+    if known.len() < NOTES_PER_SUBJECT && !known.iter().any(|other| other.cause == note.cause) {
         reports::store(machine, &history, subject, note)?;
     }
     let next = history.since(at.minute).first().map(Confirmation::time);

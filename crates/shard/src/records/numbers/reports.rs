@@ -12,6 +12,7 @@
 //! endings play no part in either, because a copy is kept only if it has matched a number.
 
 use std::cmp::Ordering;
+use std::collections::BTreeSet;
 
 use bailiwick_envelope::ending::{Ending, EndingKind, EndingReceipt};
 use bailiwick_envelope::numbers::{EndingOutcome, NumberTag};
@@ -211,7 +212,7 @@ pub(super) fn read_table(
     let mut reports = read_rows(store, table, subject, last)?;
     let lacks_tag = |report: &Report| matches!(report.cause, Cause::Record(_, None));
     if reports.iter().any(lacks_tag) {
-        let notes = read_rows(store, NUMBER_REPORTS, subject, last)?;
+        let notes = without_void(store, read_rows(store, NUMBER_REPORTS, subject, last)?)?;
         earlier_records::add_tags(&mut reports, &notes);
     }
     Ok(reports)
@@ -525,35 +526,40 @@ fn record_old_number(
     store(machine, &history, subject, report)
 }
 
-/// Keeps the time of a number's first record, which the retention is about to delete. It ends an earlier
+/// Keeps the times of numbers' first records, which the retention is about to delete. Each ends an earlier
 /// number that arrives afterwards, which would otherwise seem to have lasted through this one's period.
-pub(crate) fn keep_start(
+pub(crate) fn keep_starts(
     machine: &mut Machine<'_>,
     periods: &[NumberPeriod],
     subject: &SubjectPseudonym,
-    (minute, place): (Minute, Place),
+    places: &BTreeSet<Place>,
 ) -> Result<(), StoreError> {
-    let mut records = History::read_records(machine.reader(), periods, subject, minute)?;
-    let Some(index) = records.iter().position(|record| record.place() == place) else {
-        return Ok(());
-    };
-    let at = records.remove(index).time();
-    // The row would put a number of the same minute in doubt if their order is not known.
-    if records
-        .iter()
-        .any(|other| other.time().compare(at).is_none())
-    {
-        return Ok(());
+    let records = History::read_records(machine.reader(), periods, subject, LAST_MINUTE)?;
+    for minute in records.chunk_by(|a, b| a.minute == b.minute) {
+        // A row would put the other numbers of its minute in doubt if their order is not known.
+        let first = minute[0].time();
+        if minute[1..]
+            .iter()
+            .any(|other| other.time().compare(first).is_none())
+        {
+            continue;
+        }
+        for record in minute
+            .iter()
+            .filter(|record| places.contains(&record.place()))
+        {
+            let key = record.position.session.to_be_bytes();
+            let session: SessionRow =
+                read_required(machine.reader(), sessions(record.period), &key)?;
+            let report = Report {
+                edge: session.edge,
+                stored_at: session.committed_at,
+                ..Report::new(machine, None, record.time(), Cause::DeletedRecord)
+            };
+            write(machine.store, NUMBER_REPORTS, &report.key(subject), &report)?;
+        }
     }
-    let (period, position) = place;
-    let key = position.session.to_be_bytes();
-    let session: SessionRow = read_required(machine.reader(), sessions(period), &key)?;
-    let report = Report {
-        edge: session.edge,
-        stored_at: session.committed_at,
-        ..Report::new(machine, None, at, Cause::DeletedRecord)
-    };
-    write(machine.store, NUMBER_REPORTS, &report.key(subject), &report)
+    Ok(())
 }
 
 /// Stores an ending only if it changes the subject's history, so that a group keeps nothing about

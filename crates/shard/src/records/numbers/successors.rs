@@ -58,7 +58,11 @@ pub(super) fn find(
             endings.push(ending);
         }
     }
-    endings.retain(|ending| ending.is_backends_ending() && at.minute <= ending.at.minute);
+    // A confirmation counts even if it was too old to store, or has been deleted since.
+    endings.retain(|ending| {
+        let is_dropped = matches!(ending.cause, Cause::Refused(_) | Cause::DeletedRecord);
+        (is_dropped || ending.is_backends_ending()) && at.minute <= ending.at.minute
+    });
     if records.is_empty() && endings.is_empty() {
         return Ok(None);
     }
@@ -76,6 +80,10 @@ pub(super) fn find(
             let concerns = match ending.cause {
                 Cause::AnyNumber => Some(true),
                 Cause::Number(named) | Cause::Record(_, Some(named)) => is_same(named),
+                Cause::DeletedRecord => return Some(Successor::confirmation(ending.at, false)),
+                Cause::Refused(other) if is_same(other) != Some(true) => {
+                    return Some(Successor::confirmation(ending.at, is_same(other).is_some()));
+                }
                 _ => Some(false),
             };
             (concerns != Some(false)).then(|| Successor::ending(ending.at, concerns.is_some()))
