@@ -222,10 +222,9 @@ fn a_thiefs_note_stops_disarming_an_ending_once_the_theft_is_declared() {
         &mut world,
         ending(2, 30, EndingKind::EarlierRecord(record, tag(9))),
     );
+    store_for(&mut world, 2, Some(1), time(20, 0));
     let thief = (Sender::Backend, "backend-1");
     declare(&mut world, &["olga", "omar"], thief, START);
-    world.wait(86_400);
-    store_for(&mut world, 2, Some(1), time(20, 0));
     assert_eq!(
         periods(&world, 15),
         [(ago(20), NumberEnd::At(ago(10)), false)]
