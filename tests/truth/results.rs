@@ -415,6 +415,17 @@ impl<'a, 'b> Row<'a, 'b> {
                     Class::Storage,
                 )
             }
+            (Claim::UnnamedDoubtfulEnd, _) => {
+                let is_true = order.possible(world, target).into_iter().any(|account| {
+                    let holdings = account.holdings.iter();
+                    let forged = holdings.filter_map(|holding| holding.forged_end);
+                    let waiting = account.endings_over_budget.iter().copied();
+                    forged
+                        .chain(waiting)
+                        .any(|at| at < order.window.widened().to)
+                });
+                (is_true, Class::End)
+            }
             (Claim::Interrupted, [at, _]) => {
                 let at = Some(time::parse(at)?);
                 (
