@@ -24,7 +24,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 LISTING = ROOT / ".ci/library.txt"
 OFFERED = ["api", "client", "envelope", "report", "tlog", "types"]
 # The other crates of the workspace on which the offered ones depend.
-BELOW = ["calls", "threshold", "transport"]
+BELOW = ["calls", "hashing", "threshold", "transport"]
 # New types that need not be `#[non_exhaustive]`, because they can never grow or were released in another crate. Give the
 # reason for each. Once a type is recorded, it can leave this list.
 EXHAUSTIVE = {

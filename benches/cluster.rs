@@ -273,16 +273,16 @@ fn measure_sealing_and_storing(
     runtime: &Runtime,
     cluster: &BenchCluster,
 ) -> anyhow::Result<()> {
-    const LANES: usize = 4;
+    const CALLS: usize = 4 * BLOCKS;
     let client = cluster.as_edge()?;
     let identity = Arc::new(cluster.sealing_identity()?);
     let entered = runtime.enter();
-    let sealing = Sealing::start(client, shard(), identity, LANES);
+    let sealing = Sealing::start(client, shard(), identity, 1);
     drop(entered);
     let mut group = benchmark_group(criterion, "seal and put 1,000 on 3 nodes");
-    let mut rounds = Rounds::new(format!("{LANES} lanes"), LANES * BLOCKS);
+    let mut rounds = Rounds::new(format!("{CALLS} calls"), CALLS);
     rounds.run(&mut group, || {
-        let jobs: Vec<_> = (0..LANES * BLOCKS).map(|_| to_seal(BATCH, now())).collect();
+        let jobs: Vec<_> = (0..CALLS).map(|_| to_seal(BATCH, now())).collect();
         runtime.block_on(async {
             let started_at = Instant::now();
             let put = jobs.into_iter().map(|job| sealing.put(job, 1));

@@ -19,6 +19,7 @@ const PURE: &[&str] = &[
     "types",
     "envelope",
     "tlog",
+    "hashing",
     "threshold",
     "policy",
     "intake",

@@ -1,6 +1,6 @@
 //! Runs a cluster for benchmarks: three vaults, two committees of three approvers, and an edge.
 //! Each is a separate process on the loopback interface, and uses mutual TLS. The cluster uses the
-//! development cluster's files and setup steps, but all three jurisdictions share three vaults.
+//! development cluster's files and setup steps, but all jurisdictions share three vaults.
 //!
 //! The code that the processes run is in [`crate::service`].
 
@@ -61,18 +61,21 @@ impl BenchCluster {
     /// Returns the error of the first step that fails.
     pub async fn start(parent: &Path) -> anyhow::Result<Self> {
         let program = std::env::current_exe().context("find this program")?;
-        Self::start_from(program, parent, |_| Ok(())).await
+        let codes = JURISDICTIONS.map(|(code, ..)| code);
+        Self::start_from(program, parent, &codes, |_| Ok(())).await
     }
 
     /// Starts a cluster like [`BenchCluster::start`], from another benchmark executable.
-    /// `prepare` can change the files in the cluster's folder before any process starts.
+    /// `prepare` can change the files in the cluster's folder before any process starts. It must add
+    /// those of `jurisdictions` that a development cluster lacks.
     ///
     /// # Errors
     /// Returns the error of the first step that fails.
     pub async fn start_from(
         program: PathBuf,
         parent: &Path,
-        prepare: fn(&Path) -> anyhow::Result<()>,
+        jurisdictions: &[&str],
+        prepare: impl FnOnce(&Path) -> anyhow::Result<()>,
     ) -> anyhow::Result<Self> {
         let folder = tempfile::tempdir_in(parent).context("make a folder")?;
         let layout = create(&folder.path().join("cluster"), free_ports()?, now())?;
@@ -99,7 +102,7 @@ impl BenchCluster {
                 .wait_for_service(&format!("vault-{number}"), "/livez")
                 .await?;
         }
-        cluster.set_up_jurisdictions().await?;
+        cluster.set_up_jurisdictions(jurisdictions).await?;
         cluster.wait_for_service(EDGE, "/readyz").await?;
         Ok(cluster)
     }
@@ -154,17 +157,17 @@ impl BenchCluster {
     }
 
     /// Creates all jurisdictions in the first one's region, with their enrolments, policies and keys.
-    async fn set_up_jurisdictions(&self) -> anyhow::Result<()> {
+    async fn set_up_jurisdictions(&self, codes: &[&str]) -> anyhow::Result<()> {
         let cluster = connect::cluster(&self.profile(OPERATOR)?)?;
         let operator = Operator::new(cluster.clone());
         let mut nodes = NodesFile::load(&self.layout.root().join("nodes.toml"))?.nodes;
         nodes.truncate(NODES);
         operator.initialise(nodes).await.context("initialise")?;
         let (_, region, _) = JURISDICTIONS[0];
-        for (code, ..) in JURISDICTIONS {
+        for code in codes {
             ceremony::create(&self.layout, &cluster, &operator, code, region).await?;
         }
-        for (code, ..) in JURISDICTIONS {
+        for code in codes {
             ceremony::settle(&self.layout, &operator, code.parse()?).await?;
         }
         Ok(())

@@ -369,7 +369,7 @@ async fn every_partition_erases_without_a_retention(cluster: &Running) -> anyhow
             anyhow::bail!("a partition has fewer than two of the accounts");
         };
         let (nobody, subject) = (cluster.subject(nobody)?, cluster.subject(account)?);
-        eventually("the partition's first notice", 3 * PATIENCE, || async {
+        eventually("the partition's first list", 3 * PATIENCE, || async {
             Ok(Some(erase_subject(&intake, home(), nobody).await?))
         })
         .await?;

@@ -1,6 +1,7 @@
 //! Tests what a backend does over HTTP: the first calls of docs/backends/store-records.md, the answers of
 //! `POST /v1/ingest`, and a real syslog-ng with the sample configuration.
 
+mod entries;
 mod moves;
 mod syslog_ng;
 mod theft;
@@ -31,6 +32,12 @@ async fn a_backend_and_its_log_shipper_lose_no_record() -> anyhow::Result<()> {
     moves::only_a_named_former_custody_hears_of_a_number(&cluster)
         .await
         .context("a user who moves")?;
+    entries::a_call_is_one_raft_entry(&cluster)
+        .await
+        .context("the Raft entries of a call")?;
+    entries::groups_share_a_message(&cluster)
+        .await
+        .context("a message for several groups")?;
     number_as_account(&cluster)
         .await
         .context("a number as an account id")?;

@@ -2,12 +2,27 @@
 
 use anyhow::{Context, Result};
 
+use crate::orders::Use;
 use crate::record::{Doubt, StatedEnd};
-use crate::time::{self, Time, Window};
+use crate::time::{self, Time, Window, iso};
 
 /// Removes the spaces that line breaks have put into a name.
 pub(crate) fn joined(name: &str) -> String {
     name.replace(' ', "")
+}
+
+/// Returns the words in which a letter must restate a use of an address.
+pub(crate) fn format_use(used: Use) -> String {
+    let port = used.port.map(|port| format!("port {port}"));
+    let at = used.at.map(|at| {
+        let time = iso(at.from).replace('T', " ");
+        if at.is_minute() {
+            format!("{} UTC (the whole minute)", &time[..16])
+        } else {
+            time.replace('Z', " UTC")
+        }
+    });
+    Vec::from_iter(port.into_iter().chain(at)).join(", ")
 }
 
 pub(crate) fn parse_period(text: &str) -> Result<Window> {

@@ -34,6 +34,11 @@ impl Backend<'_> {
                 continue;
             };
             holding.has_late_end = true;
+            holding.has_separate_end = self.story.events.iter().any(|event| {
+                (event.account, event.at, event.stage)
+                    == (index, holding.last_confirmation(), Stage::History)
+                    && event.body["phone"].is_object()
+            });
             let at = match std::mem::take(&mut holding.end) {
                 End::Unreported(at) => at,
                 _ => moment.max(holding.last_confirmation() + 2 * MINUTE),

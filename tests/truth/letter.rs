@@ -6,14 +6,14 @@ use std::collections::BTreeSet;
 
 use anyhow::{Context, Result, bail};
 
-use crate::cells::{joined, parse_end, parse_login_time, parse_period, parse_port};
+use crate::cells::{format_use, joined, parse_end, parse_login_time, parse_period, parse_port};
 use crate::orders::Target;
 use crate::pdf::{self, Block};
 use crate::record::{Fact, Record, User};
 use crate::records::Judge;
 use crate::results::Results;
 use crate::tally::Class;
-use crate::time::{self, HOUR, MINUTE, Time, iso};
+use crate::time::{self, HOUR, MINUTE, Time};
 use crate::timeline::Stage;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -91,8 +91,10 @@ pub(crate) fn check(
         results, records, ..
     } = reader;
     let facts = |records: &[Record]| -> BTreeSet<String> {
-        let describe =
-            |record: &Record| format!("{} {:?} {:?}", record.account, record.user, record.fact);
+        let describe = |record: &Record| {
+            let stated = (record.user, &record.fact, record.may_start_earlier);
+            format!("{} {stated:?}", record.account)
+        };
         records.iter().map(describe).collect()
     };
     let (printed, filed) = (facts(&records), facts(enclosed));
@@ -184,18 +186,7 @@ impl<'b> Reader<'_, 'b> {
             }
             "Your order names" => {
                 let target = self.address()?;
-                let is_true = target.uses().iter().any(|used| {
-                    let port = used.port.map(|port| format!("port {port}"));
-                    let at = used.at.map(|at| {
-                        let time = iso(at.from).replace('T', " ");
-                        if at.is_minute() {
-                            format!("{} UTC (the whole minute)", &time[..16])
-                        } else {
-                            time.replace('Z', " UTC")
-                        }
-                    });
-                    Vec::from_iter(port.into_iter().chain(at)).join(", ") == value
-                });
+                let is_true = target.uses().iter().any(|used| format_use(*used) == value);
                 self.judge
                     .check_target(is_true, Class::Summary, target, line);
             }
@@ -228,13 +219,14 @@ impl<'b> Reader<'_, 'b> {
                 self.check_count(&joined(name), kind == "IP addresses", count, &text)
             }
             ("Phone number", &[number, from, last_confirmed, until, stored]) => {
+                let latest_start = from.strip_suffix(" or earlier");
                 let fact = Fact::Number {
                     number: joined(number),
-                    from: time::parse(from)?,
+                    from: time::parse(latest_start.unwrap_or(from))?,
                     last_confirmed: time::parse(last_confirmed)?,
                     end: parse_end(until)?,
                 };
-                self.add_record(fact, stored, text)
+                self.add_record(fact, latest_start.is_some(), stored, text)
             }
             ("IP address", &[address, at, port, transport, event, stored]) => {
                 let (at, clock_error) = parse_login_time(at)?;
@@ -246,7 +238,7 @@ impl<'b> Reader<'_, 'b> {
                     transport: transport.to_owned(),
                     event: event.to_owned(),
                 };
-                self.add_record(fact, stored, text)
+                self.add_record(fact, false, stored, text)
             }
             ("Time (UTC)", &[at, port, event, comparison]) => {
                 self.check_comparison([at, port, event, comparison], &text)
@@ -256,7 +248,13 @@ impl<'b> Reader<'_, 'b> {
         }
     }
 
-    fn add_record(&mut self, fact: Fact, stored: &str, text: String) -> Result<()> {
+    fn add_record(
+        &mut self,
+        fact: Fact,
+        may_start_earlier: bool,
+        stored: &str,
+        text: String,
+    ) -> Result<()> {
         let account = self.judge.world.account(&self.heading);
         let mark = match stored.split_once(" last confirmation: ") {
             None => self.check_storage(stored, &[fact.time()], &text)?,
@@ -278,6 +276,7 @@ impl<'b> Reader<'_, 'b> {
         self.records.push(Record {
             account: self.heading.clone(),
             unbroken_from: filed.and_then(|record| record.unbroken_from),
+            may_start_earlier,
             fact,
             may_be_forged: stored.contains("may be forged"),
             user: self.user,

@@ -20,7 +20,7 @@ pub(crate) fn grow(cluster: &Cluster, code: &str, partitions: u16) -> Result<()>
     Ok(())
 }
 
-/// Gives each pseudonym key a successor, which starts about a quarter of an hour later.
+/// Gives each jurisdiction a new pseudonym key, which starts about a quarter of an hour later.
 pub(crate) fn add_pseudonym_keys(cluster: &mut Cluster, random: &mut Random) -> Result<()> {
     for code in JURISDICTIONS {
         let path = cluster.path(&format!("dev/keys/pseudonym-{code}.key"));

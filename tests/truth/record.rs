@@ -91,6 +91,8 @@ pub(crate) struct Record {
     pub(crate) may_be_forged: bool,
     /// The minute before which the account may not have had the number without a break.
     pub(crate) unbroken_from: Option<Time>,
+    /// Whether the answer says that the account may have had the number before its stated start.
+    pub(crate) may_start_earlier: bool,
     pub(crate) user: User,
     /// The answer's own words, for the report of a failure.
     pub(crate) text: String,
@@ -158,6 +160,7 @@ impl Record {
             fact,
             may_be_forged: record["suspect"] == true,
             unbroken_from: time("unbroken_from").ok(),
+            may_start_earlier: record["may_start_earlier"] == true,
             user,
             text: format!("records.json: {record}"),
         })

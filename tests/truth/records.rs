@@ -308,6 +308,12 @@ impl Judge<'_> {
         if fitting.is_empty() {
             fitting.clone_from(&own);
         }
+        // The reservation excuses no late start, and applies only across the new pseudonym key.
+        if record.may_start_earlier {
+            let new_key = world.during(Stage::History).to;
+            let has_earlier = own.iter().any(|index| holdings[*index].start() < new_key);
+            self.check(has_earlier && new_key <= *from, Class::Start, names, text);
+        }
         if let Some(back) = record.unbroken_from {
             let mut abroad = holdings.iter().filter(|other| other.place != order.forum);
             let is_true = abroad.any(|other| {

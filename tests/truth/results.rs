@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result, bail};
 
-use crate::cells::{joined, parse_end, parse_login_time};
+use crate::cells::{format_use, joined, parse_end, parse_login_time, parse_period};
 use crate::orders::{Fit, Link, Target, Use};
 use crate::record::{Doubt, Fact, Record, StatedEnd, User};
 use crate::records::Judge;
@@ -179,6 +179,7 @@ impl Results {
                 .contains(&(record.account.clone(), record.fact.clone()))
                 && has(claim)
                 && (record.unbroken_from.is_none() || has(Claim::Interrupted))
+                && (!record.may_start_earlier || has(Claim::EarlierStart))
                 && (!record.may_be_forged || has(Claim::ForgedResult));
             let text = format!(
                 "the first page lacks the number or a reservation of {}",
@@ -334,6 +335,20 @@ impl<'a, 'b> Row<'a, 'b> {
                     Class::Summary,
                 )
             }
+            (Claim::OrderedUse, [stated]) => {
+                let mut uses = target.uses().iter();
+                (
+                    uses.any(|used| format_use(*used) == *stated),
+                    Class::Summary,
+                )
+            }
+            (Claim::PeriodSearched, [period]) => {
+                let (period, ordered) = (parse_period(period)?, order.window.widened());
+                let mut uses = target.uses().iter();
+                let has_times = uses.all(|used| used.at.is_some_and(|at| period.contains(at.from)));
+                let is_within = ordered.from <= period.from && period.to <= ordered.to;
+                (has_times && is_within, Class::Summary)
+            }
             (Claim::OtherPorts, []) => {
                 let mut uses = target.uses().iter().map(|used| Use { at: None, ..*used });
                 let is_used = uses.any(|used| {
@@ -425,6 +440,14 @@ impl<'a, 'b> Row<'a, 'b> {
                         .any(|at| at < order.window.widened().to)
                 });
                 (is_true, Class::End)
+            }
+            (Claim::EarlierStart, [at, _]) => {
+                let at = time::parse(at)?;
+                let is_true = self.records().any(|record| {
+                    record.may_start_earlier
+                        && matches!(record.fact, Fact::Number { from, .. } if from == at)
+                });
+                (is_true, Class::Start)
             }
             (Claim::Interrupted, [at, _]) => {
                 let at = Some(time::parse(at)?);

@@ -8,7 +8,7 @@ const LONGEST_STAGE: i64 = 30 * MINUTE;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Stage {
-    /// The backend sends most of the past, holds are placed, and the pseudonym keys get successors.
+    /// The backend sends most of the past, holds are placed, and later pseudonym keys are made.
     #[default]
     History,
     /// Two days later the backend sends the rest, and some users delete their accounts.

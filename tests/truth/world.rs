@@ -42,6 +42,8 @@ pub(crate) struct Holding {
     pub(crate) forged_move: Option<Time>,
     /// Whether the provider was told of the end only in [`Stage::Late`].
     pub(crate) has_late_end: bool,
+    /// Whether that was days after the provider had been told of the last confirmation.
+    pub(crate) has_separate_end: bool,
 }
 
 impl Holding {
@@ -74,7 +76,7 @@ impl Holding {
     /// Returns the time from which the retention counts. An end that is reported days after the
     /// number was stored hides nothing for a week, however far back it is dated.
     pub(crate) fn retention_start(&self) -> Time {
-        if self.has_late_end && self.stored == Stage::History {
+        if self.has_separate_end {
             return Time::MAX;
         }
         self.until()

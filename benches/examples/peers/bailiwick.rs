@@ -8,8 +8,10 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, ensure};
 use bailiwick_benches::cluster::BenchCluster;
 use bailiwick_benches::service::NODES;
+use bailiwick_cli::dev::layout::{JURISDICTIONS, TRUST_DOMAIN};
 use bailiwick_policy::Policy;
 use bailiwick_service::backup_key;
+use bailiwick_service::files::write_secret;
 use bailiwick_tests::http::get;
 use bailiwick_tests::scrape::Scrape;
 use bailiwick_tests::{files, rewrite};
@@ -27,18 +29,36 @@ const SWEEP_RECORDS: u64 = 1000;
 
 pub(crate) struct Bailiwick {
     cluster: BenchCluster,
+    codes: Vec<&'static str>,
     records: u64,
 }
 
 impl Bailiwick {
-    pub(crate) async fn start(parent: &Path, servers: Option<&Path>) -> anyhow::Result<Self> {
+    /// Starts a cluster that serves the first `served` of the [`COUNTRIES`].
+    pub(crate) async fn start(
+        parent: &Path,
+        servers: Option<&Path>,
+        served: usize,
+    ) -> anyhow::Result<Self> {
         let program = match servers {
             Some(program) => program.to_owned(),
             None => std::env::current_exe().context("cannot find this program")?,
         };
-        let cluster = Box::pin(BenchCluster::start_from(program, parent, prepare)).await?;
+        let codes: Vec<&str> = COUNTRIES[..served].iter().map(|(code, _)| *code).collect();
+        let change_files = |root: &Path| {
+            add_jurisdictions(root, &codes[JURISDICTIONS.len()..])?;
+            prepare(root, &codes)
+        };
+        let cluster = Box::pin(BenchCluster::start_from(
+            program,
+            parent,
+            &codes,
+            change_files,
+        ))
+        .await?;
         Ok(Self {
             cluster,
+            codes,
             records: 0,
         })
     }
@@ -48,8 +68,8 @@ impl Bailiwick {
         let (_, text) = get(self.cluster.vault_health()?, "/metrics").await?;
         let scrape = Scrape::parse(&text)?;
         let sum = |name: &str| -> anyhow::Result<u64> {
-            let values = COUNTRIES.map(|(code, _)| scrape.value(name, &[("jurisdiction", code)]));
-            let sum: Option<f64> = values.into_iter().sum();
+            let value = |code: &&str| scrape.value(name, &[("jurisdiction", *code)]);
+            let sum: Option<f64> = self.codes.iter().map(value).sum();
             Ok(sum.with_context(|| format!("a group lacks the metric {name}"))? as u64)
         };
         Ok([
@@ -59,8 +79,61 @@ impl Bailiwick {
     }
 }
 
+/// Adds jurisdictions to a development cluster's files. Each gets its own pseudonym key, and a copy
+/// of Germany's policy and of its section in the trust files.
+fn add_jurisdictions(root: &Path, codes: &[&str]) -> anyhow::Result<()> {
+    let paths = files(root)?;
+    for code in codes {
+        let key = root.join(format!("keys/pseudonym-{code}.key"));
+        write_secret(&key, &rand::random())?;
+        for path in &paths {
+            if path.ends_with("policies/DE.toml") {
+                fs::copy(path, path.with_file_name(format!("{code}.toml")))?;
+            } else if path.ends_with("trust.toml") {
+                rewrite(path, |trust| add_trust_section(trust, code))?;
+            } else if path.extension().is_some_and(|suffix| suffix == "toml") {
+                rewrite(path, |config| {
+                    add_to_configuration(config, code, &key);
+                    Ok(())
+                })?;
+            }
+        }
+    }
+    Ok(())
+}
+
+fn add_trust_section(trust: &mut toml::Table, code: &str) -> anyhow::Result<()> {
+    let sections = trust["jurisdictions"]
+        .as_array_mut()
+        .context("expected a list")?;
+    let mut section = sections
+        .iter()
+        .find(|section| section["jurisdiction"].as_str() == Some("DE"))
+        .context("expected a section for DE")?
+        .clone();
+    section["jurisdiction"] = code.into();
+    section["origin"] = format!("{TRUST_DOMAIN}/{code}").into();
+    for policy in section["policies"].as_array_mut().into_iter().flatten() {
+        policy["jurisdiction"] = code.into();
+        policy["path"] = format!("policies/{code}.toml").into();
+    }
+    sections.push(section);
+    Ok(())
+}
+
+/// Adds a jurisdiction to a configuration or a profile, if that has pseudonym keys.
+fn add_to_configuration(config: &mut toml::Table, code: &str, key: &Path) {
+    let Some(toml::Value::Table(keys)) = config.get_mut("pseudonym_keys") else {
+        return;
+    };
+    keys.insert(code.to_owned(), key.display().to_string().into());
+    if let Some(toml::Value::Array(served)) = config.get_mut("jurisdictions") {
+        served.push(code.into());
+    }
+}
+
 /// Gives all jurisdictions the development cluster's German policy, and turns backups on.
-fn prepare(root: &Path) -> anyhow::Result<()> {
+fn prepare(root: &Path, codes: &[&str]) -> anyhow::Result<()> {
     let german = fs::read_to_string(root.join("policies/DE.toml"))?;
     let policy = |code: &str| {
         german
@@ -68,7 +141,7 @@ fn prepare(root: &Path) -> anyhow::Result<()> {
             .replace(r#""DE""#, &format!("{code:?}"))
     };
     for path in files(root)? {
-        for (code, _) in COUNTRIES {
+        for code in codes {
             if path.ends_with(format!("policies/{code}.toml")) {
                 fs::write(&path, policy(code))?;
             }

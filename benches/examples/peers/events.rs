@@ -14,9 +14,39 @@ use crate::system::Load;
 pub(crate) const ACCOUNTS: u32 = 10_000_000;
 /// How long the benchmark's policy keeps an address.
 pub(crate) const RETENTION: Duration = Duration::from_secs(180 * 86_400);
-/// Each jurisdiction, with the start of its phone numbers.
-pub(crate) const COUNTRIES: [(&str, &str); 3] =
-    [("FR", "+3361"), ("DE", "+491511"), ("US", "+1212")];
+/// Each jurisdiction, with the start of its phone numbers. Most jobs use only the first three.
+pub(crate) const COUNTRIES: [(&str, &str); 30] = [
+    ("FR", "+3361"),
+    ("DE", "+491511"),
+    ("US", "+1212"),
+    ("AT", "+43664"),
+    ("AU", "+6141"),
+    ("BE", "+3247"),
+    ("BG", "+35988"),
+    ("CH", "+4179"),
+    ("CZ", "+42060"),
+    ("DK", "+452"),
+    ("ES", "+3461"),
+    ("FI", "+35840"),
+    ("GB", "+44740"),
+    ("GR", "+30694"),
+    ("HR", "+38591"),
+    ("HU", "+3620"),
+    ("IE", "+35385"),
+    ("IN", "+91981"),
+    ("IT", "+39347"),
+    ("JP", "+81902"),
+    ("LT", "+3706"),
+    ("LV", "+3712"),
+    ("NL", "+3161"),
+    ("NO", "+474"),
+    ("PL", "+4851"),
+    ("PT", "+35191"),
+    ("RO", "+4072"),
+    ("SE", "+4670"),
+    ("SI", "+3863"),
+    ("SK", "+42190"),
+];
 
 /// Appends the events of one call as JSON Lines, and returns whether all of them are records.
 pub(crate) fn write_events(json: &mut Vec<u8>, load: Load, now: Timestamp) -> io::Result<bool> {

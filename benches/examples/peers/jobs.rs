@@ -8,10 +8,12 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_benches::processor::{own_seconds, seconds_with_descendants};
+use bailiwick_cli::dev::layout::JURISDICTIONS;
 use bailiwick_cli::output::note;
 use bailiwick_client::now;
 use clap::ValueEnum;
 
+use crate::events::COUNTRIES;
 use crate::machine::memory_megabytes;
 use crate::system::{Load, Sample, System};
 
@@ -31,9 +33,13 @@ const SETTLE_STEP: Duration = Duration::from_millis(200);
 const SETTLE_STEPS: u32 = 25;
 const IDLE_SHARE: f64 = 0.15;
 
-/// A job. The jobs run in this order, and the stores keep all records.
+/// A job. The jobs run in this order. The stores keep all records while the number of
+/// jurisdictions stays the same.
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Job {
+    /// Batches of 1,000 records from 4 clients, spread evenly over 30 jurisdictions.
+    #[value(name = "jurisdictions-30")]
+    Jurisdictions30,
     /// Batches of 1,000 records from 4 clients, in stores of 100,000 records.
     #[value(name = "batches-1000")]
     Batches1000,
@@ -50,6 +56,28 @@ pub(crate) enum Job {
     Retention,
     /// Batches of 1,000 records again, in large stores.
     Growth,
+}
+
+impl Job {
+    /// Returns the number of jurisdictions that the cluster serves during this job.
+    pub(crate) fn served_jurisdictions(self) -> usize {
+        match self {
+            Self::Jurisdictions30 => COUNTRIES.len(),
+            _ => JURISDICTIONS.len(),
+        }
+    }
+
+    /// Returns the ratio to PostgreSQL's rate that Bailiwick should reach.
+    pub(crate) fn goal(self) -> Option<f64> {
+        match self {
+            Self::Jurisdictions30 => Some(1.0),
+            Self::Batches1000 => Some(2.2),
+            Self::Batches100 => Some(1.7),
+            Self::Singles64 => Some(2.0),
+            Self::Singles16 => Some(1.2),
+            Self::Retention | Self::Growth => None,
+        }
+    }
 }
 
 /// One system's results in one row of the report.
@@ -99,6 +127,8 @@ pub(crate) struct Row {
     pub(crate) figures: Vec<Figures>,
     /// The resident memory of the largest vault after the job, and its peak so far.
     pub(crate) vault_megabytes: [f64; 2],
+    /// The number of records in Bailiwick after the job.
+    pub(crate) records: u64,
 }
 
 /// The running systems, with Bailiwick first, and their results so far.
@@ -139,6 +169,10 @@ impl Comparison {
 
     pub(crate) async fn run(&mut self, job: Job, grow_to: u64) -> anyhow::Result<()> {
         let title = match job {
+            Job::Jurisdictions30 => {
+                self.fill(job, SMALL_STORE).await?;
+                "Batches of 1,000, spread evenly over 30 jurisdictions"
+            }
             Job::Batches1000 => {
                 self.fill(job, SMALL_STORE).await?;
                 "Batches of 1,000, 4 clients"
@@ -221,6 +255,7 @@ impl Comparison {
         note(&title);
         let (batch, clients, records) = match job {
             Job::Batches1000 | Job::Retention | Job::Growth => (1000, 4, 120_000),
+            Job::Jurisdictions30 => (1000, 4, 60_000),
             Job::Batches100 => (100, 4, 60_000),
             Job::Singles64 => (1, 64, 12_800),
             Job::Singles16 => (1, 16, 8_000),
@@ -256,6 +291,7 @@ impl Comparison {
             title,
             figures,
             vault_megabytes,
+            records: self.systems[0].records(),
         });
     }
 }

@@ -18,7 +18,7 @@ mod postgres;
 mod report;
 mod system;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use anyhow::Context;
@@ -45,7 +45,8 @@ struct Options {
     /// Run three short rounds of each job instead of five long ones.
     #[arg(long)]
     short: bool,
-    /// The number of jurisdictions over which the accounts of each call are spread.
+    /// The number of jurisdictions over which the accounts of each call are spread, except in
+    /// the job `jurisdictions-30`.
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..=3))]
     jurisdictions: u8,
     /// The number of records to which the job `growth` fills the stores. On the way to a larger
@@ -102,38 +103,55 @@ async fn compare(options: &Options) -> anyhow::Result<()> {
         .folder
         .canonicalize()
         .with_context(|| format!("cannot use the folder {}", options.folder.display()))?;
+    let usual_size = if options.short { 500_000 } else { 3_000_000 };
+    let grow_to = options.grow_to.unwrap_or(usual_size);
+    let mut jobs = Job::value_variants().to_vec();
+    jobs.retain(|job| options.jobs.is_empty() || options.jobs.contains(job));
+    let mut last: Option<Comparison> = None;
+    for jobs in jobs.chunk_by(|job, next| job.served_jurisdictions() == next.served_jurisdictions())
+    {
+        // The earlier systems stop here, so that their idle groups do not slow down these jobs.
+        let rows = last.take().map(|earlier| earlier.rows).unwrap_or_default();
+        let served = jobs[0].served_jurisdictions();
+        let used = match jobs[0] {
+            Job::Jurisdictions30 => served,
+            _ => options.jurisdictions.into(),
+        };
+        let systems = Box::pin(start_systems(options, &folder, served)).await?;
+        let comparison = last.insert(Comparison::new(systems, &folder, options.short, used));
+        comparison.rows = rows;
+        for job in jobs {
+            comparison.run(*job, grow_to).await?;
+        }
+    }
+    report::print(&last.context("there is no job to run")?, &folder).await
+}
+
+/// Starts all systems with empty stores. Bailiwick comes first, and serves `served` jurisdictions.
+async fn start_systems(
+    options: &Options,
+    folder: &Path,
+    served: usize,
+) -> anyhow::Result<Vec<Box<dyn System>>> {
     let mut systems: Vec<Box<dyn System>> = Vec::new();
     if !options.without.contains(&Peer::Postgres) {
-        let postgres = Postgres::start(&folder, options.postgres.as_deref())
+        let postgres = Postgres::start(folder, options.postgres.as_deref())
             .await
             .context("cannot start PostgreSQL (`--without postgres` leaves it out)")?;
         systems.push(Box::new(postgres));
     }
     if !options.without.contains(&Peer::Etcd) {
-        let etcd = Etcd::start(&folder)
+        let etcd = Etcd::start(folder)
             .await
             .context("cannot start etcd (`--without etcd` leaves it out)")?;
         systems.push(Box::new(etcd));
     }
-    let bailiwick = Box::pin(Bailiwick::start(&folder, options.servers.as_deref()))
+    let bailiwick = Box::pin(Bailiwick::start(folder, options.servers.as_deref(), served))
         .await
         .context("cannot start Bailiwick")?;
     systems.insert(0, Box::new(bailiwick));
     for system in &systems {
         note(&format!("{}: {:?}", system.name(), system.processes()));
     }
-    let usual_size = if options.short { 500_000 } else { 3_000_000 };
-    let mut comparison = Comparison::new(
-        systems,
-        &folder,
-        options.short,
-        options.jurisdictions.into(),
-    );
-    for job in Job::value_variants() {
-        if options.jobs.is_empty() || options.jobs.contains(job) {
-            let grow_to = options.grow_to.unwrap_or(usual_size);
-            comparison.run(*job, grow_to).await?;
-        }
-    }
-    report::print(&comparison, &folder).await
+    Ok(systems)
 }

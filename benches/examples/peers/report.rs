@@ -6,6 +6,10 @@ use std::path::Path;
 use crate::jobs::{Comparison, Figures, Job, Row};
 use crate::machine;
 
+/// The most memory that a vault should use, in megabytes, with [`MEMORY_GOAL_RECORDS`] records.
+const MEMORY_GOAL_MEGABYTES: f64 = 128.0;
+const MEMORY_GOAL_RECORDS: u64 = 10_000_000;
+
 pub(crate) async fn print(comparison: &Comparison, folder: &Path) -> anyhow::Result<()> {
     let names: Vec<String> = comparison
         .systems
@@ -22,6 +26,7 @@ pub(crate) async fn print(comparison: &Comparison, folder: &Path) -> anyhow::Res
         println!("This build is not optimised, so its figures mean nothing. Add --release.");
     }
     print_rates(&names, rows);
+    print_goals(&names, rows);
     print_growth(rows);
     print_processor_time(&names, rows);
     print_head(&[
@@ -71,6 +76,39 @@ fn print_rates(names: &[String], rows: &[Row]) {
         print_line(&Vec::from_iter(
             cells.into_iter().map(Option::unwrap_or_default),
         ));
+    }
+}
+
+/// Compares the results with the goals. A goal that this run has not measured is left out.
+fn print_goals(names: &[String], rows: &[Row]) {
+    let print_goal = |title: &str, result: String, goal: String, is_reached: bool| {
+        let verdict = if is_reached { "reached" } else { "MISSED" };
+        print_line(&[title.to_owned(), result, goal, verdict.to_owned()]);
+    };
+    print_head(&["Job", "Result", "Goal", "Verdict"]);
+    let postgres = names.iter().position(|name| name.starts_with("PostgreSQL"));
+    for row in rows {
+        let (Some(goal), Some(postgres)) = (row.job.goal(), postgres) else {
+            continue;
+        };
+        let (ours, theirs) = (&row.figures[0], &row.figures[postgres]);
+        if let Some((ours, theirs)) = ours.rate().zip(theirs.rate()) {
+            let ratio = ours / theirs;
+            let [result, wanted] = [ratio, goal].map(|ratio| format!("{ratio:.2} times"));
+            print_goal(&row.title, result, wanted, ratio >= goal);
+        }
+        if row.job == Job::Batches100
+            && let Some((ours, theirs)) = ours.high_latency().zip(theirs.high_latency())
+        {
+            let [result, wanted] = [ours, theirs].map(|time| format!("{} ms", time.as_millis()));
+            print_goal("Their 99th percentile", result, wanted, ours <= theirs);
+        }
+    }
+    if let Some(row) = rows.iter().find(|row| row.records >= MEMORY_GOAL_RECORDS) {
+        let [used, _] = row.vault_megabytes;
+        let [result, wanted] = [used, MEMORY_GOAL_MEGABYTES].map(|size| format!("{size:.0} MB"));
+        let title = "A vault's memory at 10 million records";
+        print_goal(title, result, wanted, used <= MEMORY_GOAL_MEGABYTES);
     }
 }
 

@@ -137,6 +137,12 @@ impl AddressUse {
         Comparison::new(self, login).is_exact()
     }
 
+    /// Returns the sentence that restates this use.
+    pub(crate) fn restate(self, language: Language) -> String {
+        let label = language.of(text::YOUR_ORDER_NAMES);
+        format!("{label} {}.", self.describe(language))
+    }
+
     fn describe(self, language: Language) -> String {
         let label = language.of(text::PORT);
         let port = self.port.map(|port| format!("{label} {port}"));

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 use crate::language::Language;
 use crate::texts::doubt as text;
 
-/// A reported end of a phone number that is unconfirmed or may be forged. On the record of a login, it
-/// concerns a number of an account that the order names by a phone number.
+/// A reported end of a phone number that is unconfirmed, may be forged or may concern another number. On
+/// the record of a login, it concerns a number of an account that the order names by a phone number.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DoubtfulEnd {
     /// The minute of the reported end, in UTC.
@@ -35,6 +35,7 @@ impl DoubtfulEnd {
         let end = format_minute(&self.doubtful_end);
         let mut mark = match self.doubtful_because {
             Doubt::Unconfirmed => text::mark_unconfirmed(language, &end),
+            Doubt::Unmatched => text::mark_unmatched(language, &end),
             _ => text::mark_other(language, &end),
         };
         if let Some(certain) = &self.ended_by {
@@ -48,6 +49,7 @@ impl DoubtfulEnd {
         let end = format_minute(&self.doubtful_end);
         match self.doubtful_because {
             Doubt::Unconfirmed => text::reservation_unconfirmed(language, &end),
+            Doubt::Unmatched => text::reservation_unmatched(language, &end),
             _ => text::reservation_other(language, &end),
         }
     }

@@ -11,8 +11,8 @@ use crate::package::AnswerRecord;
 use crate::texts::elsewhere as text;
 pub(crate) use crate::texts::elsewhere::HOLDER_NOT_CHECKED;
 
-/// The result of asking the other jurisdictions about a record's account. Times are whole minutes
-/// in UTC. An IP record has a result only if a phone number led to its account.
+/// The result of looking up a record's account in the other jurisdictions and under its other pseudonyms.
+/// Times are whole minutes in UTC. An IP record has a result only if a phone number led to its account.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Elsewhere {
@@ -32,6 +32,13 @@ pub struct Elsewhere {
     /// confirmation elsewhere may or may not have interrupted it before.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unbroken_from: Option<String>,
+    /// Whether an earlier confirmation may belong to the number's period, so that `from` is only the
+    /// latest possible start.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub may_start_earlier: bool,
+    /// Whether the account can have several pseudonyms, and those could not be looked up.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub period_not_checked: bool,
     /// Whether some jurisdiction could not be asked.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub not_asked_elsewhere: bool,
@@ -108,12 +115,21 @@ pub fn reservations(record: &AnswerRecord, language: Language) -> Vec<String> {
         .confirmed_again_late
         .then(|| language.of(text::STORED_LATE).to_owned());
     let unbroken_from = elsewhere.unbroken_from.as_deref().map(format_minute);
-    unbroken_from
-        .map(|minute| text::may_be_interrupted(language, &minute))
+    let latest_start = record
+        .from
+        .as_deref()
+        .filter(|_| elsewhere.may_start_earlier);
+    let not_checked = elsewhere
+        .period_not_checked
+        .then(|| language.of(text::PERIOD_NOT_CHECKED).to_owned());
+    latest_start
+        .map(|from| text::may_start_earlier(language, &format_minute(from)))
         .into_iter()
+        .chain(unbroken_from.map(|minute| text::may_be_interrupted(language, &minute)))
         .chain(confirmation)
         .chain(late)
         .chain(not_asked)
+        .chain(not_checked)
         .collect()
 }
 
@@ -122,7 +138,7 @@ type Column = (&'static str, fn(&Elsewhere) -> String);
 
 /// Returns the columns that at least one of the records needs.
 pub(crate) fn columns(records: &[AnswerRecord]) -> Vec<Column> {
-    let all: [Column; 6] = [
+    let all: [Column; 8] = [
         ("confirmed_again", |facts| {
             facts.confirmed_again.clone().unwrap_or_default()
         }),
@@ -140,6 +156,12 @@ pub(crate) fn columns(records: &[AnswerRecord]) -> Vec<Column> {
         }),
         ("unbroken_from", |facts| {
             facts.unbroken_from.clone().unwrap_or_default()
+        }),
+        ("may_start_earlier", |facts| {
+            facts.may_start_earlier.to_string()
+        }),
+        ("period_not_checked", |facts| {
+            facts.period_not_checked.to_string()
         }),
     ];
     let is_needed = |(_, cell): &Column| {

@@ -5,6 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::cover::Cover;
 use crate::language::Language;
 use crate::texts::links as text;
 
@@ -28,6 +29,19 @@ impl LinkDoubts {
     /// Returns whether nothing is in doubt.
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
+    }
+
+    /// Removes the doubts that [`crate::links::reservations`] states about a named account.
+    pub(crate) fn without_stated(mut self, cover: &Cover, link: (&str, &str)) -> Self {
+        for record in &cover.links.records {
+            if (record.target.as_str(), record.account.as_str()) == link {
+                self.is_late &= !cover.issued_at.is_some_and(|at| record.origin.is_after(at));
+                self.is_suspect &= !record.is_suspect;
+            }
+        }
+        let mut ends = cover.links.ignored_ends.iter();
+        self.has_late_end &= !ends.any(|end| (end.target.as_str(), end.account.as_str()) == link);
+        self
     }
 
     /// Returns the reservations about the links from `target`.

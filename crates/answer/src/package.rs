@@ -74,7 +74,7 @@ pub struct AnswerRecord {
     /// For an IP record, the possible error of the clock, in milliseconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub accuracy_ms: Option<u32>,
-    /// When the account got a phone number, in UTC.
+    /// The first confirmation from which the records show the phone number without a break, in UTC.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
     /// When the account stopped having the phone number. If `from` is set, but neither this field

@@ -183,10 +183,13 @@ impl Annex<'_> {
             let last = record
                 .last_record()
                 .map(|last| format!("{label} {}", format_storage(&last, self.language)));
-            let from = record
+            let mut from = record
                 .from
                 .as_deref()
                 .map_or_else(|| format_instant(&record.at), format_briefly);
+            if record.elsewhere.may_start_earlier {
+                from = text::or_earlier(self.language, &from);
+            }
             let stored = [first].into_iter().chain(last).map(Paragraph::Plain);
             [
                 Cell::from(record.value.clone()),

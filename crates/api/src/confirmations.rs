@@ -4,11 +4,16 @@
 use bailiwick_types::{Minute, ShardId, SubjectPseudonym};
 use serde::{Deserialize, Serialize};
 
+use crate::evidence::Evidence;
+use crate::numbers::NumberTrace;
+
+/// The most traces that count for one subject. A reply has one more if the subject has too many.
+pub const TRACES_PER_SUBJECT: usize = 128;
+
 /// The arguments of `Procedure::LookUpConfirmations`, which is logged like any other look-up.
 ///
-/// The reply is a page of [`crate::evidence::Evidence`] without session headers. It has one phone
-/// record for each subject and minute, in that order, and is empty after the last one. The question
-/// names no period, so that the vaults learn nothing about the order or about other jurisdictions.
+/// The reply is a [`ConfirmationPage`]. The question names no period, so that the vaults learn nothing
+/// about the order or about other jurisdictions.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct LookUpConfirmations {
@@ -21,6 +26,9 @@ pub struct LookUpConfirmations {
     pub after: Option<(SubjectPseudonym, Minute)>,
     /// The case to record in the audit log.
     pub case: String,
+    /// Whether the reply has the subjects' traces. Only the jurisdiction that gets the request is
+    /// asked for them.
+    pub wants_traces: bool,
 }
 
 impl LookUpConfirmations {
@@ -31,6 +39,25 @@ impl LookUpConfirmations {
             subjects,
             after: None,
             case,
+            wants_traces: false,
         }
+    }
+}
+
+/// One page of the reply to [`LookUpConfirmations`].
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ConfirmationPage {
+    /// One phone record for each subject and minute, in that order, without session headers. It is
+    /// empty after the last page.
+    pub evidence: Evidence,
+    /// The traces of each subject in turn, if the question wants them. No edge has signed them.
+    pub traces: Vec<NumberTrace>,
+}
+
+impl ConfirmationPage {
+    /// Creates a page.
+    pub fn new(evidence: Evidence, traces: Vec<NumberTrace>) -> Self {
+        Self { evidence, traces }
     }
 }

@@ -6,6 +6,7 @@
 
 pub mod account;
 pub mod approver;
+pub mod blocks;
 pub mod cases;
 pub mod cluster;
 pub mod compat;

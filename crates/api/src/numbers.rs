@@ -8,8 +8,8 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 pub use bailiwick_envelope::ending::{
-    Doubt, DoubtfulEnding, Ending, EndingAcceptance, EndingKind, EndingReceipt, Successor,
-    UnconfirmedEndings, WaitingEnding,
+    Doubt, DoubtfulEnding, Ending, EndingAcceptance, EndingKind, EndingReceipt, NumberTrace,
+    Successor, TraceKind, UnconfirmedEndings, WaitingEnding,
 };
 pub use bailiwick_envelope::numbers::{
     EndingOutcome, ExpiringNumbers, NumberEnd, NumberLink, NumberSpan, NumberTag, StoredEnd,

@@ -4,6 +4,7 @@
 //! A call is retried until its deadline. This is safe because every command is idempotent.
 
 mod detours;
+mod outbox;
 mod typed;
 
 use std::any::Any;
@@ -31,6 +32,7 @@ use crate::calls::Call;
 use crate::proxy::{self, Proxy};
 use crate::{calls, lock};
 use detours::Detours;
+use outbox::Outbox;
 pub use typed::SendError;
 
 /// The first pause between two attempts. It doubles up to [`BACKOFF_CEILING`], with jitter.
@@ -89,7 +91,7 @@ pub enum CallFailure {
 impl CallFailure {
     /// Returns [`Self::NotAuthorised`], or a refusal if the procedure has no [`Operation`].
     pub(crate) fn not_authorised(procedure: Procedure) -> Self {
-        match procedure.operation() {
+        match reported_operation(procedure) {
             Some(operation) => Self::NotAuthorised(operation),
             None => Self::Refused(Refusal::Rejected {
                 code: RejectionCode::NotEnrolled,
@@ -100,7 +102,7 @@ impl CallFailure {
 
     /// Returns [`Self::Malformed`], or a refusal if the procedure has no [`Operation`].
     pub(crate) fn malformed(procedure: Procedure) -> Self {
-        match procedure.operation() {
+        match reported_operation(procedure) {
             Some(operation) => Self::Malformed(operation),
             None => Self::Refused(Refusal::Malformed(procedure.to_string())),
         }
@@ -133,6 +135,15 @@ impl CallFailure {
     }
 }
 
+/// Returns the operation that a [`CallFailure`] names for a procedure. A failure to send blocks must
+/// not look like a refusal, because a backend drops refused records.
+fn reported_operation(procedure: Procedure) -> Option<Operation> {
+    match procedure {
+        Procedure::AppendBlocks | Procedure::AppendRanked => Some(Operation::AppendRecords),
+        _ => procedure.operation(),
+    }
+}
+
 /// The way in which a client reaches the vaults.
 enum Route {
     Direct(Arc<TlsIdentity>, Box<Pool>),
@@ -158,6 +169,9 @@ struct Inner {
     /// The vaults that acknowledged data that no other voter had, with the time of the discovery.
     /// Each is avoided for [`DISTRUSTED_FOR`].
     doubted: Mutex<BTreeMap<Name, Instant>>,
+    outbox: Outbox,
+    /// The origin of the log of each group that has asked for a signature.
+    signing_origins: Mutex<BTreeMap<ShardId, String>>,
 }
 
 /// A client for a cluster of vaults. Clones share their connections and their cache of leaders.
@@ -203,6 +217,8 @@ impl Cluster {
                 leaders,
                 unreachable,
                 doubted,
+                outbox: Outbox::default(),
+                signing_origins: Mutex::default(),
             }),
             signing_key: None,
         }
@@ -233,6 +249,10 @@ impl Cluster {
 
     pub(crate) fn signing_key(&self) -> Option<&SigningKey> {
         self.signing_key.as_deref()
+    }
+
+    pub(crate) fn signing_origins(&self) -> &Mutex<BTreeMap<ShardId, String>> {
+        &self.inner.signing_origins
     }
 
     /// Returns the caller's own TLS identity.
@@ -786,9 +806,12 @@ impl Cluster {
         let left = deadline
             .saturating_sub(begun.elapsed())
             .max(Duration::from_millis(1));
-        let reply = connection
-            .call(procedure, payload, left)
-            .await
+        let answer = if procedure == Procedure::AppendBlocks {
+            self.inner.outbox.call(&connection, payload, left).await
+        } else {
+            connection.call(procedure, payload, left).await
+        };
+        let reply = answer
             .inspect_err(|error| {
                 if *error == CallError::Deadline {
                     self.seek_detour(address);

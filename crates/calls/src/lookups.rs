@@ -103,7 +103,7 @@ async fn look_up_each(
     Ok(with_records)
 }
 
-/// Works like [`accounts_with_records`], but also looks under the successors of `key`.
+/// Works like [`accounts_with_records`], but also looks under the later keys in `key`.
 pub async fn accounts_with_records_under(
     cluster: &Cluster,
     (jurisdiction, key): (Jurisdiction, &PseudonymKey),

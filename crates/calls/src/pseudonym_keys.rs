@@ -1,4 +1,4 @@
-//! Reads when the successors of a pseudonym key start, and checks that the caller has them. The vaults
+//! Reads when the later pseudonym keys start, and checks that the caller has them. The vaults
 //! check that for requests and holds, but a lookup or an erasure does not show it.
 
 use bailiwick_api::Refusal;
@@ -11,7 +11,7 @@ use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
 use crate::compat::empty_if_too_old;
 
-/// Reads the successors that a jurisdiction's vaults have scheduled. None starts before its earliest
+/// Reads the later keys that a jurisdiction's vaults have scheduled. None starts before its earliest
 /// minute, which the rosters fix, because orders about earlier times do not cover that key.
 ///
 /// # Errors
@@ -33,7 +33,7 @@ fn without_early_start(entry: ScheduledKey) -> ScheduledKey {
     ScheduledKey::new(entry.key, entry.starts.max(entry.key.not_before))
 }
 
-/// Checks that `key` includes every successor under which records may have been stored.
+/// Checks that `key` includes every later key under which records may have been stored.
 ///
 /// # Errors
 /// [`CallFailure`], which is a refusal with [`RejectionCode::PSEUDONYM_KEY_MISSING`] if one is missing.

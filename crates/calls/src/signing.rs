@@ -2,6 +2,9 @@
 //!
 //! A command is first sent without a signature, which is all that a jurisdiction without a root or
 //! a vault of an earlier release understands. It is signed only if the vault asks for that.
+//!
+//! The refusal of the unsigned command costs a Raft entry. A client therefore remembers the groups
+//! that have asked, and signs their endings and deletions at once.
 
 use std::time::Duration;
 
@@ -18,6 +21,7 @@ use serde::de::DeserializeOwned;
 
 use crate::calls::{self, SignedCall};
 use crate::cluster::{CallFailure, Cluster, SendError};
+use crate::lock;
 
 /// How far this machine's clock may differ from the group's log time. Beyond this, a signed command
 /// is dated with the log time instead of the local time.
@@ -106,13 +110,25 @@ impl Cluster {
         Reply: DeserializeOwned + Send + 'a,
     {
         Box::pin(async move {
-            let unsigned = self.ask_shard(shard, call.unsigned(), &request);
+            let mut message = request;
+            if let Some(authorisation) = self.authorise_at_once(shard, &action) {
+                let signed = (message, authorisation);
+                let reply = self.ask_shard(shard, call.signed(), &signed);
+                match reply.await {
+                    Err(failure) if is_outdated(&failure) => {
+                        lock(self.signing_origins()).remove(&shard);
+                    }
+                    result => return result,
+                }
+                message = signed.0;
+            }
+            let unsigned = self.ask_shard(shard, call.unsigned(), &message);
             let refused = match unsigned.await {
                 Ok(reply) => return Ok(reply),
                 Err(refused) => refused,
             };
             let authorisation = self.authorise(shard, action, refused).await?;
-            let signed = self.ask_shard(shard, call.signed(), &(request, authorisation));
+            let signed = self.ask_shard(shard, call.signed(), &(message, authorisation));
             signed.await
         })
     }
@@ -130,6 +146,28 @@ impl Cluster {
             self.ask_signed(shard, call, request, action)
                 .map_ok(|Accepted| ()),
         )
+    }
+
+    /// Signs an ending or a deletion for a group that has asked for a signature before. Other commands
+    /// are rare, and are signed only when a vault asks.
+    fn authorise_at_once(&self, shard: ShardId, action: &Action) -> Option<Authorisation> {
+        let is_frequent = matches!(
+            action,
+            Action::EndNumbers(_)
+                | Action::ReportEndings(..)
+                | Action::KeepEndings(..)
+                | Action::DeleteAccount(..)
+                | Action::DeleteAccountAt { .. }
+        );
+        let key = self.signing_key().filter(|_| is_frequent)?;
+        let origin = lock(self.signing_origins()).get(&shard).cloned()?;
+        Some(Authorisation::sign(
+            (origin.as_str(), shard),
+            action,
+            crate::now(),
+            bailiwick_random::bytes(),
+            key,
+        ))
     }
 
     /// Signs a command that a vault has refused for lack of a signature. Returns the error
@@ -160,6 +198,8 @@ impl Cluster {
             if at.since(log_time).max(log_time.since(at)) > CLOCK_TOLERANCE {
                 tracing::warn!(%log_time, "signing with the log's time, which differs from this clock");
                 at = log_time;
+            } else {
+                lock(self.signing_origins()).insert(shard, origin.clone());
             }
             let group = (origin.as_str(), shard);
             Ok(Authorisation::sign(
@@ -171,4 +211,13 @@ impl Cluster {
             ))
         })
     }
+}
+
+/// Returns whether a signature was refused because a restore has changed the log's origin, or because
+/// the log's time has moved away from this clock. The command then had no effect.
+fn is_outdated(failure: &CallFailure) -> bool {
+    matches!(
+        failure.rejection_code(),
+        Some(RejectionCode::SignatureInvalid | RejectionCode::SignatureExpired)
+    )
 }

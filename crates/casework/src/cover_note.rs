@@ -59,7 +59,7 @@ pub struct CoverNote {
     /// The subjects to whom a phone number led. Only intake needs them, so they are not written.
     #[serde(skip)]
     found_by_number: BTreeSet<SubjectPseudonym>,
-    /// The subjects' pseudonyms under successors of the pseudonym key, each with its first pseudonym.
+    /// The subjects' pseudonyms under later pseudonym keys, each with its first pseudonym.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub aliases: BTreeMap<SubjectPseudonym, SubjectPseudonym>,
     /// The order's IP addresses by which subjects were found.
@@ -328,12 +328,16 @@ impl CoverNote {
     }
 
     /// Returns whether the request opens records that the answer must leave out, or rests on a link
-    /// that it must qualify. A recipient of an earlier release then gets no shares.
+    /// or a period that it must qualify. A recipient of an earlier release then gets no shares.
     fn narrows_answer(&self) -> bool {
         let mut uses = self.addresses.values().flat_map(|address| &address.uses);
         self.opens_matched_logins
             || uses.any(|used| used.port.is_some() || used.is_whole_minute)
             || self.links.has_reservation(self.issued_at)
+            || self
+                .confirmations
+                .values()
+                .any(|account| account.split.has_events())
     }
 
     /// Returns whether the recipient may have to leave out a former holder, or a number that was
@@ -632,6 +636,22 @@ mod tests {
                 is_left_out.then(|| vec![subject]),
                 "{here:?} {elsewhere:?}"
             );
+        }
+    }
+
+    #[test]
+    fn an_earlier_release_may_not_answer_about_an_account_whose_numbers_are_split() {
+        use bailiwick_envelope::ending::{NumberTrace, TraceKind};
+
+        let key = PseudonymKey::new(1, [1; 32]);
+        let (subject, minute) = (named_pseudonym(&key, "ada"), bailiwick_types::Minute(20));
+        let handover = NumberTrace::new(subject, minute, TraceKind::Handover);
+        for traces in [&[][..], &[handover]] {
+            let mut found = crate::confirmations::tests::confirmed(&[], &[]);
+            found.split = crate::confirmations::split::Split::new(traces);
+            let mut note = CoverNote::of_document(&document(&["ada"]), &key);
+            note.confirmations.insert("ada".to_owned(), found);
+            assert_eq!(note.narrows_answer(), !traces.is_empty());
         }
     }
 

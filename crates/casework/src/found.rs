@@ -103,7 +103,7 @@ pub struct Searched {
 pub struct FoundPerson {
     /// The person's pseudonym.
     pub subject: SubjectPseudonym,
-    /// The number of the pseudonym key, if `subject` is under a successor.
+    /// The number of the pseudonym key, if `subject` is under a later key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     key: Option<u16>,
     /// The pseudonyms in the person's proofs that have been replaced with the first one.

@@ -84,7 +84,7 @@ impl Bundle {
     ///
     /// # Errors
     /// Fails if the file is not a bundle or was changed, or if its key is neither `organisation` nor a
-    /// successor that this key has named. For a successor of a lost key, see [`Bundle::check_succeeds`].
+    /// new key that this one has named. For the replacement of a lost key, see [`Bundle::check_succeeds`].
     pub fn verify(text: &str, organisation: Option<IdentityKey>) -> Result<Self, CeremonyError> {
         let mut bundle: Self = Document::Bundle.verify(text, |bundle: &Self| bundle.own.key)?;
         bundle.peer_file = Document::Bundle.enclosure(text)?;
@@ -96,7 +96,7 @@ impl Bundle {
         Ok(bundle)
     }
 
-    /// Checks that this bundle has the key of a trusted earlier one, or a rightful successor of it.
+    /// Checks that this bundle has the key of a trusted earlier one, or a rightful replacement of it.
     ///
     /// # Errors
     /// Fails if it has another key, or if a succession lacks a consent.
@@ -238,7 +238,7 @@ impl Bundle {
     }
 }
 
-/// One line of a shared key's file: the key's digest, and the earliest start if it is a successor.
+/// One line of a shared key's file: the key's digest, and the earliest start if it is a later key.
 type KeyLine = (Digest, Option<Minute>);
 
 impl Rosters<'_> {
@@ -252,8 +252,8 @@ impl Rosters<'_> {
             .filter(|_| card.has_pseudonym_keys())
             .filter_map(|served| {
                 let mut lines = vec![(*provider.pseudonym_keys.get(&served.code)?, None)];
-                let successors = provider.pseudonym_successors_of(served.code);
-                lines.extend(successors.map(|key| (key.digest, Some(key.not_before))));
+                let later = provider.pseudonym_successors_of(served.code);
+                lines.extend(later.map(|key| (key.digest, Some(key.not_before))));
                 Some((format!("keys/pseudonym-{}.key", served.code), lines))
             })
             .chain(record)

@@ -35,14 +35,14 @@ impl Roster {
                 card.name
             );
         }
-        // A successor cannot keep the key of a removed jurisdiction if only the lost folder had it.
+        // A new administrator cannot keep the key of a removed jurisdiction if only the lost folder had it.
         for jurisdiction in (earlier.pseudonym_keys.keys()).filter(|_| self.key == earlier.key) {
             require!(
                 self.pseudonym_keys.contains_key(jurisdiction),
                 "the roster of {organisation} forgets that {jurisdiction} was added: {REMEDY}"
             );
         }
-        if let Some(jurisdiction) = self.first_forgotten_successor(earlier) {
+        if let Some(jurisdiction) = self.first_forgotten_key(earlier) {
             return Err(CeremonyError::Invalid(format!(
                 "the roster of {organisation} forgets a new pseudonym key of {jurisdiction}: {REMEDY}"
             )));
@@ -95,7 +95,7 @@ impl Bundle {
             "the bundle goes back to an older roster of {}: {REMEDY}",
             self.peer.organisation
         );
-        // A thief of the old key may have made the accepted changes, so they cannot bind a successor
+        // A thief of the old key may have made the accepted changes, so they cannot bind a new administrator
         // to which the other organisation has consented.
         let mut successions = self.own.successions_after(&accepted.own).iter();
         if self.own.key != accepted.own.key

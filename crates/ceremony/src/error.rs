@@ -50,7 +50,7 @@ pub enum CeremonyError {
         /// Whose consent is missing.
         missing: String,
     },
-    /// The file is signed with a key whose successor has already been accepted.
+    /// The file is signed with a key whose replacement has already been accepted.
     #[error("the {document} is signed with a key of {organisation} that has been replaced")]
     ReplacedKey {
         /// The kind of file.
@@ -76,11 +76,11 @@ impl CeremonyError {
             }
             Self::PlayedBack { .. } => "ask its sender for the newest file",
             Self::NoConsent { .. } => {
-                "the successor must collect the missing consents; a machine that has missed changes \
+                "the new administrator must collect the missing consents; a machine that has missed changes \
                  of approvers first needs the old key's last bundle"
             }
             Self::ReplacedKey { .. } => {
-                "use the successor's file. If this one is an objection, ask its sender who holds the new \
+                "use the new administrator's file. If this one is an objection, ask its sender who holds the new \
                  key; a quorum of approvers can replace an impostor with another recovery"
             }
             Self::TooEarly(_) => "run the command again after that time",

@@ -149,7 +149,7 @@ impl Roster {
             return None;
         }
         let act = if self.key != terms.from {
-            format!("has named another successor, with the code {}", self.code())
+            format!("has named another new key, with the code {}", self.code())
         } else if self.version > terms.version {
             format!(
                 "has signed version {} after version {}",

@@ -1,5 +1,5 @@
 //! The changes that an organisation makes to its own roster. [`Organisation::publish`] checks the
-//! result as a whole, so that one command can remove a member and admit its successor.
+//! result as a whole, so that one command can remove a member and admit its replacement.
 
 use std::collections::BTreeSet;
 

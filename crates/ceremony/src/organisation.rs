@@ -4,7 +4,7 @@
 mod catch_up;
 mod courier;
 mod endorser;
-mod successor;
+mod takeover;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -36,7 +36,7 @@ use crate::validity::{
     AUTHORITY_DAYS, BACKDATED, CERTIFICATE_DAYS, LIST_DAYS, days, validity_for_days,
 };
 pub use courier::{COURIER_DAYS, Courier};
-use successor::Changeover;
+use takeover::Changeover;
 
 /// The validity of the certificate with which an organisation publishes a revocation list.
 const PUBLISHER_VALIDITY: Duration = Duration::from_secs(600);
@@ -61,7 +61,7 @@ pub struct State {
     pub(crate) last_node: u64,
     /// Whether the certificates come from the organisation's own issuer.
     pub(crate) has_own_issuer: bool,
-    /// The shared keys of the provider or of a successor, sealed to that organisation itself.
+    /// The shared keys of the provider or of a new administrator, sealed to that organisation itself.
     pub(crate) sealed_keys: Option<String>,
     pub(crate) roster: Roster,
     pub(crate) peer: Option<Roster>,
@@ -284,7 +284,7 @@ impl Organisation {
                     "the roster changes the pseudonym key of {jurisdiction}, so stored records would be lost"
                 );
             }
-            if let Some(jurisdiction) = roster.first_forgotten_successor(accepted) {
+            if let Some(jurisdiction) = roster.first_forgotten_key(accepted) {
                 return Err(invalid_input_error(format!(
                     "the roster drops or changes a later pseudonym key of {jurisdiction}, so stored records would be lost"
                 )));
@@ -599,7 +599,7 @@ impl Organisation {
             .and_then(|peer| peer.sealed_keys.as_ref())
             .map(open);
         match (received, &self.state.sealed_keys) {
-            // The provider seals its keys to a successor only once it has accepted it.
+            // The provider seals its keys to a new administrator only once it has accepted it.
             (None | Some(Err(_)), Some(kept)) => open(kept).map(Some),
             (received, _) => received.transpose(),
         }

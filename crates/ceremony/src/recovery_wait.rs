@@ -1,5 +1,5 @@
 //! The wait before a machine consents to a recovery or follows it. Each machine times it on its own
-//! clock, from its first sight of the request or of the successor's bundle, and raises an alert meanwhile.
+//! clock, from its first sight of the request or of the new key's bundle, and raises an alert meanwhile.
 
 use bailiwick_types::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -29,7 +29,7 @@ impl Wait {
         self.terms == *terms && self.since <= now
     }
 
-    /// Returns the time from which the machine may consent, and follows the successor.
+    /// Returns the time from which the machine may consent, and follows the new key.
     pub fn ends(&self) -> Timestamp {
         self.since.plus(days(RECOVERY_DAYS))
     }

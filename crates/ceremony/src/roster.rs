@@ -74,7 +74,7 @@ pub struct Roster {
     /// that earlier releases can read it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub successions: Vec<Succession>,
-    /// The successors of the pseudonym keys, oldest first. A roster without any lacks the field too.
+    /// The later pseudonym keys, oldest first. A roster without any lacks the field too.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pseudonym_successors: Vec<PseudonymSuccessor>,
 }
@@ -111,7 +111,7 @@ pub struct DepartedMember {
     pub stolen_since: Option<bailiwick_types::Timestamp>,
 }
 
-/// A successor of a jurisdiction's pseudonym key.
+/// A later pseudonym key of a jurisdiction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PseudonymSuccessor {
@@ -317,7 +317,7 @@ impl Roster {
             check_lists(lists, &self.authority)?;
         }
         self.check_members()?;
-        self.check_pseudonym_successors()?;
+        self.check_later_pseudonym_keys()?;
         let mut jurisdictions = BTreeSet::new();
         for served in &self.jurisdictions {
             let jurisdiction = served.code;

@@ -231,7 +231,7 @@ impl Succession {
         require!(
             self.is_agreed_by(others),
             "the new key of {organisation} also needs the consent of the other organisation, which \
-             runs `bailiwick org consent` with the successor's request"
+             runs `bailiwick org consent` with the new administrator's request"
         );
         Ok(())
     }

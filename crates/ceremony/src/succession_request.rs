@@ -1,11 +1,11 @@
-//! A successor's request, and the files in which the consents to it travel.
+//! A new administrator's request, and the files in which the consents to it travel.
 //!
 //! ```text
-//! request   the successor's new keys, signed with the new key      -> those who must consent
-//! consent   a signature on the terms, and the signer's shared keys -> the successor
+//! request   the new keys, signed with the new key                  -> those who must consent
+//! consent   a signature on the terms, and the signer's shared keys -> the new administrator
 //! ```
 //!
-//! A consent also has the shared keys that its signer holds, sealed to the successor. No private key of
+//! A consent also has the shared keys that its signer holds, sealed to the new administrator. No private key of
 //! an organisation ever travels.
 
 use bailiwick_envelope::{IdentityKey, SigningKey};
@@ -35,7 +35,7 @@ pub struct SuccessionRequest {
     pub(crate) terms: Terms,
 }
 
-/// A consent on its way to the successor.
+/// A consent on its way to the new administrator.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ConsentFile {
@@ -48,7 +48,7 @@ pub struct ConsentFile {
 }
 
 impl SuccessionRequest {
-    /// Parses a request's file. The caller must compare its [code](Self::code) with the successor.
+    /// Parses a request's file. The caller must compare its [code](Self::code) with the new administrator.
     ///
     /// # Errors
     /// Fails if the file is not a request, or was changed.

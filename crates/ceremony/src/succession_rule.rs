@@ -62,7 +62,7 @@ impl<'a> SuccessionRule<'a> {
         }
     }
 
-    /// Checks that `roster` has the accepted key, or a rightful successor of it. `document` is the file
+    /// Checks that `roster` has the accepted key, or a rightful replacement of it. `document` is the file
     /// that the roster came in.
     pub(crate) fn check(&self, roster: &Roster, document: Document) -> Result<(), CeremonyError> {
         let accepted = self.accepted;
@@ -90,7 +90,7 @@ impl<'a> SuccessionRule<'a> {
                 || (roster.organisation == *organisation
                     && roster.committee == accepted.committee
                     && roster.trust_domain == accepted.trust_domain),
-            "the successor of {organisation} must keep its name, committee and trust domain"
+            "{organisation} must keep its name, committee and trust domain under a new key"
         );
         let mut owners = self.keys_in_office();
         for succession in new {

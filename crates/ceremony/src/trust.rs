@@ -101,7 +101,7 @@ pub(crate) fn is_made_from(text: &str, rosters: Rosters<'_>) -> Result<bool, Cer
 }
 
 impl Bundle {
-    /// Rebuilds the files from which the organisation made this bundle, for its successor.
+    /// Rebuilds the files from which the organisation made this bundle, for its new administrator.
     ///
     /// # Errors
     /// Fails if the trust file or a section on backups cannot be parsed.

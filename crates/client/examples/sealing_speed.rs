@@ -1,4 +1,4 @@
-//! Measures how many records per second the sealing lanes can send to a mock vault that stores
+//! Measures how many records per second an edge can send to a mock vault that stores
 //! nothing. The figure covers sealing, encoding, TLS and framing at both ends, all on one machine.
 //!
 //! `cargo run --release -p bailiwick-client --example sealing_speed`
@@ -53,7 +53,7 @@ async fn vault(world: &World) -> Vault {
 }
 
 /// Returns the records stored per second when `callers` tasks each send `records` records per call.
-async fn measure(lanes: usize, callers: usize, records: usize) -> f64 {
+async fn measure(callers: usize, records: usize) -> f64 {
     let world = World::new();
     let vault = vault(&world).await;
     let identity = Arc::new(SealingIdentity {
@@ -64,7 +64,7 @@ async fn measure(lanes: usize, callers: usize, records: usize) -> f64 {
         high_water: Arc::new(MemoryHighWater::default()),
     });
     let cluster = cluster(&[&vault], "edge", Duration::from_secs(10));
-    let sealing = Arc::new(Sealing::start(cluster, home(), identity, lanes));
+    let sealing = Arc::new(Sealing::start(cluster, home(), identity, 1));
     sealing
         .put(vec![record()], 1)
         .await
@@ -88,15 +88,8 @@ async fn measure(lanes: usize, callers: usize, records: usize) -> f64 {
 
 #[tokio::main]
 async fn main() {
-    for (lanes, callers, records) in [
-        (1, 64, 1),
-        (2, 64, 1),
-        (2, 500, 1),
-        (2, 16, 100),
-        (1, 4, 1000),
-        (2, 8, 1000),
-    ] {
-        let rate = measure(lanes, callers, records).await;
-        println!("{lanes} lanes, {callers} callers, {records} records a call: {rate:.0} records/s");
+    for (callers, records) in [(64, 1), (500, 1), (16, 100), (4, 1000), (8, 1000)] {
+        let rate = measure(callers, records).await;
+        println!("{callers} callers, {records} records a call: {rate:.0} records/s");
     }
 }

@@ -27,7 +27,7 @@ const LAYOUT_INTERVAL: Duration = Duration::from_secs(10);
 const LAYOUT_VALID_FOR: Duration = Duration::from_secs(5 * 60);
 
 /// A deletion also goes to the partitions that start within this time, because records may be dated ten
-/// minutes ahead. Together with [`LAYOUT_VALID_FOR`], it is less than a growth's notice.
+/// minutes ahead. Together with [`LAYOUT_VALID_FOR`], it is less than a growth's lead time.
 const DELETION_LEAD: Duration = Duration::from_secs(20 * 60);
 
 /// Returns the partitions that have a part of a request's selection.
@@ -140,7 +140,7 @@ async fn follow_layout(
 
 impl CustodySealing {
     /// Starts a background task that asks the cluster until it lists the jurisdiction, and then
-    /// starts `lanes` lanes for each partition, including those that are added later.
+    /// starts to seal for each partition, including those that are added later. `lanes` has no effect.
     pub fn start(
         cluster: Cluster,
         jurisdiction: Jurisdiction,
@@ -272,7 +272,7 @@ impl CustodySealing {
             .unwrap_or_default()
     }
 
-    /// Returns the number of batches of records that are waiting for a lane to seal them, summed
+    /// Returns the number of batches of records that are waiting to be sealed, summed
     /// over all partitions.
     pub fn queued(&self) -> usize {
         self.parts().into_iter().map(Sealing::queued).sum()

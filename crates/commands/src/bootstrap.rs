@@ -267,11 +267,12 @@ async fn set_up_jurisdiction(
             .await)
             .or_fail(&what)?;
     }
-    // Revoke first, so that a successor finds its seat on the rights panel free.
+    // Revoke first, so that a replacement finds its seat on the rights panel free.
     for departed in &provider.departed {
         let name = &departed.name;
-        let successor = (provider.member(name)).and_then(|member| enrolment_kind(member.card.kind));
-        let kind = enrolment_kind(departed.kind).filter(|kind| successor != Some(*kind));
+        let replacement =
+            (provider.member(name)).and_then(|member| enrolment_kind(member.card.kind));
+        let kind = enrolment_kind(departed.kind).filter(|kind| replacement != Some(*kind));
         if let Some(kind) = kind
             && revoke(&operator, jurisdiction, kind, name).await?
         {

@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bailiwick_types::NodeId;
 use openraft::async_runtime::WatchReceiver;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
@@ -43,8 +44,14 @@ impl Drop for FurtherCopies {
 }
 
 impl FurtherCopies {
-    /// Starts tracking the replication progress of a group's members.
-    pub(crate) fn watch(raft: &Raft, patience: Duration) -> Self {
+    /// Starts tracking the replication progress of a group's members, for whenever `leadership` names
+    /// the node `own`.
+    pub(crate) fn watch(
+        raft: &Raft,
+        mut leadership: watch::Receiver<Option<NodeId>>,
+        own: NodeId,
+        patience: Duration,
+    ) -> Self {
         let progress = Arc::new(Mutex::new(Progress::default()));
         let held = Arc::new(watch::Sender::new(u64::MAX));
         // openraft publishes these metrics last, and the group's status reads the same ones. So the
@@ -65,9 +72,17 @@ impl FurtherCopies {
                         });
                         (matched, index_or_zero(metrics.cluster_committed))
                     };
-                    let mut progress = lock(&progress);
-                    progress.observe(matched, committed, patience, Instant::now());
-                    publish(&held, &progress);
+                    let is_follower = matched.is_none();
+                    {
+                        let mut progress = lock(&progress);
+                        progress.observe(matched, committed, patience, Instant::now());
+                        publish(&held, &progress);
+                    }
+                    // A follower's metrics change several times for each entry, and tell nothing.
+                    let leads = |leader: &Option<NodeId>| *leader == Some(own);
+                    if is_follower && leadership.wait_for(leads).await.is_err() {
+                        return;
+                    }
                 }
             }
         });

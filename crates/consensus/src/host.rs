@@ -31,6 +31,7 @@ use crate::repair::watch::DiskHealth;
 use crate::space::{self, DiskSpace};
 use crate::storage::group_machine::run_blocking;
 use crate::storage::log_store::write_durably;
+use crate::storage::memory_budget::{RowBudget, limit_filters};
 
 /// How often the groups' stores are made durable and their logs trimmed.
 const MAINTENANCE_PERIOD: Duration = Duration::from_millis(500);
@@ -49,6 +50,7 @@ pub struct Host {
     disk_health: DiskHealth,
     disk_space: DiskSpace,
     loss_reports: Arc<LossReports>,
+    row_budget: Arc<RowBudget>,
     groups: RwLock<BTreeMap<GroupId, Arc<HostedGroup>>>,
     /// The members of each group according to the directory. They are accepted in addition to the
     /// members that the group's own log names.
@@ -96,6 +98,7 @@ impl Host {
             disk_health: DiskHealth::new(&options, &wal),
             disk_space: DiskSpace::new(&options),
             loss_reports: Arc::new(LossReports::new(wal.clone())),
+            row_budget: RowBudget::new(options.row_bytes),
             options,
             wal,
             links: Arc::new(links),
@@ -119,6 +122,7 @@ impl Host {
         let notes = tokio::spawn(crate::repair::memory::save(host.myself.clone()));
         let losses = tokio::spawn(crate::repair::memory::report(host.myself.clone()));
         let mut tasks = vec![maintenance, idle, compare, repair, scrub, notes, losses];
+        tasks.push(tokio::spawn(limit_filters(host.myself.clone())));
         if host.options.reserve_bytes > 0 {
             tasks.push(tokio::spawn(space::measure(host.myself.clone())));
             tasks.push(tokio::spawn(space::announce(host.myself.clone())));
@@ -372,8 +376,14 @@ impl Host {
                     } else {
                         Box::pin(self.resume_creation(&spec)).await?;
                     }
-                    let (options, reports) = (&self.options, &self.loss_reports);
-                    let group = HostedGroup::start(options, &self.wal, &self.links, reports, &spec);
+                    let group = HostedGroup::start(
+                        &self.options,
+                        &self.wal,
+                        &self.links,
+                        &self.loss_reports,
+                        &self.row_budget,
+                        &spec,
+                    );
                     let group = Arc::new(group.await?);
                     write(&self.groups).insert(spec.id, group.clone());
                     group
@@ -553,6 +563,12 @@ impl Host {
         Some(self.find_group(id)?.machine.watch_applied())
     }
 
+    /// Works like [`Host::watch_applied`], for a task that need not wake for each block of records.
+    /// It also misses snapshots and repairs.
+    pub fn watch_applied_except_blocks(&self, id: GroupId) -> Option<watch::Receiver<()>> {
+        Some(self.find_group(id)?.machine.watch_applied_except_blocks())
+    }
+
     /// Subscribes to changes of the group's leader. Returns `None` if this node does not host the
     /// group.
     pub fn watch_leadership(&self, id: GroupId) -> Option<watch::Receiver<Option<NodeId>>> {
@@ -564,6 +580,15 @@ impl Host {
     pub fn log_time(&self, id: GroupId) -> Timestamp {
         self.find_group(id)
             .map_or_else(Timestamp::default, |group| group.machine.log_time())
+    }
+
+    /// Returns the time with which this node would stamp a command of the group now. Unlike its own
+    /// clock, that is never far ahead of most voters' clocks.
+    pub fn confirmed_time(&self, id: GroupId) -> BoxFuture<'_, Option<Timestamp>> {
+        Box::pin(async move {
+            let group = self.find_group(id)?;
+            Some(self.confirmed_now(&group).await)
+        })
     }
 
     /// Returns whether the group's record store has been converted to segment files. Returns `None`
@@ -654,21 +679,30 @@ fn remove_unfinished(disk: &dyn Disk) -> std::io::Result<()> {
 /// Periodically makes the groups' stores durable, trims their logs and removes replaced members,
 /// until the host is dropped.
 async fn maintain(host: Weak<Host>) {
+    let (mut log_bytes, mut written_at) = (0, Instant::now());
     loop {
         sleep(MAINTENANCE_PERIOD).await;
         let Some(host) = host.upgrade() else { return };
-        let groups = host.all();
-        let count = groups.len();
-        for group in groups {
+        let timings = host.timings();
+        let written = host.log_statistics().bytes;
+        if written != log_bytes {
+            (log_bytes, written_at) = (written, Instant::now());
+        } else if written_at.elapsed() >= timings.checkpoint_period {
+            // A quiet group has no checkpoint soon. After a crash, its replica must still know which
+            // entries were committed, to notice a leader that has lost them.
+            host.wal.flush_commit_positions();
+        }
+        host.limit_backup_entries();
+        for group in host.all() {
             group.trim_log().await;
             host.remove_replaced_members(&group);
-            let patience = 2 * host.timings().keep_for_absent;
+            let patience = 2 * timings.keep_for_absent;
             if let Err(error) = group.machine.remove_abandoned_files(patience).await {
                 tracing::warn!(group = %group.kind, %error, "cannot remove the files of an unfinished snapshot");
             }
             if group
                 .machine
-                .checkpoint_due(host.timings().checkpoint_period, count)
+                .checkpoint_due(timings.checkpoint_period, timings.quiet_checkpoint_period)
             {
                 let machine = group.machine.clone();
                 if let Err(error) = run_blocking(move || machine.checkpoint()).await {

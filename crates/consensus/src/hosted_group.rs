@@ -37,9 +37,11 @@ use crate::repair::refused_leader::Refusals;
 use crate::repair::store::LogEnds;
 use crate::repair::watch::RepairState;
 use crate::space::MemberSpace;
+use crate::storage::backup_entries::BackupMark;
 use crate::storage::group_machine::{GroupMachine, MachineOptions, run_blocking};
 use crate::storage::laggards::{Laggards, OwnProgress};
 use crate::storage::log_store::LogStore;
+use crate::storage::memory_budget::RowBudget;
 use crate::storage::retention::Retention;
 
 /// The maximum number of proposals in progress in one group. Further callers get `Overloaded`.
@@ -68,6 +70,7 @@ pub(crate) struct HostedGroup {
     retention: Mutex<Retention>,
     keep_entries: u64,
     pub(crate) laggards: Laggards,
+    pub(crate) backup_mark: BackupMark,
     pub(crate) activity: Activity,
     pub(crate) comparison: Comparison,
     pub(crate) repair: RepairState,
@@ -138,6 +141,7 @@ impl HostedGroup {
         wal: &Wal,
         links: &Arc<Links>,
         reports: &Arc<LossReports>,
+        row_budget: &Arc<RowBudget>,
         spec: &GroupSpec,
     ) -> Result<Self, HostError> {
         let own_log = wal.group(spec.id);
@@ -175,6 +179,7 @@ impl HostedGroup {
         })
         .await
         .map_err(HostError::storage)?;
+        machine.join_budget(row_budget);
         let member = match known {
             Some(member) => member,
             // If the record store has data but there is no log, the log was lost.
@@ -210,7 +215,12 @@ impl HostedGroup {
             .map_err(|error| HostError::Stopped(spec.id, error.to_string()))?;
         network.acknowledgements.set_raft(Some(raft.clone()));
         let (leadership, watcher) = watch_leadership(&raft, spec.kind, member);
-        let further_copies = FurtherCopies::watch(&raft, options.timings.copies_patience);
+        let further_copies = FurtherCopies::watch(
+            &raft,
+            leadership.clone(),
+            options.node,
+            options.timings.copies_patience,
+        );
         let inquirer = Inquirer {
             inquiry: inquiry.clone(),
             reports: reports.clone(),
@@ -227,6 +237,7 @@ impl HostedGroup {
         let group = Self {
             id: spec.id,
             kind: spec.kind,
+            backup_mark: BackupMark::new(options.backup_bytes > 0, &machine),
             member,
             known_members,
             raft,
@@ -460,7 +471,7 @@ impl HostedGroup {
     }
 
     /// Returns the index up to which the log can be purged now, while keeping the entries that
-    /// lagging members still need. `purge` is the index that the log's size limit calls for.
+    /// lagging members and the backup still need. `purge` is the index that the log's size limit calls for.
     fn unneeded_log(&self, purge: Option<u64>) -> Option<u64> {
         let metrics = self.raft.metrics().borrow_watched().clone();
         let covered = index_or_zero(metrics.snapshot);
@@ -478,6 +489,7 @@ impl HostedGroup {
         let limits = [
             receivers.purge_limit(applied, recent, matched),
             self.laggards.purge_limit(applied),
+            self.backup_mark.purge_limit(),
         ];
         let surplus = covered.saturating_sub(self.keep_entries);
         let upto = purge.max((surplus > purged).then_some(surplus))?;

@@ -52,6 +52,7 @@ pub use space::{SPARE_FILE, Space};
 pub use state_machine::{
     Fit, History, Machines, StateMachine, machines_up_to, shard_layout, shard_machines,
 };
+pub use storage::backup_entries::LogEntries;
 pub use storage::incoming::INCOMING_PREFIX;
 pub use storage::offline::{self, OfflineError, OfflineNode, Survey};
 pub use storage::replay::Replay;

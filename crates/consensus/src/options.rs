@@ -19,6 +19,10 @@ const CACHE_SHARES: usize = 4;
 /// The minimum page cache size of one record store. With less, flushing the store to disk rereads
 /// pages that it has just written.
 const LEAST_CACHE_BYTES: usize = 1 << 20;
+/// The default of [`HostOptions::set_memory_budget`].
+const DEFAULT_BUDGET_BYTES: usize = 64 << 20;
+/// The least memory for new rows, which is two of the largest transactions.
+const LEAST_ROW_BYTES: usize = 8 << 20;
 
 /// A source of wall-clock time.
 pub trait Clock: Send + Sync + 'static {
@@ -55,9 +59,11 @@ pub struct RaftTimings {
     pub copies_patience: Duration,
     /// How long a linearizable read waits for a majority to confirm the leader.
     pub read_deadline: Duration,
-    /// A record store is made durable this often while it changes. On a node with more than eight
-    /// groups, a store with few changes waits up to 24 times as long.
+    /// A record store is made durable this often while it changes.
     pub checkpoint_period: Duration,
+    /// A store with less than 1 MiB of changes is made durable only this often. The write-ahead log
+    /// has its commands until then.
+    pub quiet_checkpoint_period: Duration,
     /// A record store is also made durable after this many bytes of commands, which bounds the
     /// replay after a crash. New records reach the store's limit on rows in memory earlier.
     pub checkpoint_bytes: u64,
@@ -95,6 +101,7 @@ impl Default for RaftTimings {
             copies_patience: Duration::from_millis(20),
             read_deadline: Duration::from_secs(3),
             checkpoint_period: Duration::from_secs(5),
+            quiet_checkpoint_period: Duration::from_secs(10 * 60),
             checkpoint_bytes: 16 << 20,
             snapshot_entries: 5000,
             keep_entries: 1000,
@@ -154,6 +161,13 @@ pub struct HostOptions {
     /// The free bytes that the node keeps for commands other than new records. With zero, it accepts
     /// everything until the disk is full.
     pub reserve_bytes: u64,
+    /// The size of the entries of all groups that the log keeps because no backup has them yet. With
+    /// zero, the log does not wait for backups.
+    pub backup_bytes: usize,
+    /// The memory for the rows that are not on disk yet, for all groups together.
+    pub row_bytes: usize,
+    /// The memory for the Bloom filters of all groups, above which only the busy ones are kept.
+    pub filter_bytes: usize,
     /// The write-ahead log's options.
     pub wal: WalOptions,
     /// The record stores' options. `cache_bytes` is the total, which is divided among the stores.
@@ -165,7 +179,7 @@ impl HostOptions {
     /// restrictions, the state machines of `bailiwick-shard`, and aborting the process when the
     /// disk fails.
     pub fn new(node: NodeId, data: PathBuf, tls: Arc<TlsIdentity>) -> Self {
-        Self {
+        let mut options = Self {
             node,
             disk: Arc::new(OsDisk::new(data)),
             tls,
@@ -183,12 +197,31 @@ impl HostOptions {
             }),
             replaces_damaged_log: false,
             reserve_bytes: 0,
+            backup_bytes: 0,
+            row_bytes: 0,
+            filter_bytes: 0,
             wal: WalOptions::new(node),
-            store: RecordStoreOptions {
-                cache_bytes: 64 << 20,
-                ..RecordStoreOptions::default()
-            },
-        }
+            store: RecordStoreOptions::default(),
+        };
+        options.set_memory_budget(DEFAULT_BUDGET_BYTES);
+        options
+    }
+
+    /// Divides the memory for all groups among its uses:
+    ///
+    /// | Use | Sixteenths |
+    /// |---|---|
+    /// | New rows | 7 |
+    /// | The pages of the redb files | 3 |
+    /// | The indexes of open segment files | 3 |
+    /// | Bloom filters | 2 |
+    /// | The newest entries of the write-ahead log | 1 |
+    pub fn set_memory_budget(&mut self, bytes: usize) {
+        let sixteenth = bytes / 16;
+        self.row_bytes = (7 * sixteenth).max(LEAST_ROW_BYTES);
+        self.store.cache_bytes = 3 * sixteenth;
+        self.filter_bytes = 2 * sixteenth;
+        self.wal.cache_bytes = sixteenth.max(LEAST_CACHE_BYTES);
     }
 
     /// Returns the options for one record store on a node that has `groups` groups.

@@ -119,7 +119,7 @@ impl Host {
         let stamp = group.clock.stamp(self.confirmed_now(group).await);
         let begun = Instant::now();
         let generation = group.machine.checks().generation();
-        let write = group.raft.client_write(Proposal { stamp, command });
+        let write = group.raft.client_write(Proposal::new(stamp, command));
         match timeout_at(deadline, write).await {
             Ok(Ok(response)) => {
                 // A damaged replica skips entries, and may have been rebuilt since it did.

@@ -3,14 +3,14 @@
 //! An encoded entry is called a *record* here. The same bytes go into the write-ahead log and over
 //! the network: version (1 byte), kind (1), term (8) and index (8). For a proposal, the timestamp
 //! (8) and the command follow, and for a membership its bincode. Integers are little-endian, as in
-//! the codec of `bailiwick-types`. The command is sliced from the record, never copied byte by
-//! byte.
+//! the codec of `bailiwick-types`. A decoded proposal keeps its record, so the log, the followers
+//! and the state machine all use slices of one buffer.
 
 use std::fmt;
 use std::io;
 
 use bailiwick_types::{Timestamp, codec};
-use bytes::{BufMut, Bytes, BytesMut};
+use bytes::Bytes;
 use openraft::errors::Fatal;
 use openraft::{EntryPayload, Membership};
 use serde::{Deserialize, Serialize};
@@ -18,12 +18,31 @@ use serde::{Deserialize, Serialize};
 use crate::storage::group_machine::GroupMachine;
 
 /// A command, together with the timestamp that the leader gave it.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Eq, Serialize, Deserialize)]
 pub(crate) struct Proposal {
     /// The leader's timestamp, which advances the group's log time.
     pub(crate) stamp: Timestamp,
     /// The encoded command.
     pub(crate) command: Bytes,
+    /// The record from which the proposal was decoded. It is empty for a new proposal.
+    #[serde(skip)]
+    record: Bytes,
+}
+
+impl Proposal {
+    pub(crate) fn new(stamp: Timestamp, command: Bytes) -> Self {
+        Self {
+            stamp,
+            command,
+            record: Bytes::new(),
+        }
+    }
+}
+
+impl PartialEq for Proposal {
+    fn eq(&self, other: &Self) -> bool {
+        self.stamp == other.stamp && self.command == other.command
+    }
 }
 
 impl fmt::Display for Proposal {
@@ -141,17 +160,20 @@ pub(crate) fn record_pieces(entry: &Entry, mut take: impl FnMut(&[u8])) -> io::R
     Ok(())
 }
 
-/// Encodes a Raft log entry and appends it to a buffer.
-pub(crate) fn put_record(entry: &Entry, buffer: &mut BytesMut) -> io::Result<()> {
-    buffer.reserve(record_length(entry));
-    record_pieces(entry, |piece| buffer.put_slice(piece))
-}
-
-/// Encodes a Raft log entry for the write-ahead log and the network.
+/// Encodes a Raft log entry for the write-ahead log and the network. A proposal that is unchanged
+/// since it was decoded is not copied.
 pub(crate) fn record(entry: &Entry) -> io::Result<Bytes> {
-    let mut buffer = BytesMut::new();
-    put_record(entry, &mut buffer)?;
-    Ok(buffer.freeze())
+    if let EntryPayload::Normal(proposal) = &entry.payload
+        && let Ok(decoded) = self::entry(&proposal.record)
+        && let EntryPayload::Normal(original) = decoded.payload
+        && (decoded.log_id, original.stamp) == (entry.log_id, proposal.stamp)
+        && std::ptr::eq::<[u8]>(&*original.command, &*proposal.command)
+    {
+        return Ok(original.record);
+    }
+    let mut bytes = Vec::with_capacity(record_length(entry));
+    record_pieces(entry, |piece| bytes.extend_from_slice(piece))?;
+    Ok(bytes.into())
 }
 
 /// Decodes a Raft log entry. The command shares the input's memory instead of being copied.
@@ -175,6 +197,7 @@ pub(crate) fn entry(record: &Bytes) -> io::Result<Entry> {
         (PROPOSAL, 8..) => EntryPayload::Normal(Proposal {
             stamp: Timestamp(number(&rest[..8])),
             command: record.slice(RECORD_HEAD + 8..),
+            record: record.clone(),
         }),
         (MEMBERSHIP, _) => {
             EntryPayload::Membership(decode::<Membership<u64, openraft::EmptyNode>>(rest)?)
@@ -223,10 +246,7 @@ mod tests {
         let voters = BTreeSet::from([1, 2]);
         let nodes = BTreeMap::from([(1, openraft::EmptyNode {}), (2, openraft::EmptyNode {})]);
         let membership = Membership::new(vec![voters], nodes).expect("every voter is a node");
-        let proposal = Proposal {
-            stamp: Timestamp(0x0102),
-            command: Bytes::from_static(b"ab"),
-        };
+        let proposal = Proposal::new(Timestamp(0x0102), Bytes::from_static(b"ab"));
         let payloads = [
             EntryPayload::Blank,
             EntryPayload::Normal(proposal),
@@ -261,6 +281,29 @@ mod tests {
         assert_eq!(hex(&vote), "030000000000000001010000000000000001");
         let marker = encode(&log_id(3, 7)).expect("encodes");
         assert_eq!(hex(&marker), head);
+    }
+
+    #[test]
+    fn a_decoded_entry_reuses_its_record_unless_it_was_changed() {
+        let [_, proposal, _] = entries();
+        let bytes = record(&proposal).expect("encodes");
+        let decoded = entry(&bytes).expect("decodes");
+        assert_eq!(record(&decoded).expect("encodes").as_ptr(), bytes.as_ptr());
+        let changes: [fn(&mut LogId, &mut Proposal); 4] = [
+            |id, _| id.index += 1,
+            |_, proposal| proposal.stamp = Timestamp(9),
+            |_, proposal| proposal.command = Bytes::from_static(b"cd"),
+            |_, proposal| proposal.command.truncate(1),
+        ];
+        for change in changes {
+            let mut changed = decoded.clone();
+            let EntryPayload::Normal(proposal) = &mut changed.payload else {
+                panic!("a proposal");
+            };
+            change(&mut changed.log_id, proposal);
+            let bytes = record(&changed).expect("encodes");
+            assert_eq!(entry(&bytes).expect("decodes"), changed);
+        }
     }
 
     #[test]

@@ -41,9 +41,9 @@ const FULL_BYTES: u64 = 2 << 20;
 /// How often the disk is measured.
 const MEASURE_PERIOD: Duration = Duration::from_millis(100);
 /// How often a node that lacks space tells its leaders.
-const NOTICE_PERIOD: Duration = Duration::from_millis(500);
-/// How long a leader believes such a notice.
-const NOTICE_LIFETIME: Duration = Duration::from_secs(3);
+const REPORT_PERIOD: Duration = Duration::from_millis(500);
+/// How long a leader believes such a report.
+const REPORT_LIFETIME: Duration = Duration::from_secs(3);
 
 /// What a node or a group has space for. Later variants are worse.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -74,9 +74,9 @@ impl DiskSpace {
 /// What one replica knows about the space of its group's other members.
 #[derive(Default)]
 pub(crate) struct MemberSpace {
-    /// The latest notice of each member that lacks space.
-    notices: Mutex<BTreeMap<NodeId, (Instant, Space)>>,
-    /// Whether the leader has answered this node's notice by saying that it refuses records.
+    /// The latest report of each member that lacks space.
+    reports: Mutex<BTreeMap<NodeId, (Instant, Space)>>,
+    /// Whether the leader has answered this node's report by saying that it refuses records.
     is_refusing: AtomicBool,
     /// Whether this replica has refused the leader's latest entries, and so can store no later ones.
     is_behind: AtomicBool,
@@ -140,7 +140,7 @@ impl Host {
     }
 
     fn space_as_leader(&self, group: &HostedGroup) -> Space {
-        if lock(&group.member_space.notices).is_empty() {
+        if lock(&group.member_space.reports).is_empty() {
             return self.space();
         }
         let (voters, working) = self.working_voters(group);
@@ -153,10 +153,10 @@ impl Host {
         let Some(report) = self.group_report(group.id) else {
             return (0, BTreeMap::new());
         };
-        let mut notices = lock(&group.member_space.notices);
-        notices.retain(|_, (at, _)| at.elapsed() < NOTICE_LIFETIME);
+        let mut reports = lock(&group.member_space.reports);
+        reports.retain(|_, (at, _)| at.elapsed() < REPORT_LIFETIME);
         let is_recent = |silent| Duration::from_millis(silent) < self.timings().patience();
-        let space_of = |node: NodeId| match notices.get(&node) {
+        let space_of = |node: NodeId| match reports.get(&node) {
             _ if node == self.node() => self.space(),
             Some((_, space)) => *space,
             None => Space::Ample,
@@ -205,7 +205,7 @@ impl Host {
 
     /// Answers [`MemberCall::LacksSpace`].
     pub(crate) fn note_shortage(&self, from: NodeId, group: &HostedGroup, space: Space) -> bool {
-        lock(&group.member_space.notices).insert(from, (Instant::now(), space));
+        lock(&group.member_space.reports).insert(from, (Instant::now(), space));
         self.space_as_leader(group) == Space::Ample
     }
 
@@ -226,14 +226,14 @@ impl Host {
 
     /// Tells the group's leader that this node lacks space. If this node leads, it hands over to a
     /// voter with room, provided that the group would then accept more. `is_informed` says whether
-    /// it has led for long enough to have had the others' notices.
+    /// it has led for long enough to have had the others' reports.
     async fn announce_shortage(&self, group: Arc<HostedGroup>, is_informed: bool) {
         let own = self.space();
         match group.leader() {
             Some(leader) if leader != self.node() => {
                 let is_behind = group.member_space.is_behind.load(Ordering::Relaxed);
                 let call = MemberCall::LacksSpace(if is_behind { Space::Full } else { own });
-                let answer = call.send::<bool>(self.links(), leader, group.target(), NOTICE_PERIOD);
+                let answer = call.send::<bool>(self.links(), leader, group.target(), REPORT_PERIOD);
                 if let Ok(accepts) = answer.await {
                     let is_refusing = &group.member_space.is_refusing;
                     is_refusing.store(!accepts, Ordering::Relaxed);
@@ -272,7 +272,7 @@ pub(crate) async fn announce(host: Weak<Host>) {
     // The time since which this node has led each group while it lacked space.
     let mut leading: BTreeMap<GroupId, Instant> = BTreeMap::new();
     loop {
-        sleep(NOTICE_PERIOD).await;
+        sleep(REPORT_PERIOD).await;
         let Some(host) = host.upgrade() else { return };
         let space = host.space();
         if space > before {
@@ -289,7 +289,7 @@ pub(crate) async fn announce(host: Weak<Host>) {
         let mut announcements = Vec::new();
         for group in host.all() {
             let since = leading.entry(group.id).or_insert_with(Instant::now);
-            let is_informed = since.elapsed() >= NOTICE_LIFETIME;
+            let is_informed = since.elapsed() >= REPORT_LIFETIME;
             if is_informed {
                 *since = Instant::now();
             }

@@ -156,7 +156,7 @@ impl StateMachine for Shard {
     }
 
     fn is_block(&self, command: &[u8]) -> bool {
-        codec::decode::<Command>(command).is_ok_and(|command| command.body.is_block())
+        Command::has_blocks(command)
     }
 
     fn history(&self) -> Option<&dyn History> {

@@ -1,6 +1,6 @@
 //! Traces a bundle's key back to the key that a machine has pinned.
 //!
-//! A bundle proves by itself that the old key has named its successor. It cannot prove who the
+//! A bundle proves by itself that the old key has named the new one. It cannot prove who the
 //! approvers were that replaced a lost key, so the machine keeps the last bundle of each former key.
 //!
 //! ```text
@@ -36,7 +36,7 @@ fn former_files(folder: &Path) -> Vec<String> {
     ranks.into_iter().map(former_file).collect()
 }
 
-/// Parses a bundle, and checks that its key is `pinned` or a rightful successor of it. `folder` has the
+/// Parses a bundle, and checks that its key is `pinned` or a rightful replacement of it. `folder` has the
 /// machine's unpacked bundle.
 ///
 /// # Errors
@@ -82,7 +82,7 @@ pub(crate) fn keep_former(
 }
 
 /// Returns all keys that the organisation has had, oldest first and each with its rank, if
-/// `folder` has an accepted bundle whose key is `pinned` or a rightful successor of it.
+/// `folder` has an accepted bundle whose key is `pinned` or a rightful replacement of it.
 pub(crate) fn signers(folder: &Path, pinned: IdentityKey) -> Option<Vec<(u64, IdentityKey)>> {
     // An installation writes the trust file before the bundle, so wait until it has ended.
     let _lock = std::fs::File::open(folder).and_then(|file| file.lock_shared().map(|()| file));

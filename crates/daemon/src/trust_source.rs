@@ -2,8 +2,8 @@
 //! [watcher](crate::watcher) decides when.
 //!
 //! Only the file on this machine's disk is ever read, and the cluster cannot change its content. If
-//! the configuration names no signer, the file is read once, when the service starts. A successor of the
-//! signer counts once the bundle beside the file shows that it is one.
+//! the configuration names no signer, the file is read once, when the service starts. A new key of the
+//! signer counts once the bundle beside the file shows that it is rightful.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -152,7 +152,7 @@ pub struct MailSection {
     pub user: Option<u32>,
 }
 
-/// Notices of new work. They say nothing about a case.
+/// Announcements of new work. They say nothing about a case.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NoticesSection {
@@ -168,10 +168,10 @@ pub struct NoticesSection {
     /// The e-mail addresses that are told of the rights panel's work.
     #[serde(default)]
     pub panel: Vec<String>,
-    /// Whether all notices are also posted to the webhook of the reminders.
+    /// Whether all announcements are also posted to the webhook of the reminders.
     #[serde(default)]
     pub webhook: bool,
-    /// The least time between two notices to the same people. An emergency does not wait for it.
+    /// The least time between two announcements to the same people. An emergency does not wait for it.
     #[serde(default = "default_pause")]
     pub pause_minutes: u32,
 }
@@ -269,7 +269,7 @@ impl DeskConfig {
             let reason = "one of them is also among the callers, which can read secret cases";
             return Err(refuse(path, "backends", reason));
         }
-        config.check_notices(path)?;
+        config.check_announcements(path)?;
         Ok(config)
     }
 
@@ -281,7 +281,7 @@ impl DeskConfig {
         Duration::from_secs(u64::from(self.notice_days) * 86_400)
     }
 
-    fn check_notices(&self, path: &Path) -> Result<(), ConfigError> {
+    fn check_announcements(&self, path: &Path) -> Result<(), ConfigError> {
         let Some(notices) = &self.notices else {
             return Ok(());
         };

@@ -7,6 +7,7 @@
 
 mod access;
 mod accounts;
+mod announcements;
 mod arrivals;
 mod assignments;
 mod authorities;
@@ -23,7 +24,6 @@ mod inbox;
 mod inbox_keys;
 mod last_views;
 mod mail;
-mod notices;
 mod objections;
 mod office;
 mod order_book;
@@ -239,7 +239,7 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
             let webhook = (config.reminders.as_ref().filter(|_| section.webhook))
                 .map(|reminders| reminders::Webhook::new(reminders, &config.tls))
                 .transpose()?;
-            beside.spawn(notices::watch(current.clone(), section, webhook));
+            beside.spawn(announcements::watch(current.clone(), section, webhook));
         }
         let listener = service::listen(&config.listen).await?;
         process::register(&mut registry, current.clone(), &tls, &config.data);

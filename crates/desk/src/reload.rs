@@ -52,7 +52,7 @@ pub(super) async fn run(current: Arc<Current<Desk>>, routes: Routes) {
         let (next, version) = loop {
             let version = updates.next().await;
             let before = current.get();
-            let built = spawn_blocking(move || anyhow::Ok((before.successor(&version)?, version)));
+            let built = spawn_blocking(move || anyhow::Ok((before.reloaded(&version)?, version)));
             match built.await.unwrap_or_else(|error| Err(error.into())) {
                 Ok((next, version)) => break (Arc::new(next), version),
                 Err(error) => source.refuse(&error),
@@ -67,7 +67,7 @@ pub(super) async fn run(current: Arc<Current<Desk>>, routes: Routes) {
 impl Desk {
     /// Builds the state for a new version of the trust file, with the jurisdictions, callers,
     /// recipients and seeds that the configuration file names now.
-    fn successor(&self, version: &Version) -> anyhow::Result<Self> {
+    fn reloaded(&self, version: &Version) -> anyhow::Result<Self> {
         let mut config = self.config.clone();
         if let Some(file) = &self.config.file {
             let on_disk = DeskConfig::load(file)?;

@@ -124,7 +124,7 @@ impl Webhook {
         }
     }
 
-    /// Posts a reminder or a notice once.
+    /// Posts a reminder or an announcement once.
     pub(super) async fn post(&self, message: &impl Serialize) -> anyhow::Result<StatusCode> {
         tokio::time::timeout(ANSWER_TIMEOUT, self.send(serde_json::to_vec(message)?))
             .await

@@ -391,6 +391,7 @@ impl CaseAssembly<'_> {
         let authority = register.authority(&order.authority);
         let officer = register.officer(&order.authority, &order.officer);
         let earlier = self.sources.earlier;
+        let law_and_terms = self.sources.law_and_terms(self.request, &order);
         Ok(CaseFacts {
             arrived_at: findings.arrived_at,
             authority: authority.map(|entry| self.authority_fact(entry)),
@@ -408,6 +409,7 @@ impl CaseAssembly<'_> {
                 self.sources.follower,
                 self.place,
                 self.request,
+                law_and_terms.map(|(law, _)| law),
             ),
             dual_criminality: findings.dual_criminality,
             conflict: findings.conflict,

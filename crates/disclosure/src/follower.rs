@@ -91,9 +91,9 @@ pub struct LogFollower {
     /// Persisted separately: see [`LogFollower::with_ended`].
     #[serde(skip)]
     ended: EndedRequests,
-    /// Persisted separately: see [`LogFollower::with_theft_notices`].
+    /// Persisted separately: see [`LogFollower::with_theft_markers`].
     #[serde(skip)]
-    theft_notices: Vec<Digest>,
+    theft_markers: Vec<Digest>,
     /// Whether this member has followed the log that this one continues, and has yet to fold the
     /// continuation. It is not persisted, but derived from the old log's follower at each start.
     #[serde(skip)]
@@ -226,7 +226,7 @@ impl LogFollower {
             indexes: LoggedIndexes::default(),
             second_looks: SecondLooks::default(),
             ended: EndedRequests::default(),
-            theft_notices: Vec::new(),
+            theft_markers: Vec::new(),
             leaves_old_log: false,
         }
     }
@@ -325,22 +325,22 @@ impl LogFollower {
         self
     }
 
-    /// Restores the logged notices of thefts after loading.
+    /// Restores the logged markers of thefts after loading.
     #[must_use]
-    pub fn with_theft_notices(mut self, notices: Vec<Digest>) -> Self {
-        self.theft_notices = notices;
+    pub fn with_theft_markers(mut self, markers: Vec<Digest>) -> Self {
+        self.theft_markers = markers;
         self
     }
 
-    /// Returns the notices of the thefts that the log has announced.
-    pub fn theft_notices(&self) -> &[Digest] {
-        &self.theft_notices
+    /// Returns the markers of the thefts that the log has announced.
+    pub fn theft_markers(&self) -> &[Digest] {
+        &self.theft_markers
     }
 
     /// Returns whether the log has announced a theft that is not among those which a vault has `shown`.
     pub fn has_hidden_theft(&self, shown: &[DeclaredTheft]) -> bool {
-        let is_shown = |notice: &Digest| shown.iter().any(|theft| theft.notice() == *notice);
-        !self.theft_notices.iter().all(is_shown)
+        let is_shown = |marker: &Digest| shown.iter().any(|theft| theft.marker() == *marker);
+        !self.theft_markers.iter().all(is_shown)
     }
 
     /// Sets the member's identity key, by which the follower recognises the member's own erasure
@@ -530,7 +530,7 @@ impl LogFollower {
             _ => self.key_lifecycle.fold(leaf),
         }
         self.indexes.fold_leaf(index, leaf);
-        self.theft_notices.extend(content.theft_notice());
+        self.theft_markers.extend(content.theft_marker());
         Ok(())
     }
 

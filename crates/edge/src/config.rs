@@ -70,7 +70,7 @@ pub struct EdgeConfig {
     /// Whether to accept IP addresses that are reserved for documentation. Use this only for demonstrations.
     #[serde(default)]
     pub allow_documentation_ranges: bool,
-    /// How many blocks of one jurisdiction may be under way at once, from 1 to 16.
+    /// Has no effect. A value from 1 to 16 is accepted, so that the files of earlier releases stay valid.
     #[serde(default = "default_lanes")]
     pub lanes: u8,
     /// The length of a session, at most 3,600 seconds.

@@ -15,7 +15,7 @@ use tokio::time::Instant;
 
 use super::Edge;
 use super::endings::CopiedEnding;
-use super::notices::Notice;
+use super::propagation::PlaceUpdate;
 use super::timed_event::TimedEvent;
 
 /// The pause between two attempts to deliver the outbox.
@@ -23,7 +23,7 @@ const PAUSE: Duration = Duration::from_secs(2);
 /// The shortest time between two warnings in the log.
 const WARNING_PAUSE: Duration = Duration::from_secs(60);
 /// The start of the name of a jurisdiction's queue.
-const NOTICES: &str = "numbers-";
+const UPDATES: &str = "numbers-";
 /// The start of the name of a queue in which release 1.1.0 kept endings that were over the budget.
 const OLD_ENDINGS: &str = "endings-";
 /// The largest size of a queue, which is enough for about 3.5 million numbers.
@@ -61,14 +61,18 @@ impl Edge {
     pub(super) async fn defer(
         &self,
         jurisdiction: Jurisdiction,
-        entries: Vec<TimedEvent<Notice>>,
+        entries: Vec<TimedEvent<PlaceUpdate>>,
     ) -> io::Result<()> {
         let outbox = self.outbox.clone();
-        let name = format!("{NOTICES}{jurisdiction}");
+        let name = format!("{UPDATES}{jurisdiction}");
         spawn_blocking(move || outbox.push(&name, &entries, QUEUE_BYTES)).await?
     }
 
-    async fn deliver_numbers(&self, name: &str, cursor: &mut Cursor<Notice>) -> anyhow::Result<()> {
+    async fn deliver_numbers(
+        &self,
+        name: &str,
+        cursor: &mut Cursor<PlaceUpdate>,
+    ) -> anyhow::Result<()> {
         while cursor.fill(self, name).await? {
             self.reconcile(&cursor.waiting).await?;
             cursor.waiting.clear();
@@ -84,19 +88,19 @@ impl Edge {
         cursor: &mut Cursor<CopiedEnding>,
     ) -> anyhow::Result<()> {
         while cursor.fill(self, name).await? {
-            let (mut endings, mut notices) = (Vec::new(), Vec::new());
+            let (mut endings, mut updates) = (Vec::new(), Vec::new());
             for entry in &cursor.waiting {
                 let Some((own, copies)) = entry.to_send(&self.stolen) else {
                     continue;
                 };
                 endings.push(own);
-                notices.extend(copies.into_iter().map(|copy| TimedEvent {
+                updates.extend(copies.into_iter().map(|copy| TimedEvent {
                     accepted_at: entry.accepted_at,
-                    event: Notice::Kept(copy),
+                    event: PlaceUpdate::Kept(copy),
                 }));
             }
             self.keep_all(&endings).await?;
-            self.notify(notices).await;
+            self.propagate(updates).await;
             cursor.waiting.clear();
         }
         Ok(())
@@ -125,7 +129,7 @@ pub(super) async fn run(current: Arc<Current<Edge>>) {
             .outbox_damage
             .set(edge.outbox.damaged_at_seconds().cast_signed());
         for name in sizes.into_keys() {
-            let delivered = if name.starts_with(NOTICES) {
+            let delivered = if name.starts_with(UPDATES) {
                 let cursor = numbers.entry(name.clone()).or_insert_with(Cursor::new);
                 edge.deliver_numbers(&name, cursor).await
             } else if name.starts_with(OLD_ENDINGS) {

@@ -26,7 +26,7 @@ use zeroize::Zeroizing;
 use super::Edge;
 use super::key_choice::{Event, leaderless};
 use super::metrics::AccountChange;
-use super::notices::Notice;
+use super::propagation::PlaceUpdate;
 use super::timed_event::TimedEvent;
 
 /// An ending with its jurisdiction and the backend that it comes from.
@@ -152,7 +152,7 @@ impl Edge {
             .map(|(shard, (_, endings))| self.end_in_group(*shard, backend, endings))
             .collect();
         let answers = futures::future::join_all(calls).await;
-        let mut notices = Vec::new();
+        let mut updates = Vec::new();
         for ((shard, (places, _)), answer) in groups.iter().zip(answers) {
             let (mut late_places, mut late, mut late_copies) = (Vec::new(), Vec::new(), Vec::new());
             for (at, place) in places.iter().enumerate() {
@@ -164,7 +164,12 @@ impl Edge {
                 match (outcome.ok().flatten(), copied.remove(place)) {
                     // A repeated ending counts too, because its first call may have ended early.
                     (Some(EndingOutcome::Ended | EndingOutcome::Repeated), Some((_, copies))) => {
-                        notices.extend(copies.into_iter().map(Notice::Ending).map(TimedEvent::now));
+                        updates.extend(
+                            copies
+                                .into_iter()
+                                .map(PlaceUpdate::Ending)
+                                .map(TimedEvent::now),
+                        );
                     }
                     (Some(EndingOutcome::OverBudget), Some((own, copies))) => {
                         late_places.push(*place);
@@ -178,10 +183,10 @@ impl Edge {
                 tracing::warn!(%shard, %error, "cannot store endings that are over the budget");
                 continue;
             }
-            notices.extend(
+            updates.extend(
                 late_copies
                     .into_iter()
-                    .map(Notice::Kept)
+                    .map(PlaceUpdate::Kept)
                     .map(TimedEvent::now),
             );
             if over_budget == OverBudget::Accept {
@@ -190,7 +195,7 @@ impl Edge {
                 }
             }
         }
-        self.notify(notices).await;
+        self.propagate(updates).await;
         results
     }
 

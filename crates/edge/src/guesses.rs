@@ -7,7 +7,7 @@
 //! but their results are the same whether they are right or wrong.
 
 use std::collections::HashMap;
-use std::hash::{BuildHasher, RandomState};
+use std::hash::{BuildHasher, BuildHasherDefault, Hasher, RandomState};
 use std::sync::{Mutex, PoisonError};
 
 use bailiwick_api::edge::{RecordResult, RecordStatus};
@@ -15,7 +15,7 @@ use bailiwick_client::normalise::{ContentTag, NormalisedRecord};
 use bailiwick_envelope::record::Plaintext;
 use bailiwick_types::RecordId;
 
-use super::api::conflict_error;
+use super::put::conflict_error;
 
 /// The number of phone numbers for one account and instant that get an exact result. The same limit
 /// applies to the contents that are sent under one id.
@@ -113,11 +113,25 @@ struct Values {
     others: Vec<ContentTag>,
 }
 
+/// Uses an event as its own hash. It is a keyed hash already, so a backend cannot cause collisions.
+#[derive(Default)]
+struct EventHash(u64);
+
+impl Hasher for EventHash {
+    fn finish(&self) -> u64 {
+        self.0
+    }
+
+    fn write(&mut self, bytes: &[u8]) {
+        self.0 = bytes.try_into().map_or(self.0, u64::from_ne_bytes);
+    }
+}
+
 /// The values of recent events, in two generations.
 #[derive(Default)]
 struct RecentEvents {
-    current: HashMap<u64, Values>,
-    previous: HashMap<u64, Values>,
+    current: HashMap<u64, Values, BuildHasherDefault<EventHash>>,
+    previous: HashMap<u64, Values, BuildHasherDefault<EventHash>>,
     /// The number of values in `current`.
     size: usize,
 }
@@ -198,7 +212,8 @@ mod tests {
         let mut events = RecentEvents::default();
         let [first, second] = [1, 2].map(|byte| ContentTag([byte; 4]));
         assert!(events.admit(0, first, 1));
-        let mut others = 1..;
+        let hasher = RandomState::new();
+        let mut others = (1_u64..).map(|event| hasher.hash_one(event));
         for (count, is_forgotten) in [
             (REMEMBERED_VALUES - 1, false),
             (2 * REMEMBERED_VALUES, true),

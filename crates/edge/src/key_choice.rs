@@ -65,7 +65,7 @@ type Reading = (Timestamp, Arc<[ScheduledKey]>);
 pub(super) struct Schedules(RwLock<BTreeMap<Jurisdiction, Reading>>);
 
 impl Schedules {
-    /// Returns whether a jurisdiction is known to have a successor.
+    /// Returns whether a jurisdiction is known to have a later key.
     pub(super) fn any(&self, jurisdiction: Jurisdiction) -> bool {
         (self.get(jurisdiction)).is_some_and(|(_, schedule)| !schedule.is_empty())
     }
@@ -116,11 +116,11 @@ impl Edge {
         ends_records: bool,
     ) -> Result<Arc<[ScheduledKey]>, FieldError> {
         let now = clock::now();
-        let has_successors = (self.custodies.get(&jurisdiction))
+        let has_later_keys = (self.custodies.get(&jurisdiction))
             .is_some_and(|served| served.pseudonym_key.count() > 1);
         let schedule = match self.schedules.get(jurisdiction) {
             Some((asked_at, known)) if !ends_records || now < asked_at.plus(VALID_FOR) => known,
-            None if !ends_records && !has_successors => Arc::from([]),
+            None if !ends_records && !has_later_keys => Arc::from([]),
             _ => tokio::time::timeout(LONGEST_WAIT, self.ask_for_schedule(jurisdiction))
                 .await
                 .map_err(|error| unreachable(jurisdiction, &error))??,

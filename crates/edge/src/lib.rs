@@ -6,6 +6,7 @@
 //! does.
 
 mod accounts;
+mod admission;
 mod api;
 pub mod config;
 mod deferred;
@@ -16,9 +17,10 @@ mod high_water;
 mod ingest;
 mod key_choice;
 mod metrics;
-mod notices;
 mod number_lookups;
 mod outbox;
+mod propagation;
+mod put;
 mod refusals;
 mod reload;
 mod thefts;
@@ -237,13 +239,12 @@ fn start_custodies(
         .iter()
         .map(|(jurisdiction, path)| Ok((*jurisdiction, files::read_pseudonym_key(path)?)))
         .collect::<anyhow::Result<Vec<_>>>()?;
-    let lanes = usize::from(config.lanes);
     let start = |(jurisdiction, pseudonym_key): (Jurisdiction, PseudonymKey)| {
         let trusted = identity.trust.jurisdiction(jurisdiction);
         let custody = Custody {
             pseudonym_key,
             retention: RetentionCache::new(cluster.clone(), jurisdiction),
-            sealing: CustodySealing::start(cluster.clone(), jurisdiction, identity.clone(), lanes),
+            sealing: CustodySealing::start(cluster.clone(), jurisdiction, identity.clone(), 1),
             search: trusted
                 .map(|trusted| trusted.search.clone())
                 .unwrap_or_default(),

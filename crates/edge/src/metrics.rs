@@ -71,7 +71,7 @@ pub(super) struct EdgeMetrics {
     custody: Family<WordLabel, Counter>,
     unplanned: Family<WordLabel, Counter>,
     account_changes: Family<WordLabel, Counter>,
-    /// The number of batches of records that wait to be sealed by a lane.
+    /// The number of batches of records that wait to be sealed.
     pub(super) queued: Family<OfJurisdiction, Gauge>,
     /// Whether there is a session to seal under.
     pub(super) sessions: Family<OfJurisdiction, Gauge>,
@@ -114,7 +114,11 @@ impl EdgeMetrics {
                 "account_changes",
                 "Valid phone numbers, endings and deletions that backends have sent, by kind",
             ),
-            queued: registered(own, "queued_jobs", "Jobs waiting for a lane"),
+            queued: registered(
+                own,
+                "queued_jobs",
+                "Batches of records that wait to be sealed",
+            ),
             sessions: registered(
                 own,
                 "session_ready",

@@ -47,7 +47,7 @@ pub(super) async fn run(current: Arc<Current<Edge>>, routes: Switch) {
     loop {
         let edge = current.get();
         tokio::select! {
-            version = updates.next() => match edge.successor(&version).await {
+            version = updates.next() => match edge.reloaded(&version).await {
                 Ok(next) => {
                     switch(next);
                     source.confirm(&version);
@@ -94,7 +94,7 @@ impl Edge {
 
     /// Builds the state for a new version of the trust file, with the jurisdictions and seeds that
     /// the configuration file names now, and waits for its sessions.
-    async fn successor(&self, version: &Version) -> anyhow::Result<Self> {
+    async fn reloaded(&self, version: &Version) -> anyhow::Result<Self> {
         let mut config = self.config.clone();
         if let Some(file) = &self.config.file {
             let on_disk = EdgeConfig::load(file)?;

@@ -107,8 +107,8 @@ mod tests {
 
     use super::*;
     use crate::endings::AddressedEnding;
-    use crate::notices::Notice;
     use crate::outbox::Outbox;
+    use crate::propagation::PlaceUpdate;
 
     fn ending(backend: Option<&str>) -> AddressedEnding {
         let at = EventTime::new(Minute(1), Rank::default());
@@ -148,6 +148,6 @@ mod tests {
     #[test]
     fn a_theft_drops_only_the_entries_that_were_accepted_since_its_time() -> anyhow::Result<()> {
         check(|backend| (ending(backend), vec![ending(backend)]))?;
-        check(|backend| Notice::Ending(ending(backend)))
+        check(|backend| PlaceUpdate::Ending(ending(backend)))
     }
 }

@@ -35,8 +35,8 @@ impl ExtensionTag {
     pub const PSEUDONYM_KEYS: Self = Self::new(2);
     /// See [`RequestProperties::is_narrowed`]. The value is empty.
     pub const NARROWED: Self = Self::new(3);
-    /// See [`ExtendedRoster::key_successors`].
-    pub const KEY_SUCCESSORS: Self = Self::new(4);
+    /// See [`ExtendedRoster::later_keys`].
+    pub const LATER_KEYS: Self = Self::new(4);
     /// See [`CarryRules`].
     pub const CARRY_RULES: Self = Self::new(5);
     /// See [`RequestProperties::has_findings`]. The value is empty.

@@ -24,6 +24,7 @@ mod requests;
 mod retention;
 pub mod tags;
 
+pub use bailiwick_hashing::{Message, SecretDigests};
 #[doc(hidden)]
 // Earlier releases called this module `former`.
 pub use committee::departed_members as former;
@@ -45,7 +46,7 @@ pub use requests::{
     refusal, release, request, second_look, selection, statement, ticket,
 };
 pub use retention::{closing, consent, erasure, hold, index, preservation, proposal};
-pub use tags::{HashTag, HpkeTag, MacTag, SignatureTag, hash, mac, sha256};
+pub use tags::{HashTag, HpkeTag, MacTag, SignatureTag, hash, hash_each, mac, sha256, sha256_each};
 
 /// The number of the only cipher suite so far: HMAC-SHA256, AES-256-GCM, HPKE with X-Wing, and
 /// Ed25519.

@@ -1,6 +1,7 @@
 //! All domain separation tags (docs/explanation/cryptography.md section 3). Hashes, signatures, MACs and HPKE
 //! contexts each have their own tag type, so a tag of one kind cannot be used for another.
 
+use bailiwick_hashing::Message;
 use bailiwick_types::Digest;
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
@@ -300,6 +301,32 @@ pub fn hash(tag: HashTag, fill: impl FnOnce(&mut Encoder)) -> Digest {
     tagged_hash(tag.as_str(), "", fill)
 }
 
+/// Computes [`hash`] for each of `digests`, several at once. `fill` writes the fields of the message
+/// with the given index, by [`Message::field`]. It is called once for each index, in ascending order.
+/// No copy of a message stays in memory.
+pub fn hash_each(
+    tag: HashTag,
+    digests: &mut [[u8; 32]],
+    mut fill: impl FnMut(usize, &mut Message),
+) {
+    let text = tag.as_str();
+    let length = ((PREFIX.len() + text.len()) as u32).to_be_bytes();
+    sha256_each(digests, |index, message| {
+        fill(
+            index,
+            message
+                .raw(&length)
+                .raw(PREFIX.as_bytes())
+                .raw(text.as_bytes()),
+        );
+    });
+}
+
+/// Computes [`sha256`] for each of `digests`, in the manner of [`hash_each`].
+pub fn sha256_each(digests: &mut [[u8; 32]], mut fill: impl FnMut(usize, &mut Message)) {
+    bailiwick_hashing::sha256_each(digests, &mut fill);
+}
+
 /// Computes `H("sig/" + T, ..)`, the digest that a signature with this tag covers.
 pub fn signature_hash(tag: SignatureTag, fill: impl FnOnce(&mut Encoder)) -> Digest {
     tagged_hash(tag.as_str(), "sig/", fill)
@@ -307,16 +334,7 @@ pub fn signature_hash(tag: SignatureTag, fill: impl FnOnce(&mut Encoder)) -> Dig
 
 /// SHA-256's initial state: "the first 32 bits of the fractional parts of the square roots of the first
 /// eight prime numbers" (FIPS 180-4 section 5.3.3).
-pub const SHA256_INITIAL: [u32; 8] = [
-    0x6a09_e667,
-    0xbb67_ae85,
-    0x3c6e_f372,
-    0xa54f_f53a,
-    0x510e_527f,
-    0x9b05_688c,
-    0x1f83_d9ab,
-    0x5be0_cd19,
-];
+pub const SHA256_INITIAL: [u32; 8] = bailiwick_hashing::INITIAL_STATE;
 
 /// Computes plain SHA-256, without a tag. Used for ciphertexts and files.
 pub fn sha256(bytes: &[u8]) -> Digest {
@@ -393,5 +411,21 @@ mod tests {
             }),
             sha256(encoder.as_bytes())
         );
+    }
+
+    #[test]
+    fn hashing_several_messages_equals_hashing_each() {
+        for tag in HashTag::ALL {
+            let mut digests = [[0; 32]; 11];
+            hash_each(*tag, &mut digests, |index, message| {
+                message.field(&[index as u8]).field(b"text");
+            });
+            for (index, digest) in (0..).zip(digests) {
+                let expected = hash(*tag, |e| {
+                    e.u8(index).text("text");
+                });
+                assert_eq!(digest, expected.0);
+            }
+        }
     }
 }

@@ -192,14 +192,14 @@ impl Approver {
             config,
         };
         for jurisdiction in &next.config.jurisdictions {
-            self.check_successor(&next, *jurisdiction)
+            self.check_reloaded(&next, *jurisdiction)
                 .with_context(|| jurisdiction.to_string())?;
         }
         Ok(next)
     }
 
     /// Finds the mistakes that would stop a follower, while the old follower still runs.
-    fn check_successor(&self, next: &Self, jurisdiction: Jurisdiction) -> anyhow::Result<()> {
+    fn check_reloaded(&self, next: &Self, jurisdiction: Jurisdiction) -> anyhow::Result<()> {
         let trust = next.jurisdiction_trust(jurisdiction)?;
         next.checked_seat(&self.keys.blocking_lock(), trust)?;
         anyhow::ensure!(!trust.voters().is_empty(), "it lists no voters");

@@ -31,6 +31,8 @@ use crate::files;
 
 /// The extension of the file with the writer key.
 const WRITER_EXTENSION: &str = "writer";
+/// The number of bytes before the data in a sealed part: the encapsulated key and the tag.
+pub const PART_HEAD_BYTES: usize = hpke::ENCAPSULATED + 32;
 
 /// The place of one encrypted part in a backup. A part can be opened only in its place.
 #[derive(Clone, Copy, Debug)]
@@ -112,10 +114,30 @@ impl WriterKey {
     /// # Errors
     /// Fails if the data is too long for one message.
     pub fn seal(&self, place: PartPlace<'_>, data: &[u8]) -> anyhow::Result<Vec<u8>> {
+        let mut part = [&[0; PART_HEAD_BYTES][..], data].concat();
+        self.seal_in_place(place, &mut part, 0)?;
+        Ok(part)
+    }
+
+    /// Works like [`WriterKey::seal`] without a copy. From `start` on, `buffer` has [`PART_HEAD_BYTES`]
+    /// unused bytes and then the data. The sealed part replaces both, and is 16 bytes longer.
+    ///
+    /// # Errors
+    /// Fails if the buffer is too short, or the data is too long for one message.
+    pub fn seal_in_place(
+        &self,
+        place: PartPlace<'_>,
+        buffer: &mut Vec<u8>,
+        start: usize,
+    ) -> anyhow::Result<()> {
         let info = place.info();
-        let plaintext = [&self.tag(&info).0[..], data].concat();
-        let mut rng = bailiwick_random::rng();
-        Ok(hpke::seal(&mut rng, &self.public, &info, &plaintext)?)
+        let context = hpke::SenderContext::new(&mut bailiwick_random::rng(), &self.public, &info)?;
+        buffer
+            .get_mut(start + hpke::ENCAPSULATED..start + PART_HEAD_BYTES)
+            .context("the buffer has no room for the part's head")?
+            .copy_from_slice(&self.tag(&info).0);
+        buffer.resize(buffer.len() + hpke::OVERHEAD - hpke::ENCAPSULATED, 0);
+        Ok(context.seal_in_place(&mut buffer[start..])?)
     }
 }
 

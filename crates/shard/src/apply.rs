@@ -1,15 +1,19 @@
 //! The entry point of a shard's state machine. It decodes a command, returns the earlier outcome if
 //! the command is a retry, and otherwise converts it to its job, carries that out and remembers its
-//! outcome.
+//! outcome. Blocks of records take a shorter path.
 
+use std::cell::Cell;
+
+use bailiwick_types::limits::ENTRY_BLOCKS;
 use bailiwick_types::store::{StoreError, WriteStore};
-use bailiwick_types::{CommandKey, Timestamp, codec};
+use bailiwick_types::{CommandKey, Name, Timestamp, codec};
 
 use crate::administration::{changes, consents, freeze, genesis, passkey_changes, root, signed};
 use crate::administration::{enrolment, thefts};
 use crate::clock_jump::ClockJump;
 use crate::compat::adopted::adopted;
 use crate::compat::adoption::{ShardHead, adopt, check_undecodable};
+use crate::compat::block_commands::{ListCommand, single_block, single_outcome};
 use crate::compat::conversion::into_job;
 use crate::compat::wire::{Command, CommandBody};
 use crate::compat::{Feature, has_feature};
@@ -19,13 +23,14 @@ use crate::job::Job;
 use crate::keys::{certificates, reserves, rosters};
 use crate::losses;
 use crate::machine::{Machine, Stop};
-use crate::outcome::Outcome;
+use crate::outcome::{BlockStored, Outcome};
 use crate::padding;
 use crate::partitions::{self, growth, parts};
 use crate::period_end;
+use crate::records::blocks::IncomingBlock;
 use crate::records::numbers::{endings, reports, unconfirmed};
 use crate::records::{blocks, indexes, lookups, sessions, stored_blocks};
-use crate::rejection::{ContinuationRejection, Rejection};
+use crate::rejection::{BlockRejection, ContinuationRejection, Rejection};
 use crate::report::tally;
 use crate::requests::{
     self, decisions, delivery, entry, file_parts, intake_notes, objections, releases, second_looks,
@@ -48,20 +53,89 @@ pub fn apply(
     stamp: Timestamp,
     command: &[u8],
 ) -> Result<Vec<u8>, StoreError> {
-    let Ok(command) = codec::decode::<Command>(command) else {
-        check_undecodable::<ShardHead, CommandBody>(command, adopted(store)?)?;
-        return Ok(Outcome::Rejected(Rejection::Malformed).to_bytes());
-    };
-    if command.body.is_unreadable_by_earlier_builds()
-        || (command.body.freezes_search() && !has_feature(store, Feature::PartitionedSearches)?)
-    {
-        return Ok(Outcome::Rejected(Rejection::Malformed).to_bytes());
-    }
-    match apply_command(store, stamp, command) {
+    match decode_and_apply(store, stamp, command) {
         Ok(outcome) => Ok(outcome),
         Err(Stop::Rejected(rejection)) => Ok(Outcome::Rejected(rejection).to_bytes()),
         Err(Stop::Store(error)) => Err(error),
     }
+}
+
+fn decode_and_apply(
+    store: &mut dyn WriteStore,
+    stamp: Timestamp,
+    command: &[u8],
+) -> Result<Vec<u8>, Stop> {
+    if let Some(ListCommand { salt, by, blocks }) = ListCommand::decode(command) {
+        if !(1..=ENTRY_BLOCKS).contains(&blocks.len()) {
+            return Err(Rejection::Malformed.into());
+        }
+        let blocks = blocks.iter().map(IncomingBlock::try_from);
+        let results = apply_blocks(store, stamp, by, salt, blocks)?;
+        return Ok(Outcome::BlocksStored(results).to_bytes());
+    }
+    let Ok(command) = codec::decode::<Command>(command) else {
+        check_undecodable::<ShardHead, CommandBody>(command, adopted(store)?)?;
+        return Err(Rejection::Malformed.into());
+    };
+    if let Some(block) = single_block(&command.body) {
+        let results = apply_blocks(store, stamp, command.by, command.salt, [Ok(block)])?;
+        return Ok(single_outcome(results).to_bytes());
+    }
+    if command.body.is_unreadable_by_earlier_builds()
+        || (command.body.freezes_search() && !has_feature(store, Feature::PartitionedSearches)?)
+    {
+        return Err(Rejection::Malformed.into());
+    }
+    apply_command(store, stamp, command)
+}
+
+/// Stores blocks, and returns the result for each. The shard's state is read and written once for
+/// all of them.
+///
+/// A resent block is recognised by its manifest. Remembering the outcome, as for other commands,
+/// would cost a row for each command.
+fn apply_blocks<'a>(
+    store: &mut dyn WriteStore,
+    stamp: Timestamp,
+    by: Name,
+    salt: [u8; 32],
+    list: impl IntoIterator<Item = Result<IncomingBlock<'a>, BlockRejection>>,
+) -> Result<Vec<Result<BlockStored, Rejection>>, Stop> {
+    let state: ShardState = read(store, STATE, &[])?.ok_or(Rejection::NotInitialised)?;
+    if state.leaves == 0 {
+        return Err(ContinuationRejection::Closed.into());
+    }
+    let stamp = stamp.max(state.last_stamp);
+    let jump = if ClockJump::is_jump(state.last_stamp, stamp) {
+        ClockJump::at(store, state.last_stamp, stamp)?
+    } else {
+        None
+    };
+    let mut machine = Machine {
+        store,
+        state,
+        stamp,
+        jump,
+        by,
+        salt,
+        logged: 0,
+        adopted: Cell::new(None),
+    };
+    let mut results = Vec::new();
+    for block in list {
+        let stored = block
+            .map_err(Stop::from)
+            .and_then(|block| blocks::append(&mut machine, &block));
+        results.push(match stored {
+            Ok(stored) => Ok(stored),
+            Err(Stop::Rejected(rejection)) => Err(rejection),
+            Err(failure @ Stop::Store(_)) => return Err(failure),
+        });
+    }
+    if results.iter().any(Result::is_ok) {
+        save_state(machine, false)?;
+    }
+    Ok(results)
 }
 
 fn apply_command(
@@ -92,29 +166,16 @@ fn apply_command(
         ) => genesis::first_state(*cluster, *shard, origin)?,
         (None, _) => return Err(Rejection::NotInitialised.into()),
     };
-    // A resent block is recognised by its manifest. Remembering its outcome, as for other commands,
-    // would cost a row per block.
-    let digest = if command.body.is_block() {
-        None
-    } else {
-        Some(command_digest(&command.body).ok_or(Rejection::Malformed)?)
-    };
-    if let Some(digest) = &digest {
-        // Fail if the shard has adopted a command version that is too new for this build. Blocks
-        // skip this read because they are so frequent.
-        adopted(store)?;
-        match recall(store, &command.key, digest)? {
-            KeyStatus::New => {}
-            KeyStatus::Same(outcome) => return Ok(outcome),
-            KeyStatus::Other => return Err(Rejection::KeyReused.into()),
-        }
+    let digest = command_digest(&command.body).ok_or(Rejection::Malformed)?;
+    // Fail if the shard has adopted a command version that is too new for this build.
+    let version = adopted(store)?;
+    match recall(store, &command.key, &digest)? {
+        KeyStatus::New => {}
+        KeyStatus::Same(outcome) => return Ok(outcome),
+        KeyStatus::Other => return Err(Rejection::KeyReused.into()),
     }
     let stamp = stamp.max(state.last_stamp);
-    let jump = if digest.is_some() || ClockJump::is_jump(state.last_stamp, stamp) {
-        ClockJump::at(store, state.last_stamp, stamp)?
-    } else {
-        None
-    };
+    let jump = ClockJump::at(store, state.last_stamp, stamp)?;
     let mut machine = Machine {
         store,
         state,
@@ -123,6 +184,7 @@ fn apply_command(
         by: command.by,
         salt: command.salt,
         logged: 0,
+        adopted: Cell::new(Some(version)),
     };
     let (body, signature) = signed::check(&mut machine, command.body)?;
     let job = into_job(&machine, body)?;
@@ -132,12 +194,21 @@ fn apply_command(
     if let Some(signature) = signature {
         signature.spend(&mut machine)?;
     }
+    let remembered = &mut machine.state.remembered;
+    remember(machine.store, remembered, &command.key, digest, &outcome)?;
+    save_state(machine, is_offline)?;
+    Ok(outcome)
+}
+
+/// Writes the rows that every successful command updates.
+fn save_state(machine: Machine<'_>, is_offline: bool) -> Result<(), StoreError> {
     let Machine {
-        store, mut state, ..
+        store,
+        mut state,
+        stamp,
+        jump,
+        ..
     } = machine;
-    if let Some(digest) = digest {
-        remember(store, &mut state.remembered, &command.key, digest, &outcome)?;
-    }
     if let Some(jump) = jump {
         jump.save_if_new(store, stamp)?;
     }
@@ -145,8 +216,7 @@ fn apply_command(
         losses::close(store, stamp)?;
     }
     state.last_stamp = stamp;
-    write(store, STATE, &[], &state)?;
-    Ok(outcome)
+    write(store, STATE, &[], &state)
 }
 
 /// Hands a job to the module that carries it out.
@@ -193,7 +263,6 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
         Job::AcknowledgeSession(acknowledgement) => {
             sessions::acknowledge(machine, &acknowledgement)
         }
-        Job::AppendBlock(block) => blocks::append(machine, &block),
         Job::EndNumbers { shard, endings } => endings::end(machine, shard, &endings),
         Job::ReportEndings {
             shard,

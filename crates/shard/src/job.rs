@@ -1,5 +1,6 @@
 //! The commands as the logic sees them, with one variant for each job. They are never stored:
-//! [`crate::compat::conversion`] derives them from the commands in the Raft log.
+//! [`crate::compat::conversion`] derives them from the commands in the Raft log. Blocks of records need
+//! no job: see [`crate::compat::block_commands`].
 
 use bailiwick_envelope::Signature;
 use bailiwick_envelope::acknowledgement::SessionAcknowledgement;
@@ -41,7 +42,6 @@ use crate::partitions::growth::CopiedLayout;
 use crate::partitions::proofs::HomeProof;
 use crate::payloads::{CertificatePlan, HomeState, MemberRefusal, SubmittedOrder};
 use crate::period_end::Groups;
-use crate::records::blocks::IncomingBlock;
 use crate::retention::subject_erasure::DeletedAt;
 use crate::view::Enrolled;
 
@@ -93,7 +93,6 @@ pub(crate) enum Job {
     // Records
     OpenSession(SessionHeader),
     AcknowledgeSession(SessionAcknowledgement),
-    AppendBlock(IncomingBlock),
     EndNumbers {
         shard: ShardId,
         endings: Vec<(SubjectPseudonym, Minute)>,
@@ -234,7 +233,6 @@ impl Job {
                 | Self::ShredPeriod(_, Groups::Several)
                 | Self::OpenSession(_)
                 | Self::AcknowledgeSession(_)
-                | Self::AppendBlock(_)
                 | Self::EndNumbers { .. }
                 | Self::ReportEndings { .. }
                 | Self::KeepEndings { .. }

@@ -52,7 +52,8 @@ pub use administration::signed::Proof;
 pub use apply::apply;
 pub use command::{
     CertificatePlan, Command, CommandBody, CommitteePlan, Entry, FrozenParts, HomeState,
-    MemberRefusal, OrderWithFiles, PartClaim, PlannedMember, PlannedPeriod, SubmittedOrder,
+    ListedBlock, MemberRefusal, OrderWithFiles, PartClaim, PlannedMember, PlannedPeriod,
+    SubmittedOrder,
 };
 pub use holds::{HoldRow, LoggedHoldDecision};
 pub use keys::rosters;

@@ -1,6 +1,8 @@
 //! The context in which a command is applied: the store, the shard's state, the log time and the
 //! caller. Commands make all their checks before they write, so a rejected command changes nothing.
 
+use std::cell::Cell;
+
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_tlog::leaf_hash;
@@ -9,6 +11,8 @@ use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 use bailiwick_types::{Name, Timestamp};
 
 use crate::clock_jump::ClockJump;
+use crate::command_version::CommandVersion;
+use crate::compat::adopted::adopted;
 use crate::compat::{Feature, has_feature};
 use crate::log::append_hash;
 use crate::rejection::{Rejection, TextField};
@@ -51,6 +55,8 @@ pub(crate) struct Machine<'a> {
     pub(crate) salt: [u8; 32],
     /// The number of leaves that this command has logged so far.
     pub(crate) logged: u32,
+    /// The shard's command version, once this command has read it.
+    pub(crate) adopted: Cell<Option<CommandVersion>>,
 }
 
 impl Machine<'_> {
@@ -61,7 +67,12 @@ impl Machine<'_> {
 
     /// Returns whether the shard has adopted a command version with this feature.
     pub(crate) fn has(&self, feature: Feature) -> Result<bool, StoreError> {
-        has_feature(self.reader(), feature)
+        let version = self
+            .adopted
+            .get()
+            .map_or_else(|| adopted(self.reader()), Ok)?;
+        self.adopted.set(Some(version));
+        Ok(feature.is_in(version))
     }
 
     /// Returns the time that decides when records are deleted and holds end: see

@@ -146,12 +146,14 @@ pub enum Outcome {
     EndingsRecorded(Vec<EndingReceipt>),
     /// One entry for each kept ending, in the same order. Only that of an earlier record can have a value.
     EndingsKept(Vec<Option<WaitingEnding>>),
+    /// The result for each block of a list, in the same order. A rejected block changed nothing.
+    BlocksStored(Vec<Result<BlockStored, Rejection>>),
 }
 
 impl Outcome {
     /// Encodes the outcome in the form that [`crate::apply()`] returns.
     pub fn to_bytes(&self) -> Vec<u8> {
-        codec::encode(self).expect("an outcome is under 64 KiB, far below the codec's limit")
+        codec::encode(self).expect("an outcome is under 256 KiB, far below the codec's limit")
     }
 
     /// Decodes an outcome.

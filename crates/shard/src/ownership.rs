@@ -37,6 +37,8 @@ pub enum CommandOwner {
     Directory,
     /// The bytes do not decode as any command.
     Malformed,
+    /// The command is a list with one block of each of these sessions.
+    Blocks(Vec<SessionId>),
 }
 
 /// Determines the owner of an encoded command from a shard's Raft log.
@@ -55,6 +57,11 @@ pub fn owner_of_command(bytes: &[u8]) -> CommandOwner {
             Ok(block) => CommandOwner::Block(block.manifest.sid),
             Err(_) => CommandOwner::Malformed,
         },
+        CommandBody::AppendBlocks(blocks) => blocks
+            .iter()
+            .map(|block| BorrowedBlock::from_wire(&block.wire).map(|block| block.manifest.sid))
+            .collect::<Result<_, _>>()
+            .map_or(CommandOwner::Malformed, CommandOwner::Blocks),
         CommandBody::FreezePart { request }
         | CommandBody::FreezeLivePart { request, .. }
         | CommandBody::FreezeExtendedPart { request, .. } => {

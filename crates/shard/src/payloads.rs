@@ -164,3 +164,17 @@ impl MemberRefusal {
 /// reserved because the commands after it are in existing Raft logs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Unused {}
+
+/// A block in [`crate::CommandBody::AppendBlocks`], with the tags of its records in their order. `B`
+/// is the type of the byte strings, so that a replica can read them in place.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct ListedBlock<B = bytes::Bytes> {
+    /// The block's wire form, with its manifest and signature.
+    pub wire: B,
+    /// The tags of the records' contents, as in [`crate::CommandBody::AppendRecords`].
+    pub contents: B,
+    /// The four bytes of each record's number tag, or none at all.
+    pub numbers: B,
+    /// The 15 bytes of each record's rank, or none at all. Zeros mean that a record has no rank.
+    pub ranks: B,
+}

@@ -112,6 +112,15 @@ pub trait DiskFile: Send + Sync {
     /// Returns any error from the operating system. Some of the bytes may have been written.
     fn write_at(&self, offset: u64, bytes: &[u8]) -> io::Result<()>;
 
+    /// Works like [`DiskFile::write_at`], for bytes that consist of these pieces. The default
+    /// implementation copies them together.
+    ///
+    /// # Errors
+    /// As [`DiskFile::write_at`].
+    fn write_pieces_at(&self, offset: u64, pieces: &[&[u8]]) -> io::Result<()> {
+        self.write_at(offset, &pieces.concat())
+    }
+
     /// Fills `bytes` with the file's content starting at `offset`.
     ///
     /// # Errors
@@ -275,6 +284,23 @@ impl DiskFile for OsFile {
         self.0.write_all_at(bytes, offset)
     }
 
+    #[cfg(target_os = "linux")]
+    fn write_pieces_at(&self, mut offset: u64, pieces: &[&[u8]]) -> io::Result<()> {
+        let pieces = pieces.iter().filter(|piece| !piece.is_empty());
+        let mut slices: Vec<_> = pieces.map(|piece| io::IoSlice::new(piece)).collect();
+        let mut unwritten = &mut slices[..];
+        while !unwritten.is_empty() {
+            match rustix::io::retry_on_intr(|| rustix::io::pwritev(&self.0, unwritten, offset))? {
+                0 => return Err(io::ErrorKind::WriteZero.into()),
+                written => {
+                    io::IoSlice::advance_slices(&mut unwritten, written);
+                    offset += written as u64;
+                }
+            }
+        }
+        Ok(())
+    }
+
     fn read_at(&self, offset: u64, bytes: &mut [u8]) -> io::Result<()> {
         self.0.read_exact_at(bytes, offset)
     }
@@ -295,5 +321,23 @@ impl DiskFile for OsFile {
     fn drop_cached_pages(&self) {
         // This is only advice. If it fails, reads come from the cache.
         let _ = rustix::fs::fadvise(&self.0, 0, None, rustix::fs::Advice::DontNeed);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Linux takes at most 1,024 pieces in one call.
+    #[test]
+    fn thousands_of_pieces_are_written_in_order() -> io::Result<()> {
+        let directory = tempfile::tempdir()?;
+        let file = OsDisk::new(directory.path().into()).create("file")?;
+        let bytes: Vec<u8> = (0..9000_u32).map(|number| (number % 251) as u8).collect();
+        let pieces: Vec<&[u8]> = bytes.chunks(3).flat_map(|piece| [piece, &[]]).collect();
+        file.write_pieces_at(2, &pieces)?;
+        let written = fs::read(directory.path().join("file"))?;
+        assert_eq!(written, [&[0, 0], &bytes[..]].concat());
+        Ok(())
     }
 }

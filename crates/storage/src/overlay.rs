@@ -9,25 +9,22 @@
 use std::collections::{BTreeMap, HashMap};
 use std::hash::{BuildHasher, BuildHasherDefault, Hasher, RandomState};
 use std::ops::Bound;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{LazyLock, Mutex, MutexGuard};
 
 use bailiwick_types::store::{KeyRange, Table};
 
-use crate::chunks::Chunks;
+use crate::chunks::{Chunks, Place};
 use crate::filter::KeyHash;
 use crate::key::{Key, is_after, is_before, key_prefix_as_number};
 use crate::lock::lock_ignoring_poison;
 use crate::merge::{LookupResult, RowVersion};
 
-/// The estimated memory per write in bytes, apart from its key and value.
-const ROW_OVERHEAD: usize = size_of::<Write>() + 8;
 /// The number of rows that a checkpoint fetches from memory together.
 const FETCHED_TOGETHER: usize = 128;
 /// The number of scans for one subject that read all of a table's writes, before they are indexed.
 /// Indexing costs about as much as this many scans.
 const UNINDEXED_SCANS: u32 = 32;
-/// The value length that marks a deletion.
-const DELETED: u32 = u32::MAX;
 /// The index that ends a chain of writes.
 const NONE: u32 = u32::MAX;
 
@@ -36,6 +33,9 @@ static SEED: LazyLock<u64> = LazyLock::new(|| RandomState::new().hash_one(0));
 
 /// A key with its new value, or with `None` if the row was deleted.
 pub(crate) type Change = (Vec<u8>, Option<Vec<u8>>);
+
+/// A row's [`key_prefix_as_number`] and place, by which a checkpoint sorts it.
+type SortEntry = (u64, Place);
 
 /// What a layer has done to a table, as one view sees it.
 #[derive(Clone, Copy)]
@@ -52,26 +52,19 @@ pub(crate) struct TableStatus {
 #[derive(Default)]
 pub(crate) struct Layer {
     tables: BTreeMap<Table, TableWrites>,
-    bytes: usize,
 }
 
 /// One table's writes in a layer, oldest first.
 #[derive(Default)]
 pub(crate) struct TableWrites {
     chunks: Chunks,
-    writes: Vec<Write>,
     /// The sequence number of each transaction that has writes, and the index of its first one.
     starts: Vec<(u64, u32)>,
     /// The table's standing after each transaction that created or dropped it.
     history: Vec<(u64, TableStatus)>,
     indexes: Mutex<Indexes>,
-}
-
-struct Write {
-    chunk: u32,
-    offset: u32,
-    key_bytes: u32,
-    value_bytes: u32,
+    /// The size of `indexes` in bytes, which can be read without waiting for them.
+    index_bytes: AtomicUsize,
 }
 
 /// Two indexes of a table's first writes. Each leads to the newest write of a key, and has a list
@@ -83,6 +76,17 @@ struct Indexes {
     ordered: BTreeMap<Key, u32>,
     same_key: Vec<u32>,
     unindexed_scans: u32,
+}
+
+impl Indexes {
+    /// Returns the approximate allocated memory in bytes.
+    fn bytes(&self) -> usize {
+        // A hash table has a control byte for each entry, and leaves an eighth of them empty. The
+        // nodes of a B-tree are about two thirds full.
+        self.hashed.capacity() * (size_of::<(u64, u32)>() + 1) * 8 / 7
+            + self.ordered.len() * size_of::<(Key, u32)>() * 3 / 2
+            + (self.same_hash.capacity() + self.same_key.capacity()) * size_of::<u32>()
+    }
 }
 
 /// A hasher for keys that are already hashes.
@@ -100,9 +104,12 @@ impl Hasher for IdentityHasher {
 }
 
 impl Layer {
-    /// Returns the approximate memory used by the rows, in bytes.
+    /// Returns the memory in bytes that the rows and their indexes take, and that a checkpoint needs
+    /// to sort the longest table.
     pub(crate) fn bytes(&self) -> usize {
-        self.bytes
+        let counts = self.tables.values().map(|writes| writes.chunks.count());
+        let sorting = counts.max().unwrap_or(0) as usize * size_of::<SortEntry>();
+        sorting + self.tables.values().map(TableWrites::bytes).sum::<usize>()
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -132,14 +139,14 @@ impl Layer {
 
     /// Adds a row or a deletion, after which the table exists. The key and the value together must
     /// be shorter than 4 GiB.
-    pub(crate) fn push(&mut self, sequence: u64, table: Table, (key, value): RowVersion<'_>) {
+    pub(crate) fn push(&mut self, sequence: u64, table: Table, row: RowVersion<'_>) {
         let writes = self.tables.entry(table).or_default();
         let before = writes.history.last().map(|(_, status)| *status);
         if !before.is_some_and(|status| status.exists) {
             let status = TableStatus {
                 exists: true,
                 was_dropped: before.is_some(),
-                first_write: writes.writes.len() as u32,
+                first_write: writes.chunks.count(),
             };
             writes.history.push((sequence, status));
         }
@@ -148,18 +155,9 @@ impl Layer {
             .last()
             .is_none_or(|(write_sequence, _)| *write_sequence != sequence)
         {
-            writes.starts.push((sequence, writes.writes.len() as u32));
-            self.bytes += size_of::<(u64, u32)>();
+            writes.starts.push((sequence, writes.chunks.count()));
         }
-        let bytes = value.unwrap_or_default();
-        let (chunk, offset) = writes.chunks.push(key, bytes);
-        writes.writes.push(Write {
-            chunk,
-            offset,
-            key_bytes: key.len() as u32,
-            value_bytes: value.map_or(DELETED, |value| value.len() as u32),
-        });
-        self.bytes += key.len() + bytes.len() + ROW_OVERHEAD;
+        writes.chunks.push(row);
     }
 
     pub(crate) fn drop_table(&mut self, sequence: u64, table: Table) {
@@ -167,7 +165,7 @@ impl Layer {
         let status = TableStatus {
             exists: false,
             was_dropped: true,
-            first_write: writes.writes.len() as u32,
+            first_write: writes.chunks.count(),
         };
         writes.history.push((sequence, status));
     }
@@ -182,8 +180,9 @@ impl Layer {
                 .starts
                 .pop_if(|(write_sequence, _)| *write_sequence == sequence)
             {
-                table.writes.truncate(first as usize);
+                table.chunks.truncate(first);
                 table.indexes = Mutex::default();
+                table.index_bytes = AtomicUsize::default();
             }
             !table.history.is_empty()
         });
@@ -199,13 +198,20 @@ impl TableWrites {
         seen.map(|(_, status)| *status)
     }
 
-    #[inline]
+    fn bytes(&self) -> usize {
+        self.chunks.bytes()
+            + self.starts.capacity() * size_of::<(u64, u32)>()
+            + self.index_bytes.load(Ordering::Relaxed)
+    }
+
     fn row(&self, index: u32) -> RowVersion<'_> {
-        let write = &self.writes[index as usize];
-        let bytes = self.chunks.bytes_from(write.chunk, write.offset);
-        let (key, rest) = bytes.split_at(write.key_bytes as usize);
-        let value = (write.value_bytes != DELETED).then(|| &rest[..write.value_bytes as usize]);
-        (key, value)
+        self.chunks.row(self.chunks.place(index))
+    }
+
+    /// Iterates over the indexes and keys of all writes but the first `skipped`.
+    fn keys_after(&self, skipped: usize) -> impl Iterator<Item = (u32, &[u8])> {
+        let places = self.chunks.places(skipped as u32..self.chunks.count());
+        places.map(|place| (place.index, self.chunks.row(place).0))
     }
 
     /// Returns the number of writes in the transactions up to `sequence`.
@@ -215,7 +221,7 @@ impl TableWrites {
             .partition_point(|(write_sequence, _)| *write_sequence <= sequence);
         self.starts
             .get(later)
-            .map_or(self.writes.len() as u32, |(_, first)| *first)
+            .map_or(self.chunks.count(), |(_, first)| *first)
     }
 
     /// Follows a chain of writes from the `newest` backwards, and yields those that a view sees.
@@ -259,11 +265,12 @@ impl TableWrites {
     fn updated_hash_index(&self) -> MutexGuard<'_, Indexes> {
         let seed = *SEED;
         let mut indexes = lock_ignoring_poison(&self.indexes);
-        for index in indexes.same_hash.len() as u32..self.writes.len() as u32 {
-            let hash = KeyHash::with_seed(seed, self.row(index).0);
+        for (index, key) in self.keys_after(indexes.same_hash.len()) {
+            let hash = KeyHash::with_seed(seed, key);
             let earlier = indexes.hashed.insert(hash.0, index);
             indexes.same_hash.push(earlier.unwrap_or(NONE));
         }
+        self.index_bytes.store(indexes.bytes(), Ordering::Relaxed);
         indexes
     }
 
@@ -300,8 +307,9 @@ impl TableWrites {
             let head = key_prefix_as_number(from);
             indexes.unindexed_scans += 1;
             let mut latest = BTreeMap::new();
-            for index in status.first_write..self.visible_end(sequence) {
-                let (key, value) = self.row(index);
+            let visible = status.first_write..self.visible_end(sequence);
+            for place in self.chunks.places(visible) {
+                let (key, value) = self.chunks.row(place);
                 if key_prefix_as_number(key) == head
                     && !is_before(key, keys.0)
                     && !is_after(key, keys.1)
@@ -311,10 +319,11 @@ impl TableWrites {
             }
             return latest.into_iter().take(limit).map(copy).collect();
         }
-        for index in indexes.same_key.len() as u32..self.writes.len() as u32 {
-            let earlier = indexes.ordered.insert(self.row(index).0.into(), index);
+        for (index, key) in self.keys_after(indexes.same_key.len()) {
+            let earlier = indexes.ordered.insert(key.into(), index);
             indexes.same_key.push(earlier.unwrap_or(NONE));
         }
+        self.index_bytes.store(indexes.bytes(), Ordering::Relaxed);
         let earlier = &indexes.same_key[..];
         indexes
             .ordered
@@ -330,34 +339,59 @@ impl TableWrites {
 
     /// Iterates in key order over the last write of each key since the table was last dropped.
     pub(crate) fn sorted_rows(&self, status: TableStatus) -> impl Iterator<Item = RowVersion<'_>> {
-        let key = |index: u32| self.row(index).0;
-        let mut order: Vec<(u64, u32)> = (status.first_write..self.writes.len() as u32)
-            .map(|index| (key_prefix_as_number(key(index)), index))
+        let key = |place: Place| self.chunks.row(place).0;
+        let mut order: Vec<SortEntry> = self
+            .chunks
+            .places(status.first_write..self.chunks.count())
+            .map(|place| (key_prefix_as_number(key(place)), place))
             .collect();
         order.sort_unstable_by_key(|(head, _)| *head);
         for tied in order.chunk_by_mut(|first, next| first.0 == next.0) {
-            tied.sort_unstable_by(|first, other| {
-                key(first.1).cmp(key(other.1)).then(other.1.cmp(&first.1))
+            tied.sort_unstable_by(|(_, first), (_, other)| {
+                let by_key = key(*first).cmp(key(*other));
+                by_key.then(other.index.cmp(&first.index))
             });
         }
         order.dedup_by(|older, newer| older.0 == newer.0 && key(older.1) == key(newer.1));
-        (0..order.len())
-            .step_by(FETCHED_TOGETHER)
-            .flat_map(move |start| {
-                let batch = order[start..].iter().take(FETCHED_TOGETHER);
-                let rows: Vec<RowVersion<'_>> = batch.map(|(_, index)| self.row(*index)).collect();
-                prefetch_rows(&rows);
-                rows
-            })
+        (0..order.len()).map(move |position| {
+            if position.is_multiple_of(FETCHED_TOGETHER) {
+                let ahead = order[position..].iter().take(FETCHED_TOGETHER);
+                prefetch_rows(ahead.map(|(_, place)| self.chunks.row(*place)));
+            }
+            self.chunks.row(order[position].1)
+        })
     }
 }
 
 /// Reads the first and last byte of each row, to bring the rows into the processor's cache. Sorted
 /// rows are scattered in memory, and in this short loop the processor waits for many at once.
-fn prefetch_rows(rows: &[RowVersion<'_>]) {
-    let ends = rows.iter().map(|(key, value)| {
+fn prefetch_rows<'row>(rows: impl Iterator<Item = RowVersion<'row>>) {
+    let ends = rows.map(|(key, value)| {
         let last = value.and_then(<[u8]>::last).or(key.last());
         key.first().unwrap_or(&0) ^ last.unwrap_or(&0)
     });
     std::hint::black_box(ends.fold(0, |all, byte| all ^ byte));
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_types::store::ALL_KEYS;
+
+    use super::*;
+
+    #[test]
+    fn the_size_of_a_layer_includes_the_indexes_that_reads_have_built() {
+        const ROWS: usize = 1000;
+        let table = Table::new(1);
+        let mut layer = Layer::default();
+        (0..ROWS as u64).for_each(|key| layer.push(1, table, (&key.to_be_bytes(), None)));
+        let (writes, status) = layer.table_writes(table, 1).expect("written");
+        let unindexed = layer.bytes();
+        assert!(unindexed >= ROWS * (8 + size_of::<SortEntry>()));
+        assert_eq!(writes.get(&[0; 8], 1, status), Some(None));
+        let hashed = layer.bytes();
+        assert!(hashed >= unindexed + ROWS * 20);
+        assert_eq!(writes.visible_changes(ALL_KEYS, 1, 1, status).len(), 1);
+        assert!(layer.bytes() >= hashed + ROWS * size_of::<Key>());
+    }
 }

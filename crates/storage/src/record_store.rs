@@ -55,7 +55,8 @@ pub const UNFINISHED: &str = ".new";
 #[derive(Clone, Debug)]
 pub struct RecordStoreOptions {
     /// The size in bytes of the redb file's page cache, and also the limit for the indexes of open
-    /// segment files. Bloom filters that are in use take two bytes per key in addition.
+    /// segment files. Bloom filters take two bytes per key in addition, from their first use until
+    /// [`RecordStore::drop_idle_filters`].
     pub cache_bytes: usize,
     /// The size in bytes of unflushed rows at which a write first flushes them to disk. Twice as
     /// much may be in memory during a flush.
@@ -463,6 +464,29 @@ impl RecordStore {
     fn unflushed_bytes(&self) -> usize {
         let active = self.inner.read_state().active.clone();
         read_layer(&active).bytes()
+    }
+
+    /// Returns the memory of the rows that are not on disk yet, including those being written.
+    pub fn row_bytes(&self) -> usize {
+        let frozen = self.inner.read_state().frozen.clone();
+        self.unflushed_bytes() + frozen.map_or(0, |layer| read_layer(&layer).bytes())
+    }
+
+    /// Returns the memory of the Bloom filters that are loaded.
+    pub fn filter_bytes(&self) -> usize {
+        let catalogue = self.inner.catalogue();
+        catalogue
+            .segments()
+            .map(|segment| segment.filter_bytes())
+            .sum()
+    }
+
+    /// Frees the Bloom filters that have had so few lookups since the last call that reading pages
+    /// is cheaper than loading them.
+    pub fn drop_idle_filters(&self) {
+        for segment in self.inner.catalogue().segments() {
+            segment.drop_filter_if_idle();
+        }
     }
 
     /// Runs one transaction and a checkpoint, so that this and all earlier writes are durable.

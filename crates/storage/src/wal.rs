@@ -1,8 +1,8 @@
 //! The node's write-ahead log, shared by all its Raft groups.
 //!
 //! One thread takes everything that the groups have queued, writes it with one write and one
-//! `fdatasync`, and then notifies all callers. It never waits for more work, since the next batch
-//! accumulates during the sync. Votes, truncations and purges are synced like entries. The log
+//! `fdatasync`, and then notifies all callers. The next batch accumulates during the sync, and a
+//! busy log waits 150 µs for more. Votes, truncations and purges are synced like entries. The log
 //! knows nothing about Raft terms or the meaning of payloads.
 //!
 //! A call's effect is visible to readers at once, and its `done` callback reports when it is on
@@ -239,6 +239,15 @@ impl Wal {
         self.group(NO_GROUP).remove(on_done);
     }
 
+    /// Starts writing the commit positions that wait for a later batch, if there are any.
+    pub fn flush_commit_positions(&self) {
+        let has_waiting = !self.owner.shared.lock().committed.is_empty();
+        if has_waiting {
+            // A failure closes the log, which the next write reports.
+            self.group(NO_GROUP).flush(Box::new(drop));
+        }
+    }
+
     /// Returns the groups that have any data in the log, in ascending order.
     pub fn groups(&self) -> Vec<GroupId> {
         self.owner.shared.lock().groups.keys().copied().collect()
@@ -383,6 +392,18 @@ impl GroupLog {
         let state = self.owner.shared.lock();
         let group = state.groups.get(&self.group);
         group.map(|group| group.state()).unwrap_or_default()
+    }
+
+    /// Returns the total payload bytes of the entries with indexes in `range`.
+    pub fn payload_bytes(&self, range: Range<u64>) -> usize {
+        let state = self.owner.shared.lock();
+        let Some(group) = state.groups.get(&self.group) else {
+            return 0;
+        };
+        (range.start.max(group.first)..range.end.min(group.end_index()))
+            .filter_map(|index| group.slot(index))
+            .map(|slot| slot.payload_bytes)
+            .sum()
     }
 
     /// Returns the group's last entry, if it has any.

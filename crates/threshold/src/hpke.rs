@@ -20,7 +20,7 @@ use zeroize::Zeroizing;
 use crate::xwing::XWing;
 
 /// Bytes of an encapsulated key.
-const ENCAPSULATED: usize = 1120;
+pub const ENCAPSULATED: usize = 1120;
 /// Bytes that sealing adds: the encapsulated key and the AEAD's tag.
 pub const OVERHEAD: usize = ENCAPSULATED + 16;
 
@@ -152,6 +152,21 @@ impl SenderContext {
         sealed.extend_from_slice(&self.encapsulated.to_bytes());
         sealed.extend_from_slice(&ciphertext);
         Ok(sealed)
+    }
+
+    /// Works like [`SenderContext::seal`] without a copy. `buffer` has the length of the complete
+    /// message, and the plaintext begins after its first [`ENCAPSULATED`] bytes.
+    ///
+    /// # Errors
+    /// [`SealToError`] if the buffer is shorter than [`OVERHEAD`], or too long for one message.
+    pub fn seal_in_place(mut self, buffer: &mut [u8]) -> Result<(), SealToError> {
+        let length = buffer.len().checked_sub(OVERHEAD).ok_or(SealToError)?;
+        let (encapsulated, rest) = buffer.split_at_mut(ENCAPSULATED);
+        let (text, tag) = rest.split_at_mut(length);
+        let sealed = self.context.seal_inout_detached(text.into(), &[]);
+        sealed.map_err(|_| SealToError)?.write_exact(tag);
+        self.encapsulated.write_exact(encapsulated);
+        Ok(())
     }
 }
 

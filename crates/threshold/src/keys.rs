@@ -9,6 +9,7 @@
 //! ```
 
 use bailiwick_envelope::{Decoder, Encoder, HashTag, MacTag, hash};
+use bailiwick_hashing::SecretDigests;
 use bailiwick_types::{Digest, KeyId, Role, SessionNonce, Slot, SlotMask, Threshold};
 use rand_core::CryptoRng;
 use zeroize::{Zeroize, Zeroizing};
@@ -119,6 +120,22 @@ impl Chain {
         let mut next = Prf::new(&self.0).mac(MacTag::Next, &[0; 32]);
         self.0.copy_from_slice(&next);
         next.zeroize();
+    }
+
+    /// Returns [`Chain::block_key`] of each chain, and advances them all. It hashes for all chains at
+    /// once.
+    pub(crate) fn step_each(chains: &mut [Self]) -> Vec<Prf> {
+        let mut secrets = SecretDigests::new(chains.len());
+        for (secret, chain) in secrets.iter_mut().zip(&*chains) {
+            *secret = *chain.0;
+        }
+        let keys = Prf::new_each(&secrets);
+        Prf::mac_under_each(&keys, MacTag::Next, &[[0; 32]], &mut secrets);
+        for (secret, chain) in secrets.iter().zip(chains) {
+            *chain.0 = *secret;
+        }
+        Prf::mac_under_each(&keys, MacTag::Block, &[[0; 32]], &mut secrets);
+        Prf::new_each(&secrets)
     }
 
     /// Copies the key chain at its current position. Only approvers need this, because they keep

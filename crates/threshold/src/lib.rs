@@ -11,6 +11,7 @@ pub mod adjudication;
 pub mod capsule;
 pub mod files;
 pub mod hpke;
+mod later_keys;
 pub mod member;
 pub mod opening;
 pub mod partial;
@@ -18,11 +19,9 @@ pub mod pseudonym;
 pub mod resupply;
 pub mod search;
 pub mod session;
-mod successors;
 
 mod deprecated;
 mod keys;
-mod merkle;
 mod prf;
 mod sealing;
 mod stack;
@@ -45,12 +44,14 @@ pub use partial::{
     OpenPartialError, PreparedPartial, SignedPartial, VerifiedPartial, open_partial, seal_partial,
 };
 pub use prf::Prf;
-pub use pseudonym::{Identifier, PseudonymKey, named_pseudonym, pseudonym};
+pub use pseudonym::{
+    Identifier, PseudonymKey, identifier_pseudonyms, named_pseudonym, pseudonym, pseudonyms,
+};
 pub use resupply::{ResuppliedKeys, ResupplyError, ResupplyRefusal, resupply};
 pub use search::{FoundToken, SearchedSession, find_tokens};
 pub use session::{
-    AccountsToSeal, RecordToSeal, SealError, Sealer, SessionError, SessionParameters,
-    open_searchable_session, open_session,
+    AccountsToSeal, BlockRecord, RecordToSeal, SealError, Sealer, SessionError, SessionParameters,
+    WireBlock, open_searchable_session, open_session,
 };
 
 // The shared test fixture refers to this crate by its external name.

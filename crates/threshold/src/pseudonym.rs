@@ -7,25 +7,26 @@
 //! ```
 //! Each jurisdiction has its own key, which is never given to a vault.
 
-use std::fmt;
+use std::fmt::{self, Write};
 use std::net::IpAddr;
 
 use bailiwick_envelope::record::Plaintext;
+use bailiwick_hashing::{Message, SecretDigests, hmac_each};
 use bailiwick_types::account::{number_or_address, unmarked};
 use bailiwick_types::number_forms::other_form;
 use bailiwick_types::{Category, SubjectPseudonym};
 use zeroize::Zeroizing;
 
+use crate::later_keys::LaterKey;
 use crate::prf::Prf;
-use crate::successors::Successor;
 
-/// A jurisdiction's pseudonym key, with its successors. It is zeroed on drop and is not `Clone`, and
+/// A jurisdiction's first pseudonym key, with the later ones. It is zeroed on drop and is not `Clone`, and
 /// its `Debug` output is redacted.
 pub struct PseudonymKey {
-    /// The first key's version. A label has this, or the number of a successor.
+    /// The first key's version. A label has this, or the number of a later key.
     pub version: u16,
     key: Prf,
-    pub(crate) successors: Vec<Successor>,
+    pub(crate) later_keys: Vec<LaterKey>,
 }
 
 impl PseudonymKey {
@@ -35,7 +36,7 @@ impl PseudonymKey {
         Self {
             version,
             key,
-            successors: Vec::new(),
+            later_keys: Vec::new(),
         }
     }
 }
@@ -53,6 +54,23 @@ impl fmt::Debug for PseudonymKey {
 /// Computes the pseudonym of an account under a jurisdiction's first key.
 pub fn pseudonym(key: &PseudonymKey, account: &str) -> SubjectPseudonym {
     first_bytes(key, &[account.as_bytes()])
+}
+
+/// Computes [`pseudonym`] of each account under its key, several at once.
+pub fn pseudonyms<'a>(
+    accounts: impl IntoIterator<Item = (&'a PseudonymKey, &'a str)>,
+) -> Vec<SubjectPseudonym> {
+    first_bytes_each(&Vec::from_iter(accounts), |account, message| {
+        message.raw(account.as_bytes());
+    })
+}
+
+/// Computes [`Identifier::pseudonym`] of each record's phone number or IP address under its key,
+/// several at once.
+pub fn identifier_pseudonyms<'a>(
+    records: impl IntoIterator<Item = (&'a PseudonymKey, &'a Plaintext)>,
+) -> Vec<SubjectPseudonym> {
+    first_bytes_each(&Vec::from_iter(records), write_identifier)
 }
 
 /// Computes the pseudonym of the account that an order names, with or without the mark
@@ -133,9 +151,69 @@ fn first_bytes(key: &PseudonymKey, message: &[&[u8]]) -> SubjectPseudonym {
     SubjectPseudonym(first)
 }
 
+fn first_bytes_each<T: ?Sized>(
+    items: &[(&PseudonymKey, &T)],
+    write: impl Fn(&T, &mut Message),
+) -> Vec<SubjectPseudonym> {
+    let mut macs = SecretDigests::new(items.len());
+    hmac_each(
+        &mut macs,
+        &|index| &items[index].0.key.0,
+        &mut |index, message| {
+            write(items[index].1, message);
+        },
+    );
+    let truncate = |mac: &[u8; 32]| SubjectPseudonym(std::array::from_fn(|byte| mac[byte]));
+    macs.iter().map(truncate).collect()
+}
+
+/// Writes the input of [`Identifier::pseudonym`], without a copy of the number or address.
+fn write_identifier(plaintext: &Plaintext, message: &mut Message) {
+    message.raw(&[0, plaintext.category().code()]);
+    match plaintext {
+        Plaintext::Phone(phone) => {
+            message.raw(phone.digits.as_bytes());
+        }
+        Plaintext::Ip(ip) => {
+            write!(message, "{}", ip.address.to_canonical()).expect("a message takes any text");
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
+    use bailiwick_envelope::record::{IpEvent, IpRecord, PhoneRecord, TransportProtocol};
+    use bailiwick_types::Timestamp;
+
     use super::*;
+
+    #[test]
+    fn several_pseudonyms_equal_single_ones() {
+        let keys = [1, 2, 3].map(|byte| PseudonymKey::new(1, [byte; 32]));
+        let accounts: Vec<String> = (0..20).map(|length| "account".repeat(length)).collect();
+        let named = || keys.iter().cycle().zip(accounts.iter().map(String::as_str));
+        let expected = named().map(|(key, account)| pseudonym(key, account));
+        assert_eq!(pseudonyms(named()), Vec::from_iter(expected));
+
+        let addresses = ["203.0.113.7", "::ffff:203.0.113.7", "2001:db8::1:0:0:a"].map(|text| {
+            Plaintext::Ip(IpRecord {
+                address: text.parse().expect("an address"),
+                port: None,
+                transport: TransportProtocol::Tcp,
+                event: IpEvent::Login,
+                seen_at: Timestamp(0),
+                accuracy_ms: 0,
+            })
+        });
+        let phone = Plaintext::Phone(PhoneRecord {
+            digits: "33612345678".to_owned(),
+            confirmed_at: Timestamp(0),
+        });
+        let records = || keys.iter().cycle().zip(addresses.iter().chain([&phone]));
+        let expected =
+            records().map(|(key, record)| Identifier::from_plaintext(record).pseudonym(key));
+        assert_eq!(identifier_pseudonyms(records()), Vec::from_iter(expected));
+    }
 
     #[test]
     fn accounts_and_keys_separate_pseudonyms() {

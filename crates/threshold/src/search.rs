@@ -7,16 +7,16 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_envelope::MacTag;
 use bailiwick_envelope::certificate::VerifiedCertificate;
+use bailiwick_envelope::details::{LOGIN_BYTES, LoginDetails};
 use bailiwick_envelope::search::{SearchToken, SearchValue, search_input};
 use bailiwick_envelope::selection::Selection;
+use bailiwick_envelope::{HashTag, MacTag, Message, SecretDigests, hash_each};
 use bailiwick_types::{Category, KeyId, RequestId, Role, SessionId, SubjectPseudonym};
-use zeroize::Zeroizing;
 
 use crate::opening::{OpeningError, UnfitPartial, collect_answers};
 use crate::partial::VerifiedPartial;
-use crate::prf::Prf;
+use crate::prf::{Prf, RECORDS_AT_ONCE};
 use crate::subsets::CommitteeShares;
 
 /// A session's keys `f` for computing search tokens, by which vaults look up records. They are in
@@ -28,17 +28,71 @@ impl SearchKeys {
         Self(keys)
     }
 
-    /// Computes the values that make the search token of a phone number or IP address in this
-    /// session, in canonical order.
-    pub(crate) fn values(
+    /// Computes the search token of each record of a block, and encrypts the details of each login.
+    pub(crate) fn tokens(
         &self,
         sid: &SessionId,
-        category: Category,
-        identifier: &SubjectPseudonym,
-    ) -> Zeroizing<Vec<[u8; 32]>> {
-        let input = search_input(sid, category, identifier);
-        Prf::mac_under_each(&self.0, MacTag::Value, &input.0)
+        block: u16,
+        requests: &[TokenRequest],
+    ) -> Vec<(SearchToken, Option<[u8; LOGIN_BYTES]>)> {
+        let count = self.0.len();
+        let at_once = requests.len().min(RECORDS_AT_ONCE);
+        let mut values = SecretDigests::new(count * at_once);
+        let mut scratch = SecretDigests::new(2 * at_once);
+        let mut tokens = Vec::with_capacity(requests.len());
+        let mut logins = Vec::with_capacity(at_once);
+        for requests in requests.chunks(RECORDS_AT_ONCE) {
+            let (digests, pads) = scratch.split_at_mut(requests.len());
+            hash_each(HashTag::Search, digests, |index, message| {
+                let request = &requests[index];
+                message
+                    .field(&sid.0)
+                    .field(&[request.category.code()])
+                    .field(&request.identifier.0);
+            });
+            Prf::mac_under_each(&self.0, MacTag::Value, digests, &mut values);
+            let write_values = |index: usize, message: &mut Message| {
+                for value in &values[index * count..][..count] {
+                    message.field(value);
+                }
+            };
+            hash_each(HashTag::SearchToken, digests, write_values);
+            logins.clear();
+            logins.extend((0..requests.len()).filter(|index| requests[*index].login.is_some()));
+            hash_each(
+                HashTag::SearchToken,
+                &mut pads[..logins.len()],
+                |login, message| {
+                    let index = requests[logins[login]].index;
+                    message
+                        .field(b"login")
+                        .field(&block.to_be_bytes())
+                        .field(&index.to_be_bytes());
+                    write_values(logins[login], message);
+                },
+            );
+            let mut pads = pads.iter();
+            tokens.extend(requests.iter().zip(digests).map(|(request, digest)| {
+                let token = SearchToken(std::array::from_fn(|byte| digest[byte]));
+                let login = request
+                    .login
+                    .and_then(|login| Some(login.seal_with_pad(pads.next()?)));
+                (token, login)
+            }));
+        }
+        tokens
     }
+}
+
+/// A record that gets a search token.
+pub(crate) struct TokenRequest {
+    /// The record's number within its block.
+    pub(crate) index: u16,
+    pub(crate) category: Category,
+    /// The pseudonym of the phone number or IP address.
+    pub(crate) identifier: SubjectPseudonym,
+    /// The port and second, if they are to be stored.
+    pub(crate) login: Option<LoginDetails>,
 }
 
 /// One entry of a search's selection: a phone number or IP address to look for in one session.
@@ -145,4 +199,35 @@ fn tokens_from_shares(
             values,
         })
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::mac;
+
+    use super::*;
+
+    #[test]
+    fn tokens_and_logins_equal_the_definitions() {
+        let secrets: Vec<[u8; 32]> = (0..6).map(|byte| [byte; 32]).collect();
+        let keys = SearchKeys::new(secrets.iter().map(Prf::new).collect());
+        let sid = SessionId([8; 32]);
+        let request = |number: u8| TokenRequest {
+            index: 300 + 2 * u16::from(number),
+            category: [Category::Phone, Category::Ip, Category::Ip][usize::from(number % 3)],
+            identifier: SubjectPseudonym([number; 16]),
+            login: LoginDetails::open([number; 3], 0, 0, []).filter(|_| number % 3 == 1),
+        };
+        let requests: Vec<_> = (0..RECORDS_AT_ONCE as u8 + 11).map(request).collect();
+        let expected = requests.iter().map(|request| {
+            let input = search_input(&sid, request.category, &request.identifier);
+            let value = |secret| mac(secret, MacTag::Value, &input.0);
+            let values: Vec<_> = secrets.iter().map(value).collect();
+            let login = request
+                .login
+                .map(|login| login.seal(513, request.index, &values));
+            (SearchToken::of_values(&values), login)
+        });
+        assert_eq!(keys.tokens(&sid, 513, &requests), Vec::from_iter(expected));
+    }
 }

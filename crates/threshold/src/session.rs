@@ -7,29 +7,26 @@
 use std::fmt;
 use std::time::Duration;
 
-use bailiwick_envelope::block::{BatchManifest, SealedBlock};
+use bailiwick_envelope::block::{BatchManifest, BorrowedBlock, SealedBlock, root_of_leaves};
 use bailiwick_envelope::certificate::{Period, VerifiedCertificate};
 use bailiwick_envelope::details::{AccountPadding, LoginDetails};
 use bailiwick_envelope::header::{
     Commitment, HeaderBody, SealedPart, SessionHeader, edge_certificate_hash,
 };
-use bailiwick_envelope::label::Label;
 use bailiwick_envelope::record::Plaintext;
-use bailiwick_envelope::search::SearchToken;
-use bailiwick_envelope::{DecodeError, HpkeTag, IdentityKey, SUITE, SigningKey};
+use bailiwick_envelope::{DecodeError, HpkeTag, IdentityKey, SUITE, Signature, SigningKey};
 use bailiwick_types::limits::{BLOCK_RECORDS, SESSION_BLOCKS, SESSION_LIFETIME_CEILING};
 use bailiwick_types::{
     Digest, Jurisdiction, KeyId, Name, RecordId, Role, SessionId, SessionNonce, ShardId, Slot,
     SlotMask, SubjectPseudonym, Timestamp,
 };
 use rand_core::CryptoRng;
-use zeroize::Zeroizing;
 
 use crate::hpke::{self, SealToError};
 use crate::keys::{Chain, SessionKey, context_hash, encode_sets};
-use crate::merkle;
-use crate::sealing::{BlockKeys, BlockSealer, RecordFields, UnsealedDetails, UnsealedRecord};
-use crate::search::SearchKeys;
+use crate::prf::Prf;
+use crate::sealing::{BlockKeys, UnsealedDetails, UnsealedRow, seal_rows};
+use crate::search::{SearchKeys, TokenRequest};
 use crate::stack::{BLOCK_STACK_BYTES, SESSION_STACK_BYTES, with_wiped_stack};
 
 /// The inputs with which an edge opens a session.
@@ -281,11 +278,11 @@ impl Ratchet {
     }
 
     fn derive_block_keys(&mut self) {
-        self.keys = self.chains.split_last().map(|(rho, values)| BlockKeys {
-            values: values.iter().map(Chain::block_key).collect(),
-            rho: rho.block_key(),
-        });
-        self.chains.iter_mut().for_each(Chain::advance);
+        let mut values = Chain::step_each(&mut self.chains);
+        // Popping the last key would leave a copy of it in the list's spare capacity.
+        let rho = values.last().map(Prf::copy);
+        values.truncate(values.len().saturating_sub(1));
+        self.keys = rho.map(|rho| BlockKeys { values, rho });
     }
 
     fn destroy_keys(&mut self) {
@@ -303,6 +300,28 @@ pub struct RecordToSeal {
     pub subject: SubjectPseudonym,
     /// The phone number or IP address data to encrypt.
     pub plaintext: Plaintext,
+}
+
+/// A record of a block, with the values that make it searchable.
+#[derive(Clone, Copy)]
+pub struct BlockRecord<'a> {
+    /// The record.
+    pub record: &'a RecordToSeal,
+    /// The pseudonym of its phone number or IP address. Without it, the record gets no search token.
+    pub identifier: Option<SubjectPseudonym>,
+    /// Its account id. Without it, or without a token, the record gets no details.
+    pub account: Option<&'a str>,
+}
+
+/// A sealed block in its wire form.
+#[derive(Debug)]
+pub struct WireBlock {
+    /// The manifest, which the bytes begin with.
+    pub manifest: BatchManifest,
+    /// The wire form.
+    pub bytes: Vec<u8>,
+    /// Whether any record has a search token.
+    pub has_tokens: bool,
 }
 
 /// The account ids that are sealed with the searchable records of a block.
@@ -457,79 +476,119 @@ impl Sealer {
         pseudonym_version: u16,
         now: Timestamp,
     ) -> Result<SealedBlock, SealError> {
+        if [identifiers.len(), accounts.ids.len()] != [records.len(); 2] {
+            return Err(SealError::Identifiers);
+        }
+        let records: Vec<BlockRecord<'_>> = (0..records.len())
+            .map(|index| BlockRecord {
+                record: &records[index],
+                identifier: identifiers[index],
+                account: accounts.ids[index],
+            })
+            .collect();
+        let block = self.seal_to_wire(&records, accounts.padding, pseudonym_version, now)?;
+        Ok(SealedBlock::from_wire(&block.bytes).expect("a sealer writes valid blocks"))
+    }
+
+    /// Seals 1 to 4,096 records into the wire form of the session's next block, and erases the block's
+    /// keys. Records get search tokens only in a session from [`open_searchable_session`].
+    ///
+    /// # Errors
+    /// Returns [`SealError`], in which case nothing was sealed.
+    pub fn seal_to_wire(
+        &mut self,
+        records: &[BlockRecord<'_>],
+        padding: AccountPadding,
+        pseudonym_version: u16,
+        now: Timestamp,
+    ) -> Result<WireBlock, SealError> {
+        if self.is_exhausted(now) {
+            return Err(SealError::Exhausted);
+        }
+        if records.is_empty() || records.len() > BLOCK_RECORDS {
+            return Err(SealError::Count(records.len()));
+        }
+        check_accounts(records, padding)?;
         with_wiped_stack::<BLOCK_STACK_BYTES, _>(|| {
-            self.seal_block(records, identifiers, accounts, pseudonym_version, now)
+            let rows = self.add_tokens(records, padding);
+            self.seal_block(&rows, pseudonym_version, now)
         })
+    }
+
+    /// Computes the search token and the details of each record that gets them.
+    fn add_tokens<'a>(
+        &self,
+        records: &[BlockRecord<'a>],
+        padding: AccountPadding,
+    ) -> Vec<UnsealedRow<'a>> {
+        let bare_row = |given: &BlockRecord<'a>| UnsealedRow {
+            record: given.record,
+            token: None,
+            details: None,
+        };
+        let mut rows: Vec<UnsealedRow<'a>> = records.iter().map(bare_row).collect();
+        let Some(keys) = &self.search else {
+            return rows;
+        };
+        let mut requests = Vec::with_capacity(records.len());
+        requests.extend((0..).zip(records).filter_map(|(index, given)| {
+            Some(TokenRequest {
+                index,
+                category: given.record.plaintext.category(),
+                identifier: given.identifier?,
+                login: match &given.record.plaintext {
+                    Plaintext::Ip(ip) if given.account.is_some() => Some(LoginDetails::new(ip)),
+                    _ => None,
+                },
+            })
+        }));
+        let tokens = keys.tokens(&self.sid, self.next_block, &requests);
+        for (request, (token, login)) in requests.iter().zip(tokens) {
+            let index = usize::from(request.index);
+            rows[index].token = Some(token);
+            rows[index].details = records[index].account.map(|account| UnsealedDetails {
+                login,
+                account,
+                padding,
+            });
+        }
+        rows
     }
 
     fn seal_block(
         &mut self,
-        records: &[RecordToSeal],
-        identifiers: &[Option<SubjectPseudonym>],
-        accounts: AccountsToSeal<'_>,
+        rows: &[UnsealedRow<'_>],
         pseudonym_version: u16,
         now: Timestamp,
-    ) -> Result<SealedBlock, SealError> {
-        if self.is_exhausted(now) {
-            return Err(SealError::Exhausted);
-        }
-        if [identifiers.len(), accounts.ids.len()] != [records.len(); 2] {
-            return Err(SealError::Identifiers);
-        }
-        accounts.check()?;
-        let padded = PaddedRecords::new(records)?;
+    ) -> Result<WireBlock, SealError> {
         let keys = self.ratchet.keys.as_ref().ok_or(SealError::Exhausted)?;
-        let unsealed: Vec<UnsealedRecord<'_>> = records
-            .iter()
-            .zip(identifiers)
-            .zip(padded.iter())
-            .enumerate()
-            .map(|(index, ((record, identifier), padded))| {
-                let fields = record_fields(record);
-                let account = accounts.ids[index];
-                // The cast is safe, because a block has at most 4,096 records.
-                let index = index as u16;
-                let values = self
-                    .search
-                    .as_ref()
-                    .zip(identifier.as_ref())
-                    .map(|(keys, q)| keys.values(&self.sid, fields.category, q));
-                let details = values.as_ref().zip(account).map(|(values, account)| {
-                    let login = match &record.plaintext {
-                        Plaintext::Phone(_) => None,
-                        Plaintext::Ip(ip) => Some(LoginDetails::new(ip)),
-                    };
-                    UnsealedDetails {
-                        login: login.map(|login| login.seal(self.next_block, index, values.iter())),
-                        account,
-                        padding: accounts.padding,
-                    }
-                });
-                UnsealedRecord {
-                    index,
-                    fields,
-                    padded,
-                    token: values.map(|values| SearchToken::of_values(values.iter())),
-                    details,
-                }
-            })
-            .collect();
-        let label = self.any_label(&records[0], pseudonym_version);
-        let (sealed, leaves) = BlockSealer::new(keys, &label).seal(&unsealed);
-        let manifest = BatchManifest {
-            sid: self.sid,
-            block: self.next_block,
-            count: records.len() as u16,
-            root: Digest(merkle::root(leaves)),
-            previous: self.previous,
-            edge_time: now,
-        };
-        self.leave_block(&manifest);
-        Ok(SealedBlock {
-            signature: manifest.sign(&self.edge_key),
-            manifest,
+        // The root and the signature depend on the rows, so the head is written again at the end.
+        let mut head = SealedBlock {
+            manifest: BatchManifest {
+                sid: self.sid,
+                block: self.next_block,
+                count: rows.len() as u16,
+                root: Digest::default(),
+                previous: self.previous,
+                edge_time: now,
+            },
+            signature: Signature([0; 64]),
             pseudonym_version,
-            records: sealed,
+            records: Vec::new(),
+        };
+        let place = head.place(self.jurisdiction, &self.edge);
+        let mut bytes = head.to_wire();
+        let head_length = bytes.len();
+        seal_rows(keys, &place, rows, &mut bytes)?;
+        let sealed = BorrowedBlock::from_wire(&bytes).expect("a sealer writes valid rows");
+        head.manifest.root = root_of_leaves(&sealed.leaves(&place));
+        self.leave_block(&head.manifest);
+        head.signature = head.manifest.sign(&self.edge_key);
+        bytes[..head_length].copy_from_slice(&head.to_wire());
+        Ok(WireBlock {
+            manifest: head.manifest,
+            bytes,
+            has_tokens: rows.iter().any(|row| row.token.is_some()),
         })
     }
 
@@ -544,85 +603,21 @@ impl Sealer {
             self.ratchet.destroy_keys();
         }
     }
-
-    fn any_label(&self, record: &RecordToSeal, pseudonym_version: u16) -> Label {
-        let fields = record_fields(record);
-        Label {
-            sid: self.sid,
-            block: self.next_block,
-            index: 0,
-            jurisdiction: self.jurisdiction,
-            edge: self.edge.clone(),
-            record: fields.record,
-            pseudonym_version,
-            subject: fields.subject,
-            category: fields.category,
-            minute: fields.minute,
-        }
-    }
 }
 
-impl AccountsToSeal<'_> {
-    /// Checks that each id fits the padding, and can be told apart from it.
-    fn check(&self) -> Result<(), SealError> {
-        let is_invalid =
-            |id: &str| id.is_empty() || id.len() > self.padding.bytes() || id.contains('\0');
-        match self.ids.iter().position(|id| id.is_some_and(is_invalid)) {
-            None => Ok(()),
-            Some(index) => Err(SealError::Plaintext {
-                index,
-                source: DecodeError::Value {
-                    field: "account",
-                    reason: "empty, too long for its padding, or has a zero byte",
-                },
-            }),
-        }
-    }
-}
-
-fn record_fields(record: &RecordToSeal) -> RecordFields {
-    RecordFields {
-        record: record.record,
-        subject: record.subject,
-        category: record.plaintext.category(),
-        minute: record.plaintext.observed_at().minute(),
-    }
-}
-
-/// The padded plaintexts of a block. They are prepared first, so that an invalid one is found
-/// before anything is sealed.
-struct PaddedRecords {
-    bytes: Zeroizing<Vec<u8>>,
-    lengths: Vec<usize>,
-}
-
-impl PaddedRecords {
-    fn new(records: &[RecordToSeal]) -> Result<Self, SealError> {
-        if records.is_empty() || records.len() > BLOCK_RECORDS {
-            return Err(SealError::Count(records.len()));
-        }
-        let lengths: Vec<usize> = records
-            .iter()
-            .map(|record| record.plaintext.category().padded_length())
-            .collect();
-        let mut bytes = Zeroizing::new(Vec::with_capacity(lengths.iter().sum()));
-        for (index, record) in records.iter().enumerate() {
-            let padded = record
-                .plaintext
-                .to_padded()
-                .map_err(|source| SealError::Plaintext { index, source })?;
-            bytes.extend_from_slice(&padded);
-        }
-        Ok(Self { bytes, lengths })
-    }
-
-    fn iter(&self) -> impl Iterator<Item = &[u8]> {
-        let mut rest: &[u8] = &self.bytes;
-        self.lengths.iter().map(move |length| {
-            let (padded, tail) = rest.split_at(*length);
-            rest = tail;
-            padded
-        })
+/// Checks that each account id fits the padding, and can be told apart from it.
+fn check_accounts(records: &[BlockRecord<'_>], padding: AccountPadding) -> Result<(), SealError> {
+    let is_invalid = |id: &str| id.is_empty() || id.len() > padding.bytes() || id.contains('\0');
+    let has_invalid_id = |record: &BlockRecord<'_>| record.account.is_some_and(is_invalid);
+    match records.iter().position(has_invalid_id) {
+        None => Ok(()),
+        Some(index) => Err(SealError::Plaintext {
+            index,
+            source: DecodeError::Value {
+                field: "account",
+                reason: "empty, too long for its padding, or has a zero byte",
+            },
+        }),
     }
 }
 

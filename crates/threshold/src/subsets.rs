@@ -164,17 +164,16 @@ impl Search<'_> {
         let mut lefts = workflow.candidate_share_lists(first.map(|pair| pair[0]));
         let mut rights = legal_review.candidate_share_lists(first.map(|pair| pair[1]));
         let mut tried = 0;
-        // Reserve room for both roles' values and SHA-256's padding. Reallocating would leave a
-        // copy in memory.
+        // Reserve room for both roles' values. Reallocating would leave a copy in memory.
         let sets = workflow.sets.len() + legal_review.sets.len();
-        let mut values = Zeroizing::new(Vec::with_capacity(32 * sets + 2 * 64));
+        let mut values = Zeroizing::new(Vec::with_capacity(32 * sets));
         for (left_subset, left) in &mut lefts {
             for (right_subset, right) in &mut rights {
                 tried += 1;
                 values.clear();
                 values.extend_from_slice(left);
                 values.extend_from_slice(right);
-                let key = kdf.key(&mut values, &record_info(&self.x));
+                let key = kdf.key(&values, &record_info(&self.x));
                 if let Some(opened) = self.open_with(&key) {
                     let shares = WorkingShares {
                         subsets: [*left_subset, *right_subset],

@@ -4,6 +4,7 @@
 //! leaf can be passed off as a node, or a node as a leaf.
 
 use aws_lc_rs::digest::{SHA256, digest};
+use bailiwick_hashing::sha256_each;
 
 /// Bytes of a hash.
 pub const HASH_BYTES: usize = 32;
@@ -40,6 +41,18 @@ pub fn node_hash(left: &Hash, right: &Hash) -> Hash {
     block[1..=HASH_BYTES].copy_from_slice(left);
     block[1 + HASH_BYTES..].copy_from_slice(right);
     sha256(&block)
+}
+
+/// Computes [`node_hash`] of each pair of nodes, several at once. An unpaired last node is left out.
+pub(crate) fn parents(nodes: &[Hash]) -> Vec<Hash> {
+    let (pairs, _) = nodes.as_chunks::<2>();
+    // The caller may append the unpaired node.
+    let mut parents = Vec::with_capacity(nodes.len().div_ceil(2));
+    parents.resize(pairs.len(), [0; HASH_BYTES]);
+    sha256_each(&mut parents, &mut |index, message| {
+        message.raw(&[NODE_PREFIX]).raw(pairs[index].as_flattened());
+    });
+    parents
 }
 
 /// Returns the root of the empty tree: `SHA-256()`.

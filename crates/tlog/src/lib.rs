@@ -55,6 +55,6 @@ pub use signed::{
 };
 pub use submission::{MAX_SUBMISSION_BYTES, NotAdded, Submission, SubmissionError};
 pub use tiles::{Tile, TileKind, TreeEdge};
-pub use tree::MerkleTree;
+pub use tree::{MerkleTree, chunk_roots};
 pub use verify::{InclusionVerifier, VerifyError, verify_consistency, verify_inclusion};
 pub use witness::WitnessState;

@@ -3,9 +3,10 @@
 //! It hashes like the log, so its proofs verify with [`crate::verify_inclusion`]. It stores about
 //! two hashes per leaf and cannot grow. A growing log uses [`crate::append`] instead.
 
+use std::borrow::Cow;
 use std::convert::Infallible;
 
-use crate::hash::{Hash, node_hash};
+use crate::hash::{Hash, parents};
 use crate::log::{NodeReader, ProofError, prove_inclusion, root};
 
 /// Merkle tree over given leaf hashes.
@@ -23,11 +24,7 @@ impl MerkleTree {
         let size = leaves.len() as u64;
         let mut levels = vec![leaves];
         while let Some(below) = levels.last().filter(|level| level.len() > 1) {
-            let above = below
-                .chunks_exact(2)
-                .map(|pair| node_hash(&pair[0], &pair[1]))
-                .collect();
-            levels.push(above);
+            levels.push(parents(below));
         }
         let mut tree = Self {
             levels,
@@ -64,6 +61,23 @@ impl MerkleTree {
     }
 }
 
+/// Cuts leaf hashes into chunks of `2^height`, of which the last may be shorter, and computes the
+/// root of each chunk. This is faster than building a [`MerkleTree`] for each.
+#[must_use]
+pub fn chunk_roots(leaves: &[Hash], height: u32) -> Vec<Hash> {
+    let mut level = Cow::Borrowed(leaves);
+    for _ in 0..height {
+        if level.len() < 2 {
+            break;
+        }
+        let mut above = parents(&level);
+        // An unpaired last node moves up unchanged.
+        above.extend(level.as_chunks::<2>().1);
+        level = Cow::Owned(above);
+    }
+    level.into_owned()
+}
+
 /// Builds the tree like [`MerkleTree::from_leaves`].
 impl FromIterator<Hash> for MerkleTree {
     fn from_iter<Leaves: IntoIterator<Item = Hash>>(leaves: Leaves) -> Self {
@@ -81,5 +95,34 @@ impl NodeReader for MerkleTree {
             .zip(index)
             .and_then(|(nodes, index)| nodes.get(index))
             .copied())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::hash::{leaf_hash, node_hash};
+
+    /// Computes `MTH` as RFC 6962 section 2.1 defines it.
+    fn defined_root(leaves: &[Hash]) -> Hash {
+        if let [leaf] = leaves {
+            return *leaf;
+        }
+        let (left, right) = leaves.split_at(leaves.len().next_power_of_two() / 2);
+        node_hash(&defined_root(left), &defined_root(right))
+    }
+
+    #[test]
+    fn roots_equal_the_definition_at_every_size() {
+        let all: Vec<Hash> = (0..70).map(|number| leaf_hash(&[number])).collect();
+        for size in 1..=all.len() {
+            let leaves = &all[..size];
+            let tree = MerkleTree::from_leaves(leaves.to_vec());
+            assert_eq!(tree.root(), defined_root(leaves), "{size}");
+            for height in 0..8 {
+                let expected: Vec<Hash> = leaves.chunks(1 << height).map(defined_root).collect();
+                assert_eq!(chunk_roots(leaves, height), expected, "{size}, {height}");
+            }
+        }
     }
 }

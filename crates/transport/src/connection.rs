@@ -13,7 +13,7 @@ use bailiwick_types::Identity;
 use bailiwick_types::limits::MESSAGE_BYTES;
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt, ReadHalf, WriteHalf, split};
+use tokio::io::{AsyncWriteExt, ReadHalf, WriteHalf, split};
 use tokio::sync::oneshot;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
@@ -34,7 +34,9 @@ use crate::relay;
 use crate::stream::{StreamReceiver, StreamSender, StreamState};
 use crate::tls::{ALPN_FRAMES, TlsIdentity, no_server_name};
 use crate::validity::{NoLongerValid, PendingHandshake, Validity};
-use crate::wire::{FrameReader, LinkClosed, ReadError, WriterTiming, spawn_writer};
+use crate::wire::{
+    FrameReader, LinkClosed, ReadError, Socket, WriterTiming, enlarge_buffers, spawn_writer,
+};
 
 /// The timeouts and the hello message for a client connection.
 #[derive(Debug, Clone)]
@@ -401,11 +403,6 @@ impl ConnectionState {
     }
 }
 
-/// The byte stream underneath TLS: a TCP connection, or a stream through a relay.
-trait Socket: AsyncRead + AsyncWrite + Send + Unpin {}
-
-impl<T: AsyncRead + AsyncWrite + Send + Unpin> Socket for T {}
-
 type TlsSocket = TlsStream<Box<dyn Socket>>;
 type Reader = FrameReader<ReadHalf<TlsSocket>>;
 
@@ -461,7 +458,7 @@ async fn shake_hands(
     };
     let pending = PendingHandshake::new(tls);
     let connector = TlsConnector::from(tls.client_config_for(expect));
-    let stream = connector
+    let mut stream = connector
         .connect(no_server_name(), socket)
         .await
         .map_err(handshake_failed)?;
@@ -474,6 +471,8 @@ async fn shake_hands(
     }
     let certificates = stream.get_ref().1.peer_certificates().unwrap_or_default();
     let validity = pending.dialled(certificates);
+    let (socket, session) = stream.get_mut();
+    enlarge_buffers(socket, session);
     let (read, mut writer) = split(stream);
     let mut reader = FrameReader::new(read);
     let hello = exchange_hello(&mut reader, &mut writer, options, handshake_failed).await?;

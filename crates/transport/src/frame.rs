@@ -30,9 +30,7 @@ use bailiwick_types::ClusterId;
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 
 use crate::error::{CallError, Refusal};
-use crate::limits::{
-    COPY_BELOW_BYTES, FRAME_BYTES, HEADER_BYTES, HELLO_BYTES, READ_BYTES, REFUSAL_BYTES,
-};
+use crate::limits::{FRAME_BYTES, HEADER_BYTES, HELLO_BYTES, REFUSAL_BYTES};
 
 /// The newest protocol version that this release supports.
 pub const PROTOCOL: u16 = 1;
@@ -118,15 +116,23 @@ impl Frame {
         )
     }
 
+    /// Returns the length and header of this frame, if `further_bytes` more follow its payload.
+    pub(crate) fn header(&self, further_bytes: usize) -> [u8; 4 + HEADER_BYTES] {
+        let length = u32::try_from(HEADER_BYTES + self.payload.len() + further_bytes)
+            .expect("payloads are checked against MESSAGE_BYTES when they enter");
+        let mut header = [0; 4 + HEADER_BYTES];
+        let mut fields = &mut header[..];
+        fields.put_u32(length);
+        fields.put_u8(self.kind as u8);
+        fields.put_u16(self.operation);
+        fields.put_u64(self.stream);
+        fields.put_u32(self.deadline_ms);
+        header
+    }
+
     /// Writes length and header, without the payload.
     pub fn encode_header(&self, buffer: &mut BytesMut) {
-        let length = u32::try_from(HEADER_BYTES + self.payload.len())
-            .expect("payloads are checked against MESSAGE_BYTES when they enter");
-        buffer.put_u32(length);
-        buffer.put_u8(self.kind as u8);
-        buffer.put_u16(self.operation);
-        buffer.put_u64(self.stream);
-        buffer.put_u32(self.deadline_ms);
+        buffer.put_slice(&self.header(0));
     }
 
     /// Writes the whole frame.
@@ -167,51 +173,45 @@ pub enum FrameError {
     Reused(u64),
 }
 
-/// Removes the next frame from `buffer` and decodes it, or returns `None` if it is incomplete. The
-/// buffer grows only in proportion to the bytes received, so a peer cannot cause a large allocation
-/// just by claiming a length.
+/// Removes the next frame from `buffer` and decodes it, or returns `None` if it is incomplete.
 ///
 /// # Errors
 /// Returns a [`FrameError`] if the length or the header is invalid.
 pub fn decode(buffer: &mut BytesMut, limit: usize) -> Result<Option<Frame>, FrameError> {
-    if buffer.len() < 4 {
+    let Some(field) = buffer.first_chunk() else {
+        return Ok(None);
+    };
+    let length = decode_length(*field, limit)?;
+    if buffer.len() < 4 + length {
         return Ok(None);
     }
-    let claimed = u32::from_be_bytes([buffer[0], buffer[1], buffer[2], buffer[3]]);
-    let length = usize::try_from(claimed).unwrap_or(usize::MAX);
-    if length > limit.min(FRAME_BYTES) {
-        return Err(FrameError::TooLong {
-            length,
-            limit: limit.min(FRAME_BYTES),
-        });
+    buffer.advance(4);
+    decode_body(buffer.split_to(length).freeze()).map(Some)
+}
+
+/// Returns the number of bytes that follow a frame's length field.
+pub(crate) fn decode_length(field: [u8; 4], limit: usize) -> Result<usize, FrameError> {
+    let length = usize::try_from(u32::from_be_bytes(field)).unwrap_or(usize::MAX);
+    let limit = limit.min(FRAME_BYTES);
+    if length > limit {
+        return Err(FrameError::TooLong { length, limit });
     }
     if length < HEADER_BYTES {
         return Err(FrameError::TooShort { length });
     }
-    if buffer.len() < 4 + length {
-        let missing = 4 + length - buffer.len();
-        buffer.reserve(missing.min(buffer.len().max(READ_BYTES)));
-        return Ok(None);
-    }
-    let mut frame = buffer.split_to(4 + length);
-    frame.advance(4);
-    let kind = frame.get_u8();
-    let kind = Kind::from_code(kind).ok_or(FrameError::Kind(kind))?;
-    let operation = frame.get_u16();
-    let stream = frame.get_u64();
-    let deadline_ms = frame.get_u32();
-    let payload = if frame.len() < COPY_BELOW_BYTES {
-        Bytes::copy_from_slice(&frame)
-    } else {
-        frame.freeze()
-    };
-    Ok(Some(Frame {
-        kind,
-        operation,
-        stream,
-        deadline_ms,
-        payload,
-    }))
+    Ok(length)
+}
+
+/// Decodes the bytes that follow a valid length field. The payload shares their memory.
+pub(crate) fn decode_body(mut body: Bytes) -> Result<Frame, FrameError> {
+    let kind = body.get_u8();
+    Ok(Frame {
+        kind: Kind::from_code(kind).ok_or(FrameError::Kind(kind))?,
+        operation: body.get_u16(),
+        stream: body.get_u64(),
+        deadline_ms: body.get_u32(),
+        payload: body,
+    })
 }
 
 /// The first message from each side of a connection: its cluster and protocol versions.
@@ -387,19 +387,6 @@ mod tests {
         );
         assert_eq!(decode(&mut buffer, FRAME_BYTES), Ok(Some(frame)));
         assert!(buffer.is_empty());
-    }
-
-    #[test]
-    fn partial_frames_wait_and_do_not_reserve_what_was_only_claimed() {
-        let mut buffer = BytesMut::new();
-        buffer.put_u32(u32::try_from(FRAME_BYTES).expect("fits"));
-        buffer.put_u8(Kind::Call as u8);
-        assert_eq!(decode(&mut buffer, FRAME_BYTES), Ok(None));
-        assert!(
-            buffer.capacity() <= 2 * READ_BYTES + 64,
-            "{}",
-            buffer.capacity()
-        );
     }
 
     #[test]

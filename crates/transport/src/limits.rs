@@ -38,14 +38,13 @@ pub const CALL_BYTES_PER_CONNECTION: usize = 4 * MESSAGE_BYTES;
 pub const WRITE_QUEUE_BYTES: usize = 2 * MESSAGE_BYTES;
 /// The maximum number of frames queued for a connection's writer.
 pub const WRITE_QUEUE_FRAMES: usize = 1024;
-/// Payloads up to this size are copied into the writer's buffer, so that many small frames go out
-/// in one write. Larger ones are written without copying.
-pub const COALESCE_BYTES: usize = 16 << 10;
 /// The number of bytes requested in one read from the socket.
 pub const READ_BYTES: usize = 64 << 10;
-/// Received payloads below this are copied out, so that a small message cannot keep a large read
-/// buffer alive.
-pub const COPY_BELOW_BYTES: usize = 4 << 10;
+/// The number of encrypted bytes that may be collected for one write to the socket.
+pub(crate) const WRITE_BYTES: usize = 256 << 10;
+/// The most memory that is reserved for a frame before its bytes arrive. It holds about 1,900
+/// records. The buffer of a longer frame doubles whenever it is full.
+pub(crate) const RESERVED_FRAME_BYTES: usize = 512 << 10;
 /// The longest deadline that a call may have. A longer one is reduced to this.
 pub const DEADLINE_CEILING: Duration = Duration::from_secs(10 * 60);
 /// The maximum number of calls awaiting replies on one client connection.
@@ -75,3 +74,11 @@ pub const REVOCATIONS_OVERDUE: Duration = Duration::from_secs(60 * 60);
 pub const EXPIRY_NOTICE: Duration = Duration::from_secs(7 * 24 * 60 * 60);
 /// The interval between log messages that warn of an expiring certificate or revocation list.
 pub const EXPIRY_REMINDER_PERIOD: Duration = Duration::from_secs(6 * 60 * 60);
+
+#[doc(hidden)]
+#[deprecated(note = "payloads are no longer copied")]
+pub const COALESCE_BYTES: usize = 16 << 10;
+
+#[doc(hidden)]
+#[deprecated(note = "every frame has a buffer of its own")]
+pub const COPY_BELOW_BYTES: usize = 4 << 10;

@@ -159,11 +159,11 @@ async fn ask(
 ///
 /// # Errors
 /// Fails if the handshake or the exchange does.
-pub async fn accept(
-    socket: TcpStream,
+pub async fn accept<Socket: AsyncRead + AsyncWrite + Unpin>(
+    socket: Socket,
     tls: &Arc<TlsIdentity>,
     config: Arc<ServerConfig>,
-) -> io::Result<Option<TlsStream<TcpStream>>> {
+) -> io::Result<Option<TlsStream<Socket>>> {
     Box::pin(async {
         let start = LazyConfigAcceptor::new(Acceptor::default(), socket).await?;
         let wants_lists = start
@@ -180,7 +180,10 @@ pub async fn accept(
     .await
 }
 
-async fn answer(stream: &mut TlsStream<TcpStream>, tls: &Arc<TlsIdentity>) -> io::Result<()> {
+async fn answer(
+    stream: &mut TlsStream<impl AsyncRead + AsyncWrite + Unpin>,
+    tls: &Arc<TlsIdentity>,
+) -> io::Result<()> {
     let certificates = stream.get_ref().1.peer_certificates().unwrap_or_default();
     let peer = peer_identity(certificates).map_err(io::Error::other)?;
     let theirs: Editions = receive(stream).await?;

@@ -200,7 +200,8 @@ operations! {
     /// Ask any vault whether its own replica has a session or block, to check the leader's
     /// acknowledgements.
     ConfirmSession = 0x0304, "confirm-session", EDGES => Vault;
-    /// Append a block of sealed records, with tags of their contents.
+    /// Append a block of sealed records, with tags of their contents. As a stream, it carries the
+    /// calls of `append-blocks` for several groups.
     AppendRecords = 0x0305, "append-records", EDGES => Vault;
     /// Append a block of sealed records that have search tokens, the keyed hashes by which a search
     /// finds them.
@@ -401,6 +402,8 @@ operations! {
     @later
     /// Append a block together with ranks, by which vaults order an account's events within a minute.
     AppendRanked = 0x0320, "append-ranked", EDGES => Vault;
+    /// Append several blocks to one group, as one Raft entry.
+    AppendBlocks = 0x0370, "append-blocks", EDGES => Vault;
     /// Store endings of phone numbers, whether or not those numbers have arrived.
     ReportEndings = 0x0321, "report-endings", EDGES => Vault;
     /// Record that a user has deleted their account, with the deletion's place in its minute.

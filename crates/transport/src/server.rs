@@ -30,7 +30,7 @@ use crate::session;
 use crate::stream::{StreamReceiver, StreamSender};
 use crate::tls::{ALPN_FRAMES, TlsIdentity};
 use crate::validity::{PendingHandshake, Validity};
-use crate::wire::FrameReader;
+use crate::wire::{FrameReader, Socket, enlarge_buffers};
 
 /// The application logic of a server. Its methods run only after the peer's role has been
 /// authorised for the operation.
@@ -297,16 +297,19 @@ impl Context {
         // Failing to set `TCP_NODELAY` only affects latency, so it is no reason to refuse.
         let _ = socket.set_nodelay(true);
         let pending = PendingHandshake::new(&self.tls);
+        let socket: Box<dyn Socket> = Box::new(socket);
         let stream = list_exchange::accept(socket, &self.tls, self.tls.server_config())
             .await
             .map_err(|error| {
                 tracing::debug!(%error, "handshake failed");
                 RefusalReason::Handshake
             })?;
-        let Some(stream) = stream else {
+        let Some(mut stream) = stream else {
             return Ok(None);
         };
         let peer = Self::authenticate_peer(&stream, pending)?;
+        let (socket, session) = stream.get_mut();
+        enlarge_buffers(socket, session);
         let (read, mut write) = split(stream);
         let mut reader = FrameReader::new(read);
         match self.exchange_hellos(&mut reader, &mut write, peer).await {
@@ -357,7 +360,7 @@ impl Context {
     }
 
     fn authenticate_peer(
-        stream: &TlsStream<TcpStream>,
+        stream: &TlsSocket,
         pending: PendingHandshake,
     ) -> Result<Peer, RefusalReason> {
         let (_, session) = stream.get_ref();
@@ -393,8 +396,9 @@ impl Context {
     }
 }
 
-pub(crate) type Writer = tokio::io::WriteHalf<TlsStream<TcpStream>>;
-pub(crate) type Reader = FrameReader<tokio::io::ReadHalf<TlsStream<TcpStream>>>;
+type TlsSocket = TlsStream<Box<dyn Socket>>;
+pub(crate) type Writer = tokio::io::WriteHalf<TlsSocket>;
+pub(crate) type Reader = FrameReader<tokio::io::ReadHalf<TlsSocket>>;
 type ReadyConnection = (Writer, Reader, Place);
 
 struct Peer {

@@ -19,8 +19,8 @@ use crate::frame::{Frame, Kind};
 use crate::limits::{CREDIT_STEP_BYTES, MESSAGE_OVERHEAD_BYTES, STREAM_WINDOW_BYTES};
 
 /// Returns the number of bytes that a message counts against its stream's flow-control window.
-fn cost(message: &Bytes) -> usize {
-    message.len() + MESSAGE_OVERHEAD_BYTES
+fn cost(message_bytes: usize) -> usize {
+    message_bytes + MESSAGE_OVERHEAD_BYTES
 }
 
 fn signed(bytes: usize) -> i64 {
@@ -93,7 +93,7 @@ impl StreamState {
     /// Queues a stream message from the peer, or fails if the peer has exceeded the flow-control
     /// window.
     pub(crate) fn data(&self, message: Bytes) -> Result<(), CreditExceeded> {
-        let before = self.unread.fetch_add(cost(&message), Ordering::AcqRel);
+        let before = self.unread.fetch_add(cost(message.len()), Ordering::AcqRel);
         if before >= STREAM_WINDOW_BYTES {
             return Err(CreditExceeded);
         }
@@ -194,10 +194,22 @@ impl StreamSender {
     /// # Errors
     /// Returns a [`StreamError`] if the stream has ended or failed, or the message is too long.
     pub async fn send(&mut self, message: Bytes) -> Result<(), StreamError> {
-        if message.len() > MESSAGE_BYTES {
-            return Err(StreamError::TooLarge {
-                length: message.len(),
-            });
+        self.send_message(message, Vec::new()).await
+    }
+
+    /// Works like [`StreamSender::send`], for a message that consists of these pieces. They are not
+    /// copied together first.
+    ///
+    /// # Errors
+    /// As [`StreamSender::send`].
+    pub async fn send_pieces(&mut self, pieces: Vec<Bytes>) -> Result<(), StreamError> {
+        self.send_message(Bytes::new(), pieces).await
+    }
+
+    async fn send_message(&mut self, start: Bytes, rest: Vec<Bytes>) -> Result<(), StreamError> {
+        let length = start.len() + rest.iter().map(Bytes::len).sum::<usize>();
+        if length > MESSAGE_BYTES {
+            return Err(StreamError::TooLarge { length });
         }
         if self.state.local_ended.load(Ordering::Acquire) {
             return Err(StreamError::Finished);
@@ -214,9 +226,8 @@ impl StreamSender {
         }
         self.state
             .credit
-            .fetch_sub(signed(cost(&message)), Ordering::AcqRel);
-        self.transmit(Frame::new(Kind::Data, self.state.id, message))
-            .await
+            .fetch_sub(signed(cost(length)), Ordering::AcqRel);
+        self.transmit(Kind::Data, start, rest).await
     }
 
     /// Finishes sending. The peer's receiver sees the end after the last message.
@@ -230,19 +241,23 @@ impl StreamSender {
         if self.state.local_ended.swap(true, Ordering::AcqRel) {
             return Ok(());
         }
-        self.transmit(Frame::new(Kind::End, self.state.id, Bytes::new()))
-            .await?;
+        self.transmit(Kind::End, Bytes::new(), Vec::new()).await?;
         if self.owner.is_some() {
             self.state.forget_if_over();
         }
         Ok(())
     }
 
-    async fn transmit(&self, frame: Frame) -> Result<(), StreamError> {
+    async fn transmit(
+        &self,
+        kind: Kind,
+        start: Bytes,
+        rest: Vec<Bytes>,
+    ) -> Result<(), StreamError> {
         self.state
             .link
             .outbound
-            .send(frame)
+            .send_with_pieces(Frame::new(kind, self.state.id, start), rest)
             .await
             .map_err(|_| StreamError::Closed)
     }
@@ -283,7 +298,7 @@ impl StreamReceiver {
         }
         let outcome = match self.queue.recv().await {
             Some(Inbound::Message(message)) => {
-                self.uncredited += cost(&message);
+                self.uncredited += cost(message.len());
                 return Ok(Some(message));
             }
             Some(Inbound::End) => Ok(()),

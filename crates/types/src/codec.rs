@@ -10,8 +10,9 @@
 //! format for no gain.
 
 use bincode::config::{Configuration, Fixint, Limit, LittleEndian};
-use serde::Serialize;
+use bincode::enc::write::SizeWriter;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 
 /// The maximum length in bytes of an encoding that [`decode`] reads. It is twice the size of a
 /// snapshot chunk or a full block.
@@ -59,6 +60,24 @@ pub fn encode<T: Serialize + ?Sized>(value: &T) -> Result<Vec<u8>, CodecError> {
     }
 }
 
+/// Works like [`encode`], but measures the value first and allocates once. This is faster for a
+/// value that consists mostly of long byte strings.
+///
+/// # Errors
+/// As [`encode`].
+pub fn encode_exact<T: Serialize + ?Sized>(value: &T) -> Result<Vec<u8>, CodecError> {
+    let mut size = SizeWriter::default();
+    bincode::serde::encode_into_writer(value, &mut size, CONFIGURATION)
+        .map_err(CodecError::Encode)?;
+    if size.bytes_written > DECODE_LIMIT {
+        return Err(CodecError::TooLong(size.bytes_written));
+    }
+    let mut bytes = Vec::with_capacity(size.bytes_written);
+    bincode::serde::encode_into_std_write(value, &mut bytes, CONFIGURATION)
+        .map_err(CodecError::Encode)?;
+    Ok(bytes)
+}
+
 /// Encodes a value for a file, which may be larger than a message. Read it back with
 /// [`decode_file`].
 ///
@@ -97,6 +116,28 @@ pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, CodecError> {
     match bytes.len() - consumed {
         0 => Ok(value),
         left => Err(CodecError::Trailing(left)),
+    }
+}
+
+/// Decodes a value from the start of `bytes`, and returns it with the bytes that follow. A field of
+/// the type `&[u8]` points into `bytes`, and has the same encoding as an owned byte string.
+///
+/// # Errors
+/// [`CodecError::Decode`] for malformed or oversized input.
+pub fn decode_start<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<(T, &'a [u8]), CodecError> {
+    let (value, consumed) = bincode::serde::borrow_decode_from_slice(bytes, CONFIGURATION)
+        .map_err(CodecError::Decode)?;
+    Ok((value, &bytes[consumed..]))
+}
+
+/// Works like [`decode`], for a value that points into `bytes`: see [`decode_start`].
+///
+/// # Errors
+/// As [`decode`].
+pub fn decode_borrowed<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, CodecError> {
+    match decode_start(bytes)? {
+        (value, []) => Ok(value),
+        (_, left) => Err(CodecError::Trailing(left.len())),
     }
 }
 
@@ -143,6 +184,23 @@ mod tests {
             decode::<(u32, String, Vec<u8>, Option<u64>)>(&bytes).expect("decodes"),
             value
         );
+    }
+
+    #[test]
+    fn a_borrowed_byte_string_points_into_the_input() {
+        let value = (7u32, vec![1u8, 2, 3]);
+        let mut bytes = encode_exact(&value).expect("encodes");
+        assert_eq!(bytes, encode(&value).expect("encodes"));
+        assert_eq!(bytes.capacity(), bytes.len());
+        let (number, string): (u32, &[u8]) = decode_borrowed(&bytes).expect("decodes");
+        assert_eq!(number, 7);
+        assert!(std::ptr::eq(string, &bytes[12..]));
+        assert!(decode_borrowed::<(u32, &[u8])>(&bytes[..14]).is_err());
+        bytes.push(0);
+        assert!(matches!(
+            decode_borrowed::<(u32, &[u8])>(&bytes),
+            Err(CodecError::Trailing(1))
+        ));
     }
 
     /// Every encoded value must be readable again, so a value that is too long to decode is not

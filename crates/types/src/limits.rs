@@ -2,9 +2,11 @@
 
 use std::time::Duration;
 
-/// The maximum number of records in a block, which is one signed batch and one Raft entry. At about
-/// 300 bytes a record, a full block is 1.2 MB, well under [`MESSAGE_BYTES`].
+/// The maximum number of records in a block, which is one signed batch. At about 300 bytes a
+/// record, a full block is 1.2 MB, well under [`MESSAGE_BYTES`].
 pub const BLOCK_RECORDS: usize = 4096;
+/// The maximum number of blocks in one Raft entry. Verifying their signatures takes a millisecond.
+pub const ENTRY_BLOCKS: usize = 16;
 /// The maximum number of blocks in a session. Block numbers are below this.
 pub const SESSION_BLOCKS: u16 = 4096;
 /// The maximum lifetime of an edge's session, unless the policy sets another.

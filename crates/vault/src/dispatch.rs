@@ -34,6 +34,7 @@ use super::calls::{
 };
 use super::cluster::services::check_report_size;
 use super::proposals::CallContext;
+use super::records::shared_calls;
 
 /// The transport's error code for every `Refusal`. The payload carries the actual variant.
 const REFUSED: u16 = 1;
@@ -125,6 +126,11 @@ impl Vault {
             payload,
         };
         let name = &peer.id;
+        if procedure == calls::APPEND_BLOCKS.procedure() {
+            let message = codec::decode_borrowed(payload)
+                .map_err(|error| Refusal::Malformed(error.to_string()))?;
+            return encode_message(&self.append_blocks(call, message).await?);
+        }
         if peer.role == PeerRole::Vault && procedure == COPY_SIGNERS.procedure() {
             return answer(COPY_SIGNERS, payload, |m| self.copy_signers(peer, m)).await;
         }
@@ -470,6 +476,7 @@ impl Handler for Vault {
                     .await;
             }
             let served = match operation {
+                Operation::AppendRecords => shared_calls::serve(self, &peer, &header, sender).await,
                 Operation::Attend => self.attend(&peer, &header, sender, receiver).await,
                 Operation::Relay => self.relay(&peer, &header, sender, receiver).await,
                 Operation::SaveSnapshot => match decode_message(&header) {

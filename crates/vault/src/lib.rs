@@ -72,7 +72,7 @@ use cluster::versions::Versions;
 use cosigning::state::Cosigning;
 use cosigning::witnesses::OutsideWitness;
 use metrics::counters::VaultMetrics;
-use partitions::notices::RetentionNotices;
+use partitions::keep_lists::KeepLists;
 use publication::published::PublishedLogs;
 use requests::spool::Spool;
 use snapshots::Snapshots;
@@ -106,7 +106,7 @@ pub struct Vault {
     learned_peers: Mutex<Vec<VaultNode>>,
     /// The retired jurisdictions, which accept no new records or requests.
     retired: ArcSwap<BTreeSet<Jurisdiction>>,
-    notices: Mutex<RetentionNotices>,
+    keep_lists: Mutex<KeepLists>,
     /// The groups whose replicas this vault is about to delete. Other vaults must not count on them.
     leaving: ArcSwap<Vec<GroupId>>,
     /// The id by which the directory knows this node's disk.

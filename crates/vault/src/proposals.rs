@@ -51,7 +51,8 @@ impl CallContext<'_> {
         let payload = match self.procedure {
             // Hash only the start of a block. The shard recognises a repeated block by its session
             // and manifest, so hashing every record again would be wasted.
-            Procedure::AppendBlock
+            Procedure::AppendBlocks
+            | Procedure::AppendBlock
             | Procedure::AppendRecords
             | Procedure::AppendSearchable
             | Procedure::AppendRanked
@@ -152,20 +153,16 @@ impl Vault {
 
     /// Refuses to add anything new to a retired jurisdiction.
     fn check_serving(&self, body: &CommandBody, shard: ShardId) -> Result<(), Refusal> {
-        let brings = matches!(
-            body,
-            CommandBody::OpenSession { .. }
-                | CommandBody::AppendBlock { .. }
-                | CommandBody::AppendRecords { .. }
-                | CommandBody::CallForKeys(_)
-                | CommandBody::CallWithReserves(..)
-                | CommandBody::Enter(Entry::Order(_) | Entry::Correction(_))
-                | CommandBody::EnterWithFiles(_)
-                | CommandBody::AppendSearchable { .. }
-                | CommandBody::AppendNumbers { .. }
-                | CommandBody::AppendRanked { .. }
-                | CommandBody::EnterSearch(_)
-        );
+        let brings = body.is_block()
+            || matches!(
+                body,
+                CommandBody::OpenSession { .. }
+                    | CommandBody::CallForKeys(_)
+                    | CommandBody::CallWithReserves(..)
+                    | CommandBody::Enter(Entry::Order(_) | Entry::Correction(_))
+                    | CommandBody::EnterWithFiles(_)
+                    | CommandBody::EnterSearch(_)
+            );
         let is_retired = self.retired.load().contains(&shard.jurisdiction);
         refuse_unless(!brings || !is_retired, RejectionCode::Retired, || {
             format!("{} is retired and accepts nothing new", shard.jurisdiction)

@@ -105,7 +105,7 @@ pub fn run(
             relays: Relays::default(),
             cosigning: Mutex::default(),
             comparisons: Mutex::default(),
-            notices: Mutex::default(),
+            keep_lists: Mutex::default(),
             leaving: ArcSwap::default(),
             groups: ArcSwap::default(),
             metrics: VaultMetrics::register(&mut registry),
@@ -210,7 +210,10 @@ fn host_options(
         election_max: Duration::from_millis(config.raft.election_max_ms),
         ..RaftTimings::default()
     };
-    options.store.cache_bytes = usize::from(config.cache_mib) << 20;
+    options.set_memory_budget(usize::from(config.cache_mib) << 20);
+    if config.backup.is_some() {
+        options.backup_bytes = crate::archive::WAITING_BYTES;
+    }
     options.hello = build.hello;
     options.reserve_bytes = reserve_bytes(&config.data);
     // With fewer vaults, the others have no majority that could take this one back.

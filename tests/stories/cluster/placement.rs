@@ -64,7 +64,9 @@ fn plant_block(from: &Path, to: &Path) -> anyhow::Result<SessionId> {
                 .ok()
                 .flatten()
                 .map(|command| owner_of_command(&command));
-            if let (GroupId(1), Some(CommandOwner::Block(sid))) = (group, owner) {
+            if let (GroupId(1), Some(CommandOwner::Blocks(sessions))) = (group, owner)
+                && let [sid] = sessions[..]
+            {
                 found = Some((sid, record.to_vec()));
             }
         });

@@ -181,7 +181,7 @@ async fn a_hold_waits_for_its_second_person(
 async fn the_partition_is_allowed_to_delete(cluster: &Running) -> anyhow::Result<()> {
     let intake = cluster.stage.cluster(INTAKE).map_err(failed)?;
     let nobody = cluster.subject(&account_in(cluster, "nobody", ABSENT)?)?;
-    eventually("the partition's first notice", FORGOTTEN, || async {
+    eventually("the partition's first list", FORGOTTEN, || async {
         erase_subject(&intake, home(), nobody).await?;
         Ok(Some(()))
     })

@@ -250,8 +250,13 @@ impl<'a> OrderLetter<'a> {
         };
         let mut rows = Vec::new();
         for (position, target) in self.outline.targets.iter().enumerate() {
+            let mut stated = BTreeSet::new();
             for (number, outcome) in self.outcomes[position].iter().enumerate() {
-                let mut details = vec![Paragraph::Plain(self.details(outcome, number > 0))];
+                let explanation = self.details(position, outcome, number > 0);
+                let mut details = vec![Paragraph::Plain(explanation)];
+                let mut times = self.about_times(position, outcome);
+                times.retain(|sentence| stated.insert(sentence.clone()));
+                details.extend(times.into_iter().map(Paragraph::Plain));
                 details.extend(self.results(position, outcome, &mut shown));
                 details.extend(shown.notes.cite(self.of_outcome(position, outcome)));
                 rows.push([
@@ -350,8 +355,47 @@ impl<'a> OrderLetter<'a> {
             .count()
     }
 
-    /// Explains an outcome. `is_further` says that the target has an earlier line.
-    fn details(&self, outcome: &Outcome, is_further: bool) -> String {
+    /// Explains that `count` accounts match the target at `position`, and that not all are named.
+    fn ambiguous(&self, position: usize, count: usize, is_further: bool) -> String {
+        let (target, language) = (&self.outline.targets[position], self.outline.language);
+        let question = self.say(match target.kind {
+            Some(Category::Phone) => words::ASK_FOR_TIME,
+            _ => words::ASK_FOR_PORT,
+        });
+        if !is_further {
+            return format!("{} {question}", words::ambiguous(language, count));
+        }
+        let others = format!("{} {question}", self.say(words::OTHER_MATCHES));
+        let is_in_note = self
+            .named_accounts(position)
+            .into_iter()
+            .filter_map(|(_, cover, _)| cover.links.fits.get(&target.name))
+            .flat_map(|counts| [counts.chosen_among, counts.successive_holders])
+            .any(|noted| usize::try_from(noted) == Ok(count));
+        if is_in_note {
+            return others;
+        }
+        format!("{} {others}", words::match_count(language, count))
+    }
+
+    /// Returns the accounts that are disclosed for the target at `position`, each with the position and
+    /// the cover of its part.
+    pub(super) fn named_accounts(&self, position: usize) -> Vec<(usize, &'a Cover, &str)> {
+        let mut named = Vec::new();
+        for outcome in &self.outcomes[position] {
+            if let Outcome::Disclosed { part, accounts, .. } = outcome
+                && let Some(enclosure) = self.enclosure(*part)
+            {
+                for account in accounts {
+                    named.push((*part, &enclosure.cover, account.as_str()));
+                }
+            }
+        }
+        named
+    }
+
+    /// Explains an outcome. `is_further` says that the target at `position` has an earlier line.
+    fn details(&self, position: usize, outcome: &Outcome, is_further: bool) -> String {
         let language = self.outline.language;
 
         match outcome {
@@ -390,8 +434,7 @@ impl<'a> OrderLetter<'a> {
                 .map(|holder| holder.sentence(language))
                 .unwrap_or_default(),
             Outcome::OtherPorts(count) => words::other_ports(language, *count),
-            Outcome::Ambiguous(count) if is_further => words::other_matches(language, *count),
-            Outcome::Ambiguous(count) => words::ambiguous(language, *count),
+            Outcome::Ambiguous(count) => self.ambiguous(position, *count, is_further),
             Outcome::NoneFits(count) => crate::texts::attribution::none_fits(language, *count),
             Outcome::SuccessiveHolders(count) => words::successive_holders(language, *count),
             Outcome::NotEnclosed => self.say(words::NOT_ENCLOSED).to_owned(),

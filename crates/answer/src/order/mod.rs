@@ -21,7 +21,7 @@ use bailiwick_envelope::search::SearchGap;
 use bailiwick_types::{Category, Jurisdiction, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::cover::{Cover, Period};
+use crate::cover::{AddressUse, Cover, Period};
 use crate::heading::Heading;
 use crate::language::Language;
 use crate::link_doubts::LinkDoubts;
@@ -134,6 +134,21 @@ pub struct SearchReport {
     pub gaps: Vec<SearchGap>,
     /// Whether the clerk has finished entering requests about the people that it found.
     pub is_closed: bool,
+    /// What it looked for, by the position of the target. The list is written only if it has entries.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub scopes: BTreeMap<usize, SearchScope>,
+}
+
+/// What a search looked for, if the order gives a time or the search covers less than its period.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SearchScope {
+    /// The uses of the address for which the order gives a time.
+    pub uses: Vec<AddressUse>,
+    /// The period in which the address was looked for, if that is less than the order's.
+    pub period: Option<Period>,
+    /// Whether the search covers all that the order asks about this target, even if its part is narrowed.
+    pub is_complete: bool,
 }
 
 /// The numbers of accounts that a search found for one target.

@@ -17,6 +17,7 @@ use crate::letter::MAY_LACK_RECORDS;
 use crate::loss::{self, Statements};
 use crate::package::AnswerRecord;
 use crate::pdf::Paragraph;
+use crate::readable::format_period;
 use crate::retention::RetentionLimit;
 use crate::unsearched;
 
@@ -128,8 +129,37 @@ impl OrderLetter<'_> {
         reservations
     }
 
+    /// Restates the times that the order names with the address at `position`, and gives the period
+    /// searched if that is less than the order's.
+    pub(super) fn about_times(&self, position: usize, outcome: &Outcome) -> Vec<String> {
+        if !is_result(outcome) {
+            return Vec::new();
+        }
+        let (mut uses, mut periods) = (Vec::new(), BTreeSet::new());
+        for (number, part) in self.sources(position, outcome) {
+            if let Status::Searched(report) = &part.status
+                && let Some(scope) = report.scopes.get(&position)
+            {
+                uses.extend_from_slice(&scope.uses);
+                periods.extend(scope.period);
+            }
+            if let Some(enclosure) = self.enclosure(number)
+                && let Some(search) = self.address_search(position, enclosure)
+            {
+                uses.extend_from_slice(&search.ordered);
+            }
+        }
+        let language = self.outline.language;
+        let searched = |period| words::period_searched(language, &format_period(period));
+        uses.into_iter()
+            .filter(|used| used.at.is_some())
+            .map(|used| used.restate(language))
+            .chain(periods.into_iter().map(searched))
+            .collect()
+    }
+
     /// Returns the reservations about the accounts that a search found, if a statement counts them but
-    /// does not name them.
+    /// does not name them. It leaves out those that a note about a named account has stated.
     fn about_unnamed(
         &self,
         position: usize,
@@ -144,14 +174,22 @@ impl OrderLetter<'_> {
                 | Outcome::SuccessiveHolders(_)
         );
         let (target, language) = (&self.outline.targets[position].name, self.outline.language);
-        sources
-            .iter()
-            .filter_map(|(_, part)| match &part.status {
-                Status::Searched(report) if counts_accounts => report.matches.get(&position),
-                _ => None,
-            })
-            .flat_map(|matches| matches.doubts.reservations(target, language))
-            .collect()
+        let mut reservations = Vec::new();
+        for (_, search) in sources {
+            if let Status::Searched(report) = &search.status
+                && let Some(matches) = report.matches.get(&position)
+                && counts_accounts
+            {
+                let mut doubts = matches.doubts;
+                for (part, cover, account) in self.named_accounts(position) {
+                    if self.outline.parts[part].jurisdiction == search.jurisdiction {
+                        doubts = doubts.without_stated(cover, (target.as_str(), account));
+                    }
+                }
+                reservations.extend(doubts.reservations(target, language));
+            }
+        }
+        reservations
     }
 
     /// Returns the parts on which a statement rests, with their positions: its own, and the searches

@@ -281,7 +281,7 @@ impl TargetInOrder<'_> {
                 has_outdated_denial = true;
                 continue;
             }
-            is_narrowed.push(has_rest(part, has_outdated_denial));
+            is_narrowed.push(has_rest(part, has_outdated_denial) && !self.is_fully_searched(part));
             outcomes.push(outcome);
         }
         let matches = own.filter_map(|(_, part)| match &part.status {
@@ -297,6 +297,15 @@ impl TargetInOrder<'_> {
             outcomes.push(Outcome::RestNotSearched);
         }
         outcomes
+    }
+
+    /// Returns whether a part is a search that covers all that the order asks about the target.
+    fn is_fully_searched(&self, part: &Part) -> bool {
+        let Status::Searched(report) = &part.status else {
+            return false;
+        };
+        let scope = report.scopes.get(&self.position);
+        scope.is_some_and(|scope| scope.is_complete)
     }
 
     /// Returns whether a request without records of the target may be contradicted by another one in its jurisdiction.

@@ -4,8 +4,11 @@
 
 mod first_page;
 
+use bailiwick_envelope::origin::RecordOrigin;
+
 use super::*;
 use crate::cover::{AddressSearch, AddressUse};
+use crate::links::{FitCounts, LinkingRecord};
 use crate::pdf::text_of;
 
 const NUMBER: &str = "+491713920077";
@@ -81,6 +84,7 @@ fn search(accounts: [usize; 2], is_whole: bool, is_closed: bool) -> Part {
         is_whole,
         gaps: Vec::new(),
         is_closed,
+        scopes: BTreeMap::new(),
     };
     part("DE", &[2, 3], Status::Searched(report))
 }
@@ -495,5 +499,80 @@ fn a_search_that_singles_nobody_out_is_not_attributed() {
         report.matches.insert(3, matches);
         assert_eq!(outcome.label(Language::English), "Not attributed");
         assert_eq!(outcomes(&outline(vec![part]), &[])[3], [outcome].into());
+    }
+}
+
+#[test]
+fn an_address_has_its_time_and_names_a_gap_only_if_it_has_one() {
+    let at = |time| Timestamp::parse_rfc3339(&format!("2026-12-12T{time}:00Z")).unwrap();
+    for is_complete in [true, false] {
+        let of_address = SearchScope {
+            uses: vec![AddressUse {
+                port: None,
+                at: Some(at("14:30")),
+                is_whole_minute: true,
+            }],
+            period: Some(Period {
+                from: at("14:01"),
+                to: at("15:00"),
+            }),
+            is_complete,
+        };
+        let of_number = SearchScope {
+            is_complete: true,
+            ..SearchScope::default()
+        };
+        let mut search = search([2, 2], true, true);
+        search.is_narrowed = true;
+        if let Status::Searched(report) = &mut search.status {
+            report.scopes = [(2, of_number), (3, of_address)].into();
+        }
+        let gap = if is_complete { "" } else { " + Not searched" };
+        let all = format!("Not searched, Not searched, Not attributed, Not attributed{gap}");
+        assert_eq!(labels(vec![search.clone()]), all);
+        let letter = text(vec![search.clone()]).replace('\n', " ");
+        for said in [
+            "Your order names: 2026-12-12 14:30 UTC (the whole minute).",
+            "this address in the period 2026-12-12 14:01",
+        ] {
+            assert_eq!(letter.matches(said).count(), 1, "{said}: {letter}");
+        }
+        let letter = text(vec![search, part("DE", &[3], refused())]);
+        assert!(!letter.contains("14:"), "{letter}");
+    }
+}
+
+/// Two accounts had the number one after another, and one of them is disclosed.
+#[test]
+fn the_line_about_other_holders_asks_for_the_time_and_repeats_no_note() {
+    let at = Timestamp::from_seconds;
+    for (stored_at, noted_holders, late_link) in [
+        (601, 2, "to account holder was stored"),
+        (599, 0, "to an account was stored"),
+    ] {
+        let mut search = search([2, 0], true, true);
+        if let Status::Searched(report) = &mut search.status {
+            report.matches.get_mut(&2).unwrap().doubts.is_late = true;
+        }
+        let mut enclosure = enclosure();
+        enclosure.cover.issued_at = Some(at(600));
+        enclosure.cover.links.records = vec![LinkingRecord {
+            target: NUMBER.to_owned(),
+            account: "holder".to_owned(),
+            origin: RecordOrigin::new("edge-1".parse().unwrap(), at(stored_at), at(stored_at)),
+            is_suspect: false,
+        }];
+        let counts = FitCounts {
+            successive_holders: noted_holders,
+            ..FitCounts::default()
+        };
+        enclosure.cover.links.fits.insert(NUMBER.to_owned(), counts);
+        let outline = outline(vec![search, part("DE", &[2], Status::Opened)]);
+        let letter = text_of(&print(&outline, &[enclosure]).bytes).unwrap();
+        let letter = letter.replace('\n', " ");
+        for said in [": 2. ", "after the order", late_link, "which time your"] {
+            assert_eq!(letter.matches(said).count(), 1, "{said}: {letter}");
+        }
+        assert!(!letter.contains("to the second"), "{letter}");
     }
 }

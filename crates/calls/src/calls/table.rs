@@ -2,13 +2,13 @@
 //! does not offer are in `bailiwick_service::calls` and `bailiwick_vault::calls`.
 
 use bailiwick_api::cluster::Accepted;
-use bailiwick_api::confirmations::LookUpConfirmations;
+use bailiwick_api::confirmations::{ConfirmationPage, LookUpConfirmations};
 use bailiwick_api::coverage::{ProveBlock, ReadBlocksRoot};
 use bailiwick_api::request::RequestView;
 use bailiwick_api::{
-    account, approver, cases, cluster, erasure, evidence, hold, log, numbers, objection, order,
-    partition, placement, queue, register, request, resupply, root, roster, search, services,
-    session,
+    account, approver, blocks, cases, cluster, erasure, evidence, hold, log, numbers, objection,
+    order, partition, placement, queue, register, request, resupply, root, roster, search,
+    services, session,
 };
 
 use bailiwick_envelope::coverage::BlockProof;
@@ -94,6 +94,7 @@ calls! {
     SESSION_STATUS = SessionStatus: Call<session::ReadSession, session::SessionState>;
     ACKNOWLEDGE_SESSION = AcknowledgeSession: Call<session::AcknowledgeSession, Accepted>;
     CONFIRM_SESSION = ConfirmSession: Call<session::ConfirmSession, session::HeldSession>;
+    APPEND_BLOCKS = AppendBlocks: Call<blocks::AppendBlocks, Vec<blocks::BlockResult>>;
     APPEND_BLOCK = AppendBlock: Call<session::AppendBlock, session::BlockStored>;
     APPEND_RECORDS = AppendRecords: Call<session::AppendRecords, session::RecordsStored>;
     APPEND_SEARCHABLE = AppendSearchable: Call<session::AppendSearchable, session::RecordsStored>;
@@ -121,7 +122,7 @@ calls! {
     LOOK_UP_ACCOUNTS = LookUpAccounts: Call<request::LookUpAccounts, request::FoundAccounts>;
     LOOK_UP_PART = LookUpPart: Call<request::LookUp, request::LabelList>;
     LOOK_UP_ACCOUNTS_PART = LookUpAccountsPart: Call<request::LookUpAccounts, request::FoundAccounts>;
-    LOOK_UP_CONFIRMATIONS = LookUpConfirmations: Call<LookUpConfirmations, evidence::Evidence>;
+    LOOK_UP_CONFIRMATIONS = LookUpConfirmations: Call<LookUpConfirmations, ConfirmationPage>;
     LOG_LOOKUP = LogLookup: Call<request::LogLookup, Accepted>;
     LOG_LOOKUPS = LogLookups: Call<request::LogLookups, Accepted>;
 

@@ -7,6 +7,7 @@
 //! stored.
 
 mod proofs;
+pub(crate) mod split;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -14,7 +15,7 @@ use std::ops::Range;
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::intake::Intake;
 use bailiwick_client::{Cluster, TrustFile};
-use bailiwick_envelope::letter_case::other_cases;
+use bailiwick_envelope::letter_case::{is_uuid, other_cases};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::theft::{DeclaredTheft, Sender};
 use bailiwick_envelope::ticket::SUBJECT_ACCESS;
@@ -27,6 +28,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::cover_note::one_spelling;
 use crate::entry::Entered;
+
+use split::Split;
 
 /// A phone record whose edge's signature has been verified.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -62,8 +65,11 @@ pub struct Confirmations {
     /// The confirmations in other jurisdictions, oldest first.
     pub(crate) elsewhere: Vec<Confirmation>,
     /// The minutes of the confirmations in the request's jurisdiction, oldest first. They are
-    /// kept only if there are some elsewhere.
+    /// kept only if there are some elsewhere, or if the account is split.
     pub(crate) here: Vec<Minute>,
+    /// The events that connect the account's pseudonyms in the request's jurisdiction.
+    #[serde(default, skip_serializing_if = "Split::is_empty")]
+    pub(crate) split: Split,
     /// Whether every other jurisdiction has answered.
     pub(crate) is_complete: bool,
 }
@@ -112,6 +118,20 @@ impl Confirmations {
         !self.elsewhere.is_empty()
     }
 
+    /// Takes over a later look-up's result, except for the parts in which that look-up has failed.
+    pub(crate) fn update(&mut self, later: Self) {
+        if later.is_complete || !self.has_any() {
+            self.elsewhere = later.elsewhere;
+            self.is_complete = later.is_complete;
+        }
+        if !later.split.is_unknown {
+            self.split = later.split;
+        }
+        if !later.here.is_empty() {
+            self.here = later.here;
+        }
+    }
+
     /// Forgets the confirmations that an answer about `period` does not need.
     fn keep_around(&mut self, period: &Range<Minute>) {
         let last = self.last_here_before(period.start);
@@ -153,18 +173,46 @@ impl<'a> ConfirmationLookup<'a> {
         Some(all.filter(|other| *other != here).collect())
     }
 
-    /// Returns the confirmations of each account id, for a request in the jurisdiction `here`.
-    pub(crate) async fn find(self, here: Jurisdiction, accounts: &[String]) -> Vec<Confirmations> {
-        let unasked = vec![Confirmations::default(); accounts.len()];
+    /// Returns whether the account can have several pseudonyms in the jurisdiction.
+    pub(crate) fn may_be_split(self, here: Jurisdiction, id: &str) -> bool {
+        is_uuid(id) || self.keys.get(&here).is_some_and(|key| key.count() > 1)
+    }
+
+    /// Returns the confirmations and traces of each account id, for a request in the jurisdiction
+    /// `here`. If its traces are missing, the result says so for each account that `needs_traces`.
+    pub(crate) async fn find(
+        self,
+        here: Jurisdiction,
+        accounts: &[String],
+        needs_traces: impl Fn(&str) -> bool,
+    ) -> Vec<Confirmations> {
+        let mut found = self.ask_jurisdictions(here, accounts, true).await;
+        for (account, id) in found.iter_mut().zip(accounts) {
+            account.split.is_unknown &= needs_traces(id) || account.split.has_events();
+        }
+        found
+    }
+
+    /// Returns the confirmations of each account id. Only `here` can be asked for traces.
+    async fn ask_jurisdictions(
+        self,
+        here: Jurisdiction,
+        accounts: &[String],
+        wants_traces: bool,
+    ) -> Vec<Confirmations> {
+        let mut without_reply = Confirmations::default();
+        without_reply.split.is_unknown = wants_traces;
+        let unasked = vec![without_reply; accounts.len()];
         let Some(others) = self.others(here).await else {
             return unasked;
         };
         let asked = others
             .iter()
-            .map(|other| proofs::ask(self, *other, accounts));
+            .map(|other| proofs::ask(self, *other, accounts, false));
         // The account may have moved back, and a foreign vault may have hidden a theft. The request's
         // own vaults are asked in any case, or the question would show them what the others replied.
-        let own = (!others.is_empty()).then(|| proofs::ask(self, here, accounts));
+        let own = (!others.is_empty() || wants_traces)
+            .then(|| proofs::ask(self, here, accounts, wants_traces));
         let (replies, own) = join(join_all(asked), OptionFuture::from(own)).await;
         let mut found = unasked.clone();
         for (index, account) in found.iter_mut().enumerate() {
@@ -173,18 +221,17 @@ impl<'a> ConfirmationLookup<'a> {
                 account.elsewhere.extend_from_slice(&reply.accounts[index]);
             }
         }
-        if !found.iter().any(Confirmations::has_any) {
-            return found;
-        }
         let Some(own) = own.flatten() else {
-            return unasked;
+            let has_any = found.iter().any(Confirmations::has_any);
+            return if has_any { unasked } else { found };
         };
-        for (account, confirmed) in found.iter_mut().zip(own.accounts) {
+        for ((account, confirmed), split) in found.iter_mut().zip(own.accounts).zip(own.splits) {
+            account.split = split;
             for other in &mut account.elsewhere {
                 other.mark(&own.thefts);
             }
             account.elsewhere.sort();
-            if account.has_any() {
+            if account.has_any() || !account.split.is_empty() {
                 account.here = confirmed.iter().map(|record| record.minute).collect();
                 account.here.sort();
             }
@@ -210,7 +257,9 @@ impl<'a> ConfirmationLookup<'a> {
         }
         let ordered = entered.ordered.as_ref().filter(|scope| !scope.is_current);
         let period = period(request, ordered.map(|scope| (scope.from, scope.to)));
-        let mut found = self.find(request.jurisdiction, &ids(&names)).await;
+        let here = request.jurisdiction;
+        let may_be_split = |id: &str| self.may_be_split(here, id);
+        let mut found = self.find(here, &ids(&names), may_be_split).await;
         for account in &mut found {
             account.keep_around(&period);
         }
@@ -237,7 +286,9 @@ impl<'a> ConfirmationLookup<'a> {
             if self.others(here).await.is_none_or(|all| all.is_empty()) {
                 return BTreeSet::new();
             }
-            let found = self.find(here, &ids(asked.accounts)).await;
+            let found = self
+                .ask_jurisdictions(here, &ids(asked.accounts), false)
+                .await;
             let mut replaced = with_records.clone();
             replaced.retain(|index| {
                 let account = found.get(*index);
@@ -304,10 +355,30 @@ pub(crate) fn period(
 
 #[cfg(test)]
 pub(crate) mod tests {
+    use bailiwick_envelope::ending::{NumberTrace, TraceKind};
     use bailiwick_envelope::theft::Theft;
     use bailiwick_testkit::parties::name;
 
     use super::*;
+
+    #[test]
+    fn a_failed_second_look_up_keeps_what_intake_has_found() {
+        let subject = bailiwick_types::SubjectPseudonym([2; 16]);
+        let handover = NumberTrace::new(subject, Minute(20), TraceKind::Handover);
+        let intake = Confirmations {
+            split: Split::new(&[handover]),
+            is_complete: false,
+            ..confirmed(&[20], &[])
+        };
+        let mut failed = Confirmations::default();
+        failed.split.is_unknown = true;
+        let mut known = intake.clone();
+        known.update(failed);
+        assert_eq!(known, intake);
+
+        known.update(confirmed(&[20, 40], &[30]));
+        assert_eq!(known, confirmed(&[20, 40], &[30]));
+    }
 
     /// Returns the complete result for an account that confirmed numbers in these minutes.
     pub(crate) fn confirmed(here: &[u32], elsewhere: &[u32]) -> Confirmations {
@@ -321,6 +392,7 @@ pub(crate) mod tests {
         Confirmations {
             elsewhere: elsewhere.iter().map(confirmation).collect(),
             here: here.iter().copied().map(Minute).collect(),
+            split: Split::default(),
             is_complete: true,
         }
     }

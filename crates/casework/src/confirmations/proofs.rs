@@ -8,15 +8,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
-use bailiwick_api::confirmations::LookUpConfirmations;
+use bailiwick_api::confirmations::{LookUpConfirmations, TRACES_PER_SUBJECT};
 use bailiwick_client::trust::TrustedEdge;
 use bailiwick_client::{calls, partitions, pseudonym_keys};
+use bailiwick_envelope::ending::{NumberTrace, TraceKind};
 use bailiwick_envelope::evidence::{Evidence, EvidenceRecord};
 use bailiwick_envelope::letter_case::all_spellings;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_threshold::pseudonym;
 use bailiwick_types::{Category, Jurisdiction, ShardId, SubjectPseudonym};
 
+use super::split::Split;
 use super::{Confirmation, ConfirmationLookup};
 
 /// How long to wait for one jurisdiction.
@@ -28,6 +30,8 @@ const PAGES: usize = 256;
 pub(super) struct Reply {
     /// The confirmations of each account that was asked about.
     pub(super) accounts: Vec<Vec<Confirmation>>,
+    /// The events that connect each account's pseudonyms, if the traces were asked for.
+    pub(super) splits: Vec<Split>,
     /// The thefts that are declared in the partitions that have confirmations.
     pub(super) thefts: Vec<DeclaredTheft>,
 }
@@ -37,8 +41,9 @@ pub(super) async fn ask(
     lookup: ConfirmationLookup<'_>,
     jurisdiction: Jurisdiction,
     accounts: &[String],
+    wants_traces: bool,
 ) -> Option<Reply> {
-    tokio::time::timeout(PATIENCE, read(lookup, jurisdiction, accounts))
+    tokio::time::timeout(PATIENCE, read(lookup, jurisdiction, accounts, wants_traces))
         .await
         .context("it did not answer")
         .and_then(|reply| reply)
@@ -52,6 +57,7 @@ async fn read(
     lookup: ConfirmationLookup<'_>,
     jurisdiction: Jurisdiction,
     accounts: &[String],
+    wants_traces: bool,
 ) -> anyhow::Result<Reply> {
     let cluster = lookup.cluster;
     let key = *lookup
@@ -75,15 +81,29 @@ async fn read(
         .collect();
     let mut reply = Reply {
         accounts: vec![Vec::new(); accounts.len()],
+        splits: Vec::new(),
         thefts: Vec::new(),
     };
+    let mut traces: Vec<Vec<NumberTrace>> = vec![Vec::new(); accounts.len()];
+    let mut incomplete = BTreeSet::<usize>::new();
     for partition in asked {
         let shard = ShardId {
             jurisdiction,
             partition,
         };
-        let question = LookUpConfirmations::new(shard, subjects.clone(), lookup.case.to_owned());
-        let found = read_partition(lookup, question).await?;
+        let mut question =
+            LookUpConfirmations::new(shard, subjects.clone(), lookup.case.to_owned());
+        question.wants_traces = wants_traces;
+        let part = read_partition(lookup, question).await?;
+        for trace in part.traces {
+            for index in owners.get(&trace.subject).into_iter().flatten() {
+                traces[*index].push(trace);
+            }
+        }
+        for subject in &part.incomplete {
+            incomplete.extend(owners.get(subject).into_iter().flatten().copied());
+        }
+        let found = part.confirmations;
         if found.is_empty() {
             continue;
         }
@@ -96,27 +116,69 @@ async fn read(
         }
         reply.thefts.extend(thefts);
     }
+    for (index, traces) in traces.iter().enumerate() {
+        let mut split = Split::new(traces);
+        split.is_unknown = incomplete.contains(&index);
+        reply.splits.push(split);
+    }
     Ok(reply)
+}
+
+/// One partition's verified reply.
+#[derive(Default)]
+struct PartReply {
+    confirmations: Vec<(SubjectPseudonym, Confirmation)>,
+    /// The traces, including one for each confirmation.
+    traces: Vec<NumberTrace>,
+    /// The subjects that have more traces than count.
+    incomplete: BTreeSet<SubjectPseudonym>,
+}
+
+impl PartReply {
+    /// Takes the traces of `subjects`, up to the limit for each.
+    fn add_traces(&mut self, subjects: &[SubjectPseudonym], traces: &[NumberTrace]) {
+        let mut counts: BTreeMap<SubjectPseudonym, usize> =
+            subjects.iter().map(|subject| (*subject, 0)).collect();
+        for trace in traces {
+            match counts.get_mut(&trace.subject) {
+                Some(count) if *count < TRACES_PER_SUBJECT => {
+                    *count += 1;
+                    self.traces.push(*trace);
+                }
+                Some(_) => {
+                    self.incomplete.insert(trace.subject);
+                }
+                None => {}
+            }
+        }
+    }
 }
 
 async fn read_partition(
     lookup: ConfirmationLookup<'_>,
     mut question: LookUpConfirmations,
-) -> anyhow::Result<Vec<(SubjectPseudonym, Confirmation)>> {
+) -> anyhow::Result<PartReply> {
     let shard = question.shard;
     let trust = lookup.trust.jurisdiction(shard.jurisdiction);
     let edges = trust.map_or(&[][..], |trust| &trust.edges[..]);
-    let mut found = Vec::new();
+    let mut part = PartReply::default();
     for _ in 0..PAGES {
         let call = calls::LOOK_UP_CONFIRMATIONS;
         let page = lookup.cluster.send(shard, call, &question).await?;
-        if page.records.is_empty() {
-            return Ok(found);
+        if std::mem::take(&mut question.wants_traces) {
+            part.add_traces(&question.subjects, &page.traces);
         }
-        for record in &page.records {
-            let confirmation = verify(&question, edges, &page, record)?;
-            question.after = Some((record.label.subject, confirmation.minute));
-            found.push((record.label.subject, confirmation));
+        if page.evidence.records.is_empty() {
+            return Ok(part);
+        }
+        for record in &page.evidence.records {
+            let confirmation = verify(&question, edges, &page.evidence, record)?;
+            let label = &record.label;
+            question.after = Some((label.subject, label.minute));
+            part.confirmations.push((label.subject, confirmation));
+            let kind = TraceKind::Record(label.record);
+            part.traces
+                .push(NumberTrace::new(label.subject, label.minute, kind));
         }
     }
     bail!("its reply has more than {PAGES} pages")
@@ -223,6 +285,22 @@ mod tests {
         let shard = ShardId::home(label().jurisdiction);
         let question = LookUpConfirmations::new(shard, vec![SUBJECT], String::new());
         verify(&question, &[edge], &page, &page.records[0])
+    }
+
+    #[test]
+    fn a_subject_with_too_many_traces_counts_as_not_checked() {
+        let trace = |subject| NumberTrace::new(subject, Minute(20), TraceKind::Handover);
+        for count in [TRACES_PER_SUBJECT, TRACES_PER_SUBJECT + 1] {
+            let mut traces = vec![trace(SUBJECT); count];
+            traces.insert(0, trace(SubjectPseudonym([9; 16])));
+            let mut part = PartReply::default();
+            part.add_traces(&[SUBJECT], &traces);
+            assert_eq!(part.traces, vec![trace(SUBJECT); TRACES_PER_SUBJECT]);
+            assert_eq!(
+                part.incomplete.contains(&SUBJECT),
+                count > TRACES_PER_SUBJECT
+            );
+        }
     }
 
     #[test]

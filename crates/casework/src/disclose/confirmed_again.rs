@@ -6,15 +6,18 @@
 //! elsewhere            x               y
 //! the answer   A, again at x   A, again at y
 //! ```
-//! The first row is left out if `x` is before the request's window.
+//! The first row is left out if `x` is before the request's window. The same look-up shows whether a
+//! number may have begun or ended under another of the account's pseudonyms here.
 
 use std::ops::Range;
 
+use bailiwick_answer::doubt::DoubtfulEnd;
 use bailiwick_answer::elsewhere::{Elsewhere, FormerHolder};
 use bailiwick_threshold::Identifier;
 use bailiwick_types::{Category, Minute, Timestamp};
 
 use super::opened::DisclosedRecord;
+use crate::confirmations::split::StrayEnding;
 use crate::confirmations::{Confirmation, Confirmations};
 
 /// One account of an answer, with the result of looking it up.
@@ -47,6 +50,7 @@ impl CheckedAccount<'_> {
             let is_incomplete = !self.confirmations.is_complete;
             if let Some(confirmed) = confirmed_in(record) {
                 record.elsewhere.not_asked_elsewhere = is_incomplete;
+                self.apply_split(record, confirmed);
                 self.limit_span(record, confirmed);
                 // A former holder's record carries its mark to the package, which leaves it out.
                 let replacement = self.confirmations.replacement(confirmed, self.start);
@@ -55,6 +59,12 @@ impl CheckedAccount<'_> {
             if numbers.is_empty() && !self.found_by.is_empty() {
                 record.elsewhere.not_asked_elsewhere = is_incomplete;
                 let confirmed = self.confirmations.last_here_before(self.period.start);
+                let split = &self.confirmations.split;
+                record.elsewhere.period_not_checked = split.is_unknown;
+                let stray = split.endings_since(confirmed).next();
+                if let Some(ending) = stray.filter(|ending| ending.minute < self.period.end) {
+                    record.doubt.get_or_insert(doubtful_end(ending, None));
+                }
                 let first_here = self.confirmations.here.first().copied();
                 let next =
                     self.next_after(first_here.map_or(confirmed, |first| first.max(confirmed)));
@@ -103,6 +113,36 @@ impl CheckedAccount<'_> {
         elsewhere.find(|other| confirmed <= other.minute)
     }
 
+    /// Limits a number's span to the time that no ending under another pseudonym can have cut, and marks
+    /// a start that may continue an earlier span.
+    fn apply_split(&self, record: &mut DisclosedRecord, confirmed: Minute) {
+        let Confirmations { here, split, .. } = self.confirmations;
+        record.elsewhere.period_not_checked = split.is_unknown;
+        let Some(span) = &mut record.in_force else {
+            return;
+        };
+        let start = minute(&span.from).unwrap_or(confirmed);
+        record.elsewhere.may_start_earlier = split.is_handover(start);
+        let (earlier, later): (Vec<&StrayEnding>, Vec<&StrayEnding>) = split
+            .endings_of(start)
+            .partition(|ending| ending.minute < confirmed);
+        if let Some(ending) = earlier.last() {
+            let resumed = here.iter().copied().filter(|at| ending.minute < *at);
+            span.from = resumed.fold(confirmed, Minute::min).to_string();
+            record.elsewhere.may_start_earlier = true;
+        }
+        let end = span.until.as_deref().or(span.at_least_until.as_deref());
+        let end = end.and_then(minute);
+        if let Some(ending) = later
+            .first()
+            .filter(|ending| end.is_none_or(|end| ending.minute < end))
+        {
+            let despite_doubt = record.doubt.take().and_then(|doubt| doubt.ended_by);
+            record.doubt = Some(doubtful_end(ending, span.until.take().or(despite_doubt)));
+            span.at_least_until = Some(ending.minute.to_string());
+        }
+    }
+
     /// Shortens a number's span so that it contains no certain absence, and marks a possible one.
     fn limit_span(&self, record: &mut DisclosedRecord, confirmed: Minute) {
         let next = self.next_after(confirmed);
@@ -127,6 +167,7 @@ impl CheckedAccount<'_> {
         let is_certain = |away: &&Confirmation| !away.is_suspect && !here.contains(&away.minute);
         if let Some(away) = absences.clone().rfind(is_certain) {
             span.from = return_after(away);
+            record.elsewhere.may_start_earlier = false;
         }
         let unbroken_from = absences.next_back().map(return_after);
         record.elsewhere.unbroken_from = unbroken_from.filter(|back| *back != span.from);
@@ -138,6 +179,14 @@ impl CheckedAccount<'_> {
             record.elsewhere.at_most_until = span.until.take().or(despite_doubt);
             span.at_least_until = Some(confirmed.to_string());
         }
+    }
+}
+
+fn doubtful_end(ending: &StrayEnding, ended_by: Option<String>) -> DoubtfulEnd {
+    DoubtfulEnd {
+        doubtful_end: ending.minute.to_string(),
+        doubtful_because: ending.doubt,
+        ended_by,
     }
 }
 
@@ -158,6 +207,7 @@ pub(super) fn minute(text: &str) -> Option<Minute> {
 
 #[cfg(test)]
 mod tests {
+    use bailiwick_envelope::ending::{Doubt, NumberTrace, TraceKind};
     use bailiwick_envelope::label::Label;
     use bailiwick_envelope::numbers::NumberEnd;
     use bailiwick_envelope::record::{PhoneRecord, Plaintext};
@@ -168,6 +218,7 @@ mod tests {
     use super::super::in_force::InForce;
     use super::super::opened::disclosed;
     use super::*;
+    use crate::confirmations::split::Split;
     use crate::confirmations::tests::confirmed;
 
     const OLD: &str = "+493023125114";
@@ -271,6 +322,109 @@ mod tests {
         let kept = apply(&[OLD], &forged, vec![number(OLD, 10, 10, None)]);
         assert!(kept[0].elsewhere.confirmed_again_suspect);
         assert!(kept[0].elsewhere.former_holder.is_empty());
+    }
+
+    const NAMED: RecordId = RecordId([7; 16]);
+    const BY_ID: TraceKind = TraceKind::EndingOfRecord(NAMED, Doubt::Unmatched);
+
+    fn split(here: &[u32], traces: &[(u32, TraceKind)]) -> Confirmations {
+        let traces: Vec<NumberTrace> = traces
+            .iter()
+            .map(|(at, kind)| NumberTrace::new(SubjectPseudonym([2; 16]), Minute(*at), *kind))
+            .collect();
+        Confirmations {
+            split: Split::new(&traces),
+            ..confirmed(here, &[])
+        }
+    }
+
+    #[test]
+    fn a_start_is_marked_only_if_it_may_continue_another_pseudonyms_number() {
+        let handover = split(&[20, 50], &[(20, TraceKind::Handover)]);
+        // The vaults have linked the second record to its start, and the third is another number.
+        for (at, from, is_marked) in [(20, 20, true), (20, 10, false), (50, 50, false)] {
+            let records = apply(&[], &handover, vec![number(OLD, at, from, None)]);
+            assert_eq!(records[0].elsewhere.may_start_earlier, is_marked, "{from}");
+        }
+    }
+
+    #[test]
+    fn an_ending_under_another_pseudonym_is_shown_if_it_may_concern_the_number() {
+        let (record, handover) = (TraceKind::Record(NAMED), TraceKind::Handover);
+        let held_in = |at| TraceKind::EndingOfMinute(Minute(at), Doubt::Unmatched);
+        for (traces, until, is_shown) in [
+            (&[(20, record), (60, BY_ID)][..], None, true),
+            (&[(20, record), (60, BY_ID)], Some(150), true),
+            (&[(10, record), (20, handover), (60, BY_ID)], None, true),
+            (&[(20, handover), (60, BY_ID)], None, true),
+            (&[(60, held_in(20))], Some(150), true),
+            // The ending has reached its number, or names another one.
+            (&[(20, record), (60, BY_ID)], Some(60), false),
+            (&[(10, record), (60, BY_ID)], None, false),
+            (&[(70, record), (60, BY_ID)], None, false),
+            (&[(60, BY_ID)], None, false),
+            (&[(60, held_in(10))], None, false),
+        ] {
+            let before = number(OLD, 20, 20, until);
+            let after = apply(&[], &split(&[20], traces), vec![before.clone()]).remove(0);
+            let mut expected = (before.in_force, None);
+            if is_shown {
+                expected.0 = Some(InForce::new(Minute(20), NumberEnd::NotBefore(Minute(60))));
+                expected.1 = Some(DoubtfulEnd {
+                    doubtful_end: Minute(60).to_string(),
+                    doubtful_because: Doubt::Unmatched,
+                    ended_by: until.map(|end| Minute(end).to_string()),
+                });
+            }
+            assert_eq!((after.in_force, after.doubt), expected, "{traces:?}");
+        }
+    }
+
+    #[test]
+    fn an_ending_that_names_a_deleted_record_is_shown_for_the_number_before_it() {
+        let kept = TraceKind::Record(RecordId([8; 16]));
+        // A number that is confirmed in the ending's minute or later has replaced the ended one.
+        for (confirmed, is_shown) in [(20, true), (59, true), (60, false), (70, false)] {
+            let ended = split(&[confirmed], &[(confirmed, kept), (60, BY_ID)]);
+            let record = apply(&[], &ended, vec![number(OLD, confirmed, confirmed, None)]);
+            assert_eq!(record[0].doubt.is_some(), is_shown, "{confirmed}");
+        }
+    }
+
+    #[test]
+    fn an_ending_between_two_confirmations_interrupts_the_period() {
+        let ended = split(
+            &[20, 70, 80],
+            &[(20, TraceKind::Record(NAMED)), (60, BY_ID)],
+        );
+        let record = apply(&[], &ended, vec![number(OLD, 80, 20, None)]).remove(0);
+        assert_eq!(
+            record.in_force,
+            Some(InForce::new(Minute(70), NumberEnd::Open))
+        );
+        assert!(record.elsewhere.may_start_earlier && record.doubt.is_none());
+    }
+
+    #[test]
+    fn logins_are_marked_if_their_number_may_have_ended_under_another_pseudonym() {
+        for (here, end, is_marked) in [(20, 60, true), (70, 60, false), (20, 200, false)] {
+            let ended = split(&[20, here], &[(20, TraceKind::Record(NAMED)), (end, BY_ID)]);
+            let records = apply(&[OLD], &ended, vec![login(120)]);
+            assert_eq!(records[0].doubt.is_some(), is_marked, "{here} {end}");
+        }
+    }
+
+    #[test]
+    fn a_failed_look_up_of_the_other_pseudonyms_is_stated() {
+        let mut unknown = confirmed(&[], &[]);
+        unknown.split.is_unknown = true;
+        for record in [number(OLD, 20, 20, None), login(120)] {
+            assert!(
+                apply(&[OLD], &unknown, vec![record])[0]
+                    .elsewhere
+                    .period_not_checked
+            );
+        }
     }
 
     #[test]

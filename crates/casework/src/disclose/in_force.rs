@@ -19,7 +19,7 @@ use super::opened::DisclosedRecord;
 /// the number.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct InForce {
-    /// When the account got the phone number.
+    /// The first confirmation from which the records show the phone number without a break.
     pub from: String,
     /// When the account stopped having the phone number.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -150,7 +150,7 @@ fn in_force(
 }
 
 /// Computes, for each phone record of one account, the period in which the account had that number.
-/// `numbers` must be sorted by confirmation time. A successor that may be forged does not prove an end.
+/// `numbers` must be sorted by confirmation time. A later number that may be forged does not prove an end.
 fn runs(
     numbers: &[Number<'_>],
     spans: &NumberSpans,
@@ -178,7 +178,7 @@ fn runs(
         let span = spans.of(&first.label).zip(spans.of(&last.0.label));
         let span = span.map(|(start, end)| {
             let overlaps = before.is_some_and(|(before, _)| start.from <= before.label.minute);
-            let successor = next.filter(|next| {
+            let next_number = next.filter(|next| {
                 last.1.confirmed_at < next.1.confirmed_at && !ends_before(last, next)
             });
             InForce::new(
@@ -187,7 +187,7 @@ fn runs(
                 } else {
                     start.from
                 },
-                successor.map_or(end.end, |(next, _)| {
+                next_number.map_or(end.end, |(next, _)| {
                     if suspects.contains(&next.index) {
                         NumberEnd::NotBefore(next.label.minute)
                     } else {

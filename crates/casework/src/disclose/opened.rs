@@ -72,6 +72,12 @@ impl DisclosedRecord {
         if self.elsewhere.not_asked_elsewhere {
             parts.push("another jurisdiction could not be asked".to_owned());
         }
+        if self.elsewhere.may_start_earlier {
+            parts.push("may have begun earlier".to_owned());
+        }
+        if self.elsewhere.period_not_checked {
+            parts.push("the account's other pseudonyms could not be checked".to_owned());
+        }
         if !self.elsewhere.former_holder.is_empty() {
             parts.push("former holder of the order's number".to_owned());
         }

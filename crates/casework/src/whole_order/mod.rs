@@ -5,6 +5,7 @@
 
 mod doubts;
 pub mod enclosures;
+mod search_scope;
 #[cfg(test)]
 mod tests;
 
@@ -375,8 +376,10 @@ impl WholeOrder<'_> {
                     },
                 ))
             });
+        let matches: BTreeMap<usize, Matches> = matches.collect();
         Status::Searched(SearchReport {
-            matches: matches.collect(),
+            scopes: search_scope::of_targets(request, self.order, targets, &matches),
+            matches,
             is_whole: summary.is_some_and(|summary| summary.is_whole),
             gaps: request.gaps.clone(),
             is_closed: request.is_closed,

@@ -8,6 +8,7 @@ use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft};
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
+use bailiwick_policy::connection::Connection;
 use bailiwick_testkit::parties::name;
 use bailiwick_testkit::views::view_about;
 use bailiwick_types::{Category, Digest, Minute, Role, Slot, Timestamp};
@@ -416,5 +417,52 @@ fn the_outline_has_the_doubts_about_a_found_account_without_records() {
         let doubts = report.matches[&0].doubts;
         let found = [doubts.is_late, doubts.is_suspect, doubts.has_doubtful_end];
         assert_eq!(found, [is_doubtful; 3]);
+    }
+}
+
+#[test]
+fn a_search_around_the_ordered_times_is_complete() {
+    let (number, address) = ("+491713920077", "203.0.113.51");
+    let key = PseudonymKey::new(1, [1; 32]);
+    for (times, is_complete) in [
+        (&[Some(30)][..], true),
+        (&[Some(39)], false),
+        (&[Some(30), Some(50)], false),
+        (&[Some(30), None], false),
+        (&[], false),
+    ] {
+        let mut order = OrderSaid::of_kept(ORDER, []);
+        order.targets = vec![number.to_owned(), address.to_owned()];
+        let scope = order.scope.as_mut().unwrap();
+        let (Minute(start), end) = scope.minutes();
+        for time in times {
+            scope.connections.push(Connection {
+                at: time.map(|minute: u32| Minute(start + minute).start()),
+                is_whole_minute: time.is_some(),
+                ..Connection::any(address.parse().unwrap())
+            });
+        }
+        let line = |target, kind, from, to| ScopeLine {
+            subject: pseudonyms(&key, target)[0],
+            categories: vec![kind],
+            from,
+            to,
+        };
+        let (from, to) = (Minute(start + 20), Minute(start + 40));
+        let mut view = view_about(&[]);
+        (view.request.purpose, view.state) = (Purpose::Search, RequestState::NoData);
+        view.request.scope = vec![
+            line(number, Category::Phone, Minute(0), end),
+            line(address, Category::Ip, from, to),
+        ];
+        let parts = outline(&order, &[request(view, &key)], &[]).parts;
+        let Status::Searched(report) = &parts[0].status else {
+            panic!("{parts:?}");
+        };
+        assert!(report.scopes[&0].is_complete);
+        let scope = &report.scopes[&1];
+        assert_eq!(scope.is_complete, is_complete, "{times:?}");
+        assert_eq!(scope.uses.len(), times.iter().flatten().count());
+        assert_eq!(scope.period.map(|period| period.to), Some(to.start()));
     }
 }

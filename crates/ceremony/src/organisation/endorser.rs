@@ -1,4 +1,4 @@
-//! An organisation's consent to a successor: to its own as the holder of the old key, or to the other
+//! An organisation's consent to a new key: to its own as the holder of the old key, or to the other
 //! organisation's, whose quorum it then endorses.
 
 use rand_core::CryptoRng;
@@ -13,8 +13,8 @@ impl Organisation {
     /// Returns this organisation's consent to a new key for itself, or for the other organisation.
     ///
     /// # Security
-    /// Call this only after the request's code has been compared with the successor. The consent gives
-    /// the successor the pseudonym keys.
+    /// Call this only after the request's code has been compared with the new administrator. The consent gives
+    /// the new administrator the pseudonym keys.
     ///
     /// # Errors
     /// Fails if the request is for the key of neither organisation.

@@ -237,7 +237,7 @@ fn publishing_is_off_until_the_settings_give_a_valid_limit() {
     let bundle = counsel.publish_bundle();
     let limit = Duration::from_secs(36 * 3600);
     assert_eq!(bundle.confirmation_limit(), Some(limit));
-    // A successor rebuilds the settings from the bundle.
+    // A new administrator rebuilds the settings from the bundle.
     let rebuilt = bundle.own_files().unwrap();
     assert!(rebuilt.settings.contains("confirm_within = \"36h\""));
     assert!(bundle.has_settings_of(&rebuilt));

@@ -103,7 +103,7 @@ impl Machine {
     }
 
     /// The thief has the key of the machine's own organisation. If the other one `is_deceived`, it
-    /// consents to the thief's successor, and accepts its first roster.
+    /// consents to the thief's new key, and accepts its first roster.
     fn with_own_key_stolen(
         mut owner: TestOrganisation,
         mut other: TestOrganisation,
@@ -133,7 +133,7 @@ impl Machine {
         let stranger = Candidate::new(packed, None, 5);
         let terms = stranger.request.terms;
         let (_, taken) = stranger.forge(terms, &[signing_key(&thief)]);
-        machine.add("the thief's successor", &taken, &stranger.side, false);
+        machine.add("the thief's new key", &taken, &stranger.side, false);
 
         // The other organisation's consent does not make the thief's approvers a quorum.
         let mut keys: Vec<SigningKey> = thief
@@ -152,20 +152,20 @@ impl Machine {
             );
         }
         if is_deceived {
-            let mut successor = hand_over(&mut copy(&owner), &other, 7);
-            other.accept(&successor.publish_roster());
-            machine.send_roster(&mut other, &mut successor);
+            let mut incoming = hand_over(&mut copy(&owner), &other, 7);
+            other.accept(&incoming.publish_roster());
+            machine.send_roster(&mut other, &mut incoming);
             machine.add(
-                "the thief's successor, with consent",
-                &successor.publish_bundle(),
-                &successor,
+                "the thief's new key, with consent",
+                &incoming.publish_bundle(),
+                &incoming,
                 true,
             );
-            successor.replace_approvers("accomplice");
+            incoming.replace_approvers("accomplice");
             machine.add(
-                "that successor's own approvers",
-                &successor.publish_bundle(),
-                &successor,
+                "that new key's own approvers",
+                &incoming.publish_bundle(),
+                &incoming,
                 true,
             );
         }
@@ -328,7 +328,7 @@ impl Model for Machine {
             return Err("the thief has changed the other organisation");
         }
         if !offer.is_rightful {
-            return Err("the machine follows the thief's successor");
+            return Err("the machine follows the thief's new key");
         }
         if is_recovery && position != accepted {
             let mut waits = Vec::new();
@@ -397,12 +397,12 @@ fn bundles_of_the_old_form_count_until_one_encloses_the_roster() {
 }
 
 #[test]
-fn machines_follow_the_other_organisations_successor() {
+fn machines_follow_the_other_organisations_new_key() {
     let (mut provider, mut counsel) = set_up_both_organisations();
     let before = provider.publish_bundle();
-    let mut successor = hand_over(&mut counsel, &provider, 3);
-    provider.accept(&successor.publish_roster());
+    let mut incoming = hand_over(&mut counsel, &provider, 3);
+    provider.accept(&incoming.publish_roster());
     let text = provider.publish_bundle().sign(&signing_key(&provider));
     let after = accept(&text.unwrap(), &before).unwrap();
-    assert_eq!(after.peer.key, successor.organisation.roster().key);
+    assert_eq!(after.peer.key, incoming.organisation.roster().key);
 }

@@ -6,7 +6,7 @@ use crate::validity::days;
 
 const LEGAL: [&str; 3] = ["legal-1", "legal-2", "legal-3"];
 
-/// A successor that has not taken over yet, and the bundle from which it was made.
+/// A new key that has not taken over yet, and the bundle from which it was made.
 pub(super) struct Candidate {
     pub(super) side: TestOrganisation,
     pub(super) request: SuccessionRequest,
@@ -106,7 +106,7 @@ pub(super) fn signing_key(side: &TestOrganisation) -> SigningKey {
     side.organisation.keys().signing.clone()
 }
 
-/// Lets the old key and the other organisation name a successor, and returns it.
+/// Lets the old key and the other organisation name a new key, and returns it.
 pub(super) fn hand_over(
     old: &mut TestOrganisation,
     other: &TestOrganisation,
@@ -131,26 +131,26 @@ fn authorities(roster: &Roster) -> usize {
 }
 
 #[test]
-fn the_old_key_names_a_successor_and_then_counts_no_more() {
+fn the_old_key_names_a_new_key_and_then_counts_no_more() {
     let (mut provider, mut counsel) = set_up_both_organisations();
     let first = counsel.publish_bundle();
     let text = first.sign(&signing_key(&counsel)).unwrap();
     assert!(!text.contains("succession"), "earlier releases can read it");
 
     let mut rival = hand_over(&mut counsel, &provider, 4);
-    let mut successor = hand_over(&mut counsel, &provider, 3);
-    let proposal = provider.accept(&successor.publish_roster());
-    let code = successor.organisation.roster().code();
+    let mut incoming = hand_over(&mut counsel, &provider, 3);
+    let proposal = provider.accept(&incoming.publish_roster());
+    let code = incoming.organisation.roster().code();
     assert!(proposal.details[0].contains(&format!("{code}, named by its old key")));
     assert_eq!(
-        successor.accept(&provider.publish_roster()).digest,
+        incoming.accept(&provider.publish_roster()).digest,
         proposal.digest
     );
 
     // A machine needs only the key that it has pinned, and at first keeps its certificate.
-    let text = successor
+    let text = incoming
         .publish_bundle()
-        .sign(&signing_key(&successor))
+        .sign(&signing_key(&incoming))
         .unwrap();
     let taken_over = Bundle::verify(&text, Some(first.own.key)).unwrap();
     taken_over.check_succeeds(&first).unwrap();
@@ -162,27 +162,27 @@ fn the_old_key_names_a_successor_and_then_counts_no_more() {
     assert_eq!(pseudonym_key(&taken_over), pseudonym_key(&first));
 
     assert_refused(
-        successor.organisation.finish_succession(),
+        incoming.organisation.finish_succession(),
         "--switch comes first",
     );
-    successor.organisation.switch_certificates().unwrap();
-    let switched = successor.publish_bundle();
+    incoming.organisation.switch_certificates().unwrap();
+    let switched = incoming.publish_bundle();
     assert!(
         switched
             .certificates
             .iter()
             .all(|(id, new)| *new != first.certificates[id])
     );
-    successor.organisation.finish_succession().unwrap();
-    let finished = successor.publish_bundle();
+    incoming.organisation.finish_succession().unwrap();
+    let finished = incoming.publish_bundle();
     assert_eq!(
         [&taken_over, &switched, &finished].map(|bundle| authorities(&bundle.own)),
         [2, 2, 1]
     );
     assert!(!finished.own.authority.contains(&first.own.authority));
-    assert_refused(successor.organisation.switch_certificates(), "no change");
+    assert_refused(incoming.organisation.switch_certificates(), "no change");
 
-    // A thief of the old key gets ahead neither with a high version nor with another successor.
+    // A thief of the old key gets ahead neither with a high version nor with another new key.
     let late = counsel.forge_roster(|roster| roster.version = 1 << 60);
     assert_refused(provider.organisation.examine(&late), "has been replaced");
     let mut late = counsel.publish_bundle();
@@ -198,14 +198,14 @@ fn the_old_key_names_a_successor_and_then_counts_no_more() {
     );
 
     // A machine that has missed a whole succession follows the chain.
-    let mut third = hand_over(&mut successor, &provider, 5);
+    let mut third = hand_over(&mut incoming, &provider, 5);
     let text = third.publish_bundle().sign(&signing_key(&third)).unwrap();
     let newest = Bundle::verify(&text, Some(first.own.key)).unwrap();
     newest.check_succeeds(&first).unwrap();
 }
 
 #[test]
-fn a_successor_keeps_the_settings_the_shared_keys_and_the_vault_numbers() {
+fn a_new_key_keeps_the_settings_the_shared_keys_and_the_vault_numbers() {
     let (mut provider, counsel) = set_up_both_organisations();
     provider.serve("BE");
     provider.admit(vec![card(Kind::Vault, "vault-4")]);
@@ -214,8 +214,8 @@ fn a_successor_keeps_the_settings_the_shared_keys_and_the_vault_numbers() {
     provider.own_files.settings += "[FR]\norigin = 'example.org/FR-2'\nsecond_look = { minutes = 3 }\n\
                                     [backup.eu]\nkey = 'backup.writer'\n";
     let old = provider.publish_bundle();
-    let mut successor = hand_over(&mut provider, &counsel, 3);
-    let new = successor.publish_bundle();
+    let mut incoming = hand_over(&mut provider, &counsel, 3);
+    let new = incoming.publish_bundle();
     assert_eq!(
         (&new.trust, &new.register, &new.backups),
         (&old.trust, &old.register, &old.backups)
@@ -224,9 +224,9 @@ fn a_successor_keeps_the_settings_the_shared_keys_and_the_vault_numbers() {
         let key = |bundle| unpacked_file(bundle, "edge-1", path).unwrap();
         assert_eq!(key(&new), key(&old));
     }
-    successor.admit(vec![card(Kind::Vault, "vault-5")]);
-    successor.serve("NL");
-    let newest = successor.publish_bundle();
+    incoming.admit(vec![card(Kind::Vault, "vault-5")]);
+    incoming.serve("NL");
+    let newest = incoming.publish_bundle();
     assert_eq!(newest.own.vaults().last().unwrap().id.0, 5);
     assert_eq!(newest.trust.matches("records_per_day = 10000").count(), 3);
 }
@@ -278,7 +278,7 @@ fn a_quorum_and_the_other_organisation_replace_a_lost_key() {
 }
 
 #[test]
-fn the_providers_successor_gets_the_record_key_from_an_edge() {
+fn the_providers_new_key_gets_the_record_key_from_an_edge() {
     let (mut provider, mut counsel) = set_up_both_organisations();
     let old = provider.publish_bundle();
     let mut candidate = Candidate::new(old.clone(), None, 3);
@@ -414,7 +414,7 @@ fn the_old_keys_objection_alerts_everybody_and_blocks_nothing() {
 }
 
 #[test]
-fn the_other_organisation_and_its_machines_leave_a_thiefs_successor_for_the_quorums() {
+fn the_other_organisation_and_its_machines_leave_a_thiefs_new_key_for_the_quorums() {
     let (mut provider, mut counsel) = set_up_both_organisations();
     let last = counsel.publish_bundle();
     let mut thief = hand_over(&mut counsel, &provider, 3);
@@ -426,7 +426,7 @@ fn the_other_organisation_and_its_machines_leave_a_thiefs_successor_for_the_quor
     owner.base = thief.publish_bundle();
     owner.take_over(&LEGAL, &[&provider]).unwrap();
     let proposal = provider.accept(&owner.side.publish_roster());
-    assert!(proposal.details[1].contains("has named another successor"));
+    assert!(proposal.details[1].contains("has named another new key"));
     assert_refused(
         provider.organisation.examine(&thief.publish_roster()),
         "another organisation",
@@ -447,7 +447,7 @@ fn the_other_organisation_and_its_machines_leave_a_thiefs_successor_for_the_quor
     owner.side.accept(&provider.publish_roster());
     assert!(!owner.side.organisation.awaits_endorsement());
 
-    // From now on, the stolen key's consent is worth nothing for a successor of the provider.
+    // From now on, the stolen key's consent is worth nothing for a new key of the provider.
     let stranger = Candidate::new(provider.publish_bundle(), None, 5);
     let keys = [signing_key(&provider), signing_key(&counsel)];
     let (roster, _) = stranger.forge(stranger.request.terms, &keys);
@@ -524,7 +524,7 @@ fn a_wait_counts_only_for_its_own_request() {
 }
 
 #[test]
-fn the_other_organisation_notices_a_successor_that_undoes_a_removal() {
+fn the_other_organisation_notices_a_new_key_that_undoes_a_removal() {
     let (provider, mut counsel) = set_up_both_organisations();
     counsel.admit(vec![reviewer_card("gus", "legal-1")]);
     let mut outdated = hand_over(&mut counsel, &provider, 3);
@@ -543,30 +543,30 @@ fn the_other_organisation_notices_a_successor_that_undoes_a_removal() {
 }
 
 #[test]
-fn a_restored_successor_catches_up_with_each_step() {
+fn a_restored_new_key_catches_up_with_each_step() {
     let (provider, mut counsel) = set_up_both_organisations();
-    let mut successor = hand_over(&mut counsel, &provider, 3);
-    let taken_over = successor.publish_bundle();
-    let copy = successor.organisation.state().clone();
-    successor.organisation.switch_certificates().unwrap();
-    let switched = successor.publish_bundle();
-    successor.organisation.finish_succession().unwrap();
-    let finished = successor.publish_bundle();
+    let mut incoming = hand_over(&mut counsel, &provider, 3);
+    let taken_over = incoming.publish_bundle();
+    let copy = incoming.organisation.state().clone();
+    incoming.organisation.switch_certificates().unwrap();
+    let switched = incoming.publish_bundle();
+    incoming.organisation.finish_succession().unwrap();
+    let finished = incoming.publish_bundle();
     for bundle in [&finished, &switched, &taken_over] {
-        successor.organisation.state = copy.clone();
-        (successor
+        incoming.organisation.state = copy.clone();
+        (incoming
             .organisation
-            .catch_up(bundle, [], now(), &mut successor.rng))
+            .catch_up(bundle, [], now(), &mut incoming.rng))
         .unwrap();
-        let next = successor.publish_bundle();
+        let next = incoming.publish_bundle();
         assert_eq!(
             (&next.certificates, &next.own.authority),
             (&bundle.certificates, &bundle.own.authority)
         );
     }
-    successor.organisation.switch_certificates().unwrap();
+    incoming.organisation.switch_certificates().unwrap();
     assert_eq!(
-        successor.publish_bundle().certificates,
+        incoming.publish_bundle().certificates,
         switched.certificates
     );
 }
@@ -593,7 +593,7 @@ fn a_provider_without_any_edge_can_make_a_new_record_key() {
 }
 
 #[test]
-fn a_successor_keeps_its_organisations_own_issuer() {
+fn a_new_key_keeps_its_organisations_own_issuer() {
     let mut counsel = TestOrganisation::counsel();
     let cards = (counsel.organisation.roster().members.iter())
         .map(|member| member.card.clone())
@@ -618,11 +618,11 @@ fn a_successor_keeps_its_organisations_own_issuer() {
     provider.accept(&counsel.publish_roster());
     counsel.accept(&provider.publish_roster());
 
-    let mut successor = hand_over(&mut counsel, &provider, 3);
-    provider.accept(&successor.publish_roster());
-    let new = successor.publish_bundle();
+    let mut incoming = hand_over(&mut counsel, &provider, 3);
+    provider.accept(&incoming.publish_roster());
+    let new = incoming.publish_bundle();
     assert_eq!(new.own.authority, issuer.certificate());
     assert_eq!(new.own.revocations, Some(list));
     assert!(new.certificates.is_empty());
-    assert_eq!(successor.organisation.next_succession_step(), None);
+    assert_eq!(incoming.organisation.next_succession_step(), None);
 }

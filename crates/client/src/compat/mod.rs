@@ -10,6 +10,7 @@ mod answers;
 mod certificates;
 mod lookups;
 mod orders;
+mod put;
 mod records;
 pub(crate) mod web;
 
@@ -23,6 +24,6 @@ pub(crate) use certificates::{list_certificates, newest_certificates};
 pub(crate) use lookups::read_office_queue;
 pub use lookups::read_open_holds;
 pub(crate) use orders::submit_with_files;
-pub(crate) use records::{BlockBytes, append_block, is_unsupported, read_retention};
+pub(crate) use records::{BlockBytes, append_block, append_blocks, is_unsupported, read_retention};
 
 use bailiwick_calls::compat::empty_if_too_old;

@@ -20,6 +20,9 @@ mod instant;
 mod json;
 mod numbering;
 mod phone;
+// Shared with `bailiwick-edge`, and not part of the offered library.
+#[doc(hidden)]
+pub mod record_text;
 mod row;
 #[cfg(test)]
 mod tests;
@@ -56,6 +59,7 @@ use rand_core::CryptoRng;
 use zeroize::Zeroizing;
 
 use custody::{Custody, Origin};
+use record_text::{IpText, PhoneText, RecordText};
 
 /// A validated record in canonical form. Its `Debug` output hides the account, phone number and
 /// address.
@@ -143,7 +147,7 @@ pub fn normalise(
     now: Timestamp,
     rng: &mut impl CryptoRng,
 ) -> Result<NormalisedRecord, FieldError> {
-    let (id, mut record) = validate(input, rules, now)?;
+    let (id, mut record) = validate(&input.into(), rules, now)?;
     match id {
         Some(id) => record.id = id,
         None => rng.fill_bytes(&mut record.id.0),
@@ -163,7 +167,7 @@ pub fn identify(
     now: Timestamp,
     key: &RecordKey,
 ) -> Result<(NormalisedRecord, ContentTag), FieldError> {
-    let (id, mut record) = validate(input, rules, now)?;
+    let (id, mut record) = validate(&input.into(), rules, now)?;
     let derived = key.id_of(&record);
     record.id = id.unwrap_or(derived);
     Ok((record, ContentTag::from_derived_id(&derived)))
@@ -172,18 +176,19 @@ pub fn identify(
 /// Validates the input. Returns the caller's id, if any, and the record with an all-zero
 /// placeholder id.
 fn validate(
-    input: RecordInput,
+    input: &RecordText<'_>,
     rules: &Rules,
     now: Timestamp,
 ) -> Result<(Option<RecordId>, NormalisedRecord), FieldError> {
-    let RecordInput {
+    let RecordText {
         id,
         account,
         residence,
         phone,
         ip,
+        former_custody: _,
     } = input;
-    let account = account::parse_account(&Zeroizing::new(account));
+    let account = account::parse_account(account);
     let id = id
         .as_deref()
         .filter(|id| is_given(id, false))
@@ -193,7 +198,7 @@ fn validate(
         (Some(phone), None) => {
             phone_plaintext(phone, now).map(|(plaintext, number)| (plaintext, Some(number)))
         }
-        (None, Some(ip)) => ip_plaintext(&ip, rules.ranges, now).map(|plaintext| (plaintext, None)),
+        (None, Some(ip)) => ip_plaintext(ip, rules.ranges, now).map(|plaintext| (plaintext, None)),
         (Some(_), Some(_)) => Err(fault(
             "record",
             Code::TwoIdentifiers,
@@ -242,7 +247,12 @@ fn is_given(text: &str, is_country: bool) -> bool {
 
 /// Parses the id that a caller gave a record. SQL Server writes UUIDs in capitals.
 fn given_id(text: &str) -> Result<RecordId, FieldError> {
-    parse_record_id(&plain(text).to_ascii_lowercase())
+    let text = plain(text);
+    if text.bytes().any(|byte| byte.is_ascii_uppercase()) {
+        parse_record_id(&text.to_ascii_lowercase())
+    } else {
+        parse_record_id(text)
+    }
 }
 
 fn fault(field: &str, code: Code, message: &str) -> FieldError {
@@ -269,10 +279,12 @@ fn both<A, B>(
     }
 }
 
-fn phone_plaintext(input: PhoneInput, now: Timestamp) -> Result<(Plaintext, Origin), FieldError> {
-    let number = Zeroizing::new(input.number);
+fn phone_plaintext(
+    input: &PhoneText<'_>,
+    now: Timestamp,
+) -> Result<(Plaintext, Origin), FieldError> {
     let (number, confirmed_at) = both(
-        parse_phone("phone.number", written_value::bare_number(&number)),
+        parse_phone("phone.number", written_value::bare_number(&input.number)),
         instant::parse_past("phone.confirmed_at", &input.confirmed_at, now),
     )?;
     let origin = Origin::from_number(&number);
@@ -286,12 +298,12 @@ fn phone_plaintext(input: PhoneInput, now: Timestamp) -> Result<(Plaintext, Orig
 }
 
 fn ip_plaintext(
-    input: &IpInput,
+    input: &IpText<'_>,
     ranges: RangePolicy,
     now: Timestamp,
 ) -> Result<Plaintext, FieldError> {
     let (Endpoint { address, port }, seen_at) = both(
-        address::parse_record_endpoint(&input.address, input.port, ranges),
+        address::parse_record_endpoint(&input.address, input.port.map(|port| port.0), ranges),
         instant::parse_past("ip.seen_at", &input.seen_at, now),
     )?;
     Ok(Plaintext::Ip(IpRecord {
@@ -300,7 +312,7 @@ fn ip_plaintext(
         transport: input.transport,
         event: input.event,
         seen_at,
-        accuracy_ms: input.accuracy_ms,
+        accuracy_ms: input.accuracy_ms.map_or(0, |accuracy| accuracy.0),
     }))
 }
 

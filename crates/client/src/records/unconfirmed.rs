@@ -21,13 +21,10 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use bailiwick_api::session::{ConfirmSession, HeldSession};
-use bailiwick_envelope::block::{SealedBlock, SealedRecord};
-use bailiwick_envelope::numbers::NumberTag;
-use bailiwick_envelope::rank::Rank;
+use bailiwick_envelope::block::BatchManifest;
 use bailiwick_transport::CallError;
 use bailiwick_types::limits::SESSION_GRACE;
 use bailiwick_types::{Digest, Name, RejectionCode, SessionId, ShardId, Timestamp};
-use bytes::Bytes;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use tokio::time::Instant;
@@ -61,32 +58,13 @@ pub(crate) struct SentBlock {
 }
 
 impl SentBlock {
-    /// Prepares a sealed block for sending, with the content tags, phone number tags and ranks of
-    /// its records.
-    pub(crate) fn new(block: &SealedBlock, contents: Bytes, marks: &[(NumberTag, Rank)]) -> Self {
-        let (numbers, ranks): (Vec<NumberTag>, Vec<Rank>) = marks.iter().copied().unzip();
-        let manifest = &block.manifest;
-        let has_token = |record: &SealedRecord| record.search_token().is_some();
+    pub(crate) fn new(manifest: &BatchManifest, bytes: BlockBytes) -> Self {
         Self {
             sid: manifest.sid,
             number: manifest.block,
             manifest: manifest.hash(),
             records: manifest.count,
-            bytes: BlockBytes {
-                wire: block.to_wire().into(),
-                contents,
-                numbers: if numbers.iter().any(|tag| *tag != NumberTag::NONE) {
-                    numbers
-                } else {
-                    Vec::new()
-                },
-                ranks: if ranks.iter().any(|rank| *rank != Rank::NONE) {
-                    ranks
-                } else {
-                    Vec::new()
-                },
-                has_tokens: block.records.iter().any(has_token),
-            },
+            bytes,
         }
     }
 }

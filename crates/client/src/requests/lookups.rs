@@ -32,11 +32,11 @@ impl Intake {
         ))
     }
 
-    /// Works like [`Self::accounts_with_records`], but also looks under the successors of `key`. The
+    /// Works like [`Self::accounts_with_records`], but also looks under the later keys in `key`. The
     /// `lines` name first pseudonyms.
     ///
     /// # Errors
-    /// [`CallFailure`], also if `key` lacks a successor.
+    /// [`CallFailure`], also if `key` lacks a later key.
     pub fn accounts_with_records_under<'a>(
         &'a self,
         (jurisdiction, key): (Jurisdiction, &'a PseudonymKey),

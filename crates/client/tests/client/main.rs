@@ -13,5 +13,7 @@ mod receipt;
 mod releases;
 mod sealing;
 mod search_tokens;
+mod shared_calls;
+mod signing;
 mod support;
 mod unconfirmed;

@@ -19,7 +19,8 @@ use bailiwick_client::sealing::{
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::block::SealedBlock;
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_envelope::record::{PhoneRecord, Plaintext};
+use bailiwick_envelope::proposal::{KeptDays, RetentionTerms};
+use bailiwick_envelope::record::{IpEvent, IpRecord, PhoneRecord, Plaintext, TransportProtocol};
 use bailiwick_threshold::{DecapsulationKey, RecordToSeal};
 use bailiwick_transport::Operation;
 use bailiwick_types::{CertificateId, RecordId, SessionId, SubjectPseudonym, codec};
@@ -119,10 +120,10 @@ pub(crate) fn identity(world: &World, high_water: Arc<dyn HighWater>) -> Arc<Sea
     })
 }
 
-fn seal(world: &World, leader: &Leader, deadline: Duration, lanes: usize) -> Sealing {
+fn seal(world: &World, leader: &Leader, deadline: Duration) -> Sealing {
     let cluster = cluster(&[&leader.vault], "edge", deadline);
     let identity = identity(world, Arc::new(MemoryHighWater::default()));
-    Sealing::start(cluster, home(), identity, lanes)
+    Sealing::start(cluster, home(), identity, 1)
 }
 
 const SOON: Duration = Duration::from_secs(10);
@@ -144,7 +145,7 @@ async fn a_retry_sends_identical_bytes_and_duplicates_are_per_record() {
         },
     )
     .await;
-    let sealing = seal(&world, &leader, SOON, 1);
+    let sealing = seal(&world, &leader, SOON);
     let results = sealing.put(vec![record(1), record(2), record(3)], 1).await;
     let expected = [Sealed::Stored, Sealed::Duplicate, Sealed::Conflict];
     assert_eq!(results.expect("sealed"), expected);
@@ -175,7 +176,7 @@ async fn a_session_of_unknown_state_is_never_used_again() {
     )
     .await;
     // The first block uses up this deadline, and every other call must meet it.
-    let sealing = seal(&world, &leader, Duration::from_secs(3), 1);
+    let sealing = seal(&world, &leader, Duration::from_secs(3));
     let results = sealing
         .put(vec![record(1), record(2)], 1)
         .await
@@ -210,7 +211,7 @@ async fn a_refused_session_seals_the_same_ids_anew() {
         },
     )
     .await;
-    let sealing = seal(&world, &leader, SOON, 1);
+    let sealing = seal(&world, &leader, SOON);
     let results = sealing
         .put(vec![record(1), record(2)], 1)
         .await
@@ -238,7 +239,7 @@ async fn refusals_unrelated_to_the_session_are_not_retried() {
     for (code, is_final) in [("block-root", true), ("block-not-enrolled", false)] {
         let answer = move |_| rejected(code);
         let leader = Leader::start(world.certificates(), CONFIRMED.into(), answer).await;
-        let refused = seal(&world, &leader, SOON, 1).put(vec![record(1)], 1).await;
+        let refused = seal(&world, &leader, SOON).put(vec![record(1)], 1).await;
         match refused {
             Err(SealingError::Refused(_)) if is_final => {}
             Err(SealingError::NoSession(_)) if !is_final => {}
@@ -262,7 +263,7 @@ async fn a_frozen_shard_is_waited_for_under_one_session() {
         },
     )
     .await;
-    let results = seal(&world, &leader, SOON, 1)
+    let results = seal(&world, &leader, SOON)
         .put(vec![record(1)], 1)
         .await
         .expect("sealed");
@@ -282,7 +283,7 @@ async fn nothing_is_sealed_under_a_session_that_is_not_confirmed() {
         SessionState::Degraded,
     ];
     let leader = Leader::start(world.certificates(), states, |_| stored()).await;
-    let sealing = seal(&world, &leader, SOON, 1);
+    let sealing = seal(&world, &leader, SOON);
     while !sealing.is_ready() {
         assert!(leader.blocks().is_empty());
         tokio::time::sleep(Duration::from_millis(5)).await;
@@ -575,7 +576,7 @@ async fn a_full_queue_refuses_at_once_and_counts_records() {
         stored()
     })
     .await;
-    let sealing = Arc::new(seal(&world, &leader, SOON, 1));
+    let sealing = Arc::new(seal(&world, &leader, SOON));
     let mut waiting = tokio::task::JoinSet::new();
     // Many callers with one record each can wait at the same time.
     for number in 0..1000 {
@@ -607,14 +608,14 @@ async fn a_full_queue_refuses_at_once_and_counts_records() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn lanes_share_the_queue_and_batch_waiting_records() {
+async fn waiting_records_share_a_block() {
     let world = World::new();
     let leader = Leader::start(world.certificates(), CONFIRMED.into(), |_| {
         std::thread::sleep(Duration::from_millis(20));
         stored()
     })
     .await;
-    let sealing = Arc::new(seal(&world, &leader, SOON, 2));
+    let sealing = Arc::new(seal(&world, &leader, SOON));
     let mut puts = tokio::task::JoinSet::new();
     for number in 0..400 {
         let sealing = sealing.clone();
@@ -649,13 +650,9 @@ async fn lanes_share_the_queue_and_batch_waiting_records() {
     }
 }
 
-/// Attack: a vault offers ordinary keys for a phone number that must stay, which would then be lost
-/// with them. The addresses of the same call are stored all the same.
-#[tokio::test]
-async fn a_number_that_must_stay_is_not_sealed_under_ordinary_keys() {
-    use bailiwick_envelope::proposal::{KeptDays, RetentionTerms};
-    use bailiwick_envelope::record::{IpEvent, IpRecord, TransportProtocol};
-
+/// Starts to seal for a mock vault whose policy keeps phone numbers while they are in use. It answers
+/// the call for their keys with `lasting`.
+async fn keeping_numbers(lasting: Answer) -> (Vault, Sealing) {
     let world = World::new();
     let certificates = world.certificates();
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
@@ -669,7 +666,8 @@ async fn a_number_that_must_stay_is_not_sealed_under_ordinary_keys() {
     let vault = Vault::with_policy("vault", listener, move |operation, _| match operation {
         Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
         Operation::ReadRetention => answer(&Some(terms)),
-        Operation::ReadCertificate | Operation::ReadLastingCertificates => answer(&certificates),
+        Operation::ReadCertificate => answer(&certificates),
+        Operation::ReadLastingCertificates => lasting.clone(),
         Operation::OpenSession => answer(&Accepted),
         Operation::SessionStatus => answer(&SessionState::Confirmed),
         Operation::AppendRecords => stored(),
@@ -677,14 +675,11 @@ async fn a_number_that_must_stay_is_not_sealed_under_ordinary_keys() {
     });
     let identity = identity(&world, Arc::new(MemoryHighWater::default()));
     let sealing = Sealing::start(cluster(&[&vault], "edge", SOON), home(), identity, 1);
-    let refused = sealing.put(vec![record(1)], 1).await.expect_err("no keys");
-    assert!(
-        refused
-            .to_string()
-            .contains("FR has no keys for phone numbers"),
-        "{refused}"
-    );
-    let address = RecordToSeal {
+    (vault, sealing)
+}
+
+fn address(number: u16) -> RecordToSeal {
+    RecordToSeal {
         plaintext: Plaintext::Ip(IpRecord {
             address: "192.0.2.1".parse().expect("an address"),
             port: None,
@@ -693,9 +688,54 @@ async fn a_number_that_must_stay_is_not_sealed_under_ordinary_keys() {
             seen_at: bailiwick_client::now(),
             accuracy_ms: 0,
         }),
-        ..record(2)
+        ..record(number)
+    }
+}
+
+#[tokio::test]
+async fn the_numbers_and_addresses_of_a_call_share_one_entry() {
+    let (vault, sealing) = keeping_numbers(answer(&World::lasting().certificates())).await;
+    vault.take_lists();
+    // The first two calls wait for the two sessions.
+    for records in [
+        vec![address(1)],
+        vec![record(2)],
+        vec![record(3), address(4), record(5)],
+    ] {
+        let expected = vec![Sealed::Stored; records.len()];
+        assert_eq!(sealing.put(records, 1).await.expect("sealed"), expected);
+    }
+    assert_eq!(vault.take_lists(), [1, 1, 2]);
+}
+
+#[tokio::test]
+async fn addresses_do_not_wait_for_the_session_of_phone_numbers() {
+    let (_vault, sealing) = keeping_numbers(Err(Refusal::Unavailable)).await;
+    let addresses = async {
+        while sealing.queued() == 0 {
+            tokio::time::sleep(Duration::from_millis(5)).await;
+        }
+        sealing.put(vec![address(2)], 1).await
     };
-    let results = sealing.put(vec![record(1), address, record(3)], 1).await;
+    tokio::select! {
+        number = sealing.put(vec![record(1)], 1) => panic!("the number came first: {number:?}"),
+        results = addresses => assert_eq!(results.expect("sealed"), [Sealed::Stored]),
+    }
+}
+
+/// Attack: a vault offers ordinary keys for a phone number that must stay, which would then be lost
+/// with them. The addresses of the same call are stored all the same.
+#[tokio::test]
+async fn a_number_that_must_stay_is_not_sealed_under_ordinary_keys() {
+    let (_vault, sealing) = keeping_numbers(answer(&World::new().certificates())).await;
+    let refused = sealing.put(vec![record(1)], 1).await.expect_err("no keys");
+    assert!(
+        refused
+            .to_string()
+            .contains("FR has no keys for phone numbers"),
+        "{refused}"
+    );
+    let results = sealing.put(vec![record(1), address(2), record(3)], 1).await;
     assert_eq!(
         results.expect("one is stored"),
         [Sealed::Unknown, Sealed::Stored, Sealed::Unknown]

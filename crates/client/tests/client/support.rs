@@ -7,9 +7,10 @@ use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
+use bailiwick_api::blocks::{AppendBlocks, BlockResult};
 use bailiwick_api::cluster::{ClusterDescription, GroupDescription};
 use bailiwick_api::log::{LogPage, ProvenLeaf, ReadLog};
-use bailiwick_api::session::{Certificates, LoggedCertificate};
+use bailiwick_api::session::{Certificates, LoggedCertificate, RecordsStored};
 use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::{Cluster, ClusterOptions, TrustFile};
 use bailiwick_envelope::certificate::{
@@ -92,6 +93,8 @@ struct Scripted {
     /// The address to which the vault relays streams, regardless of the address that the caller
     /// asks for.
     relays_to: OnceLock<String>,
+    /// The number of blocks in each list that has arrived, if the vault takes lists.
+    lists: OnceLock<Mutex<Vec<usize>>>,
 }
 
 impl Handler for Scripted {
@@ -116,7 +119,7 @@ impl Handler for Scripted {
         })
     }
 
-    /// Refuses the operations that were added after 1.0.0 as unknown.
+    /// Refuses the operations that were added after 1.0.0 as unknown, unless it takes lists of blocks.
     fn call_procedure(
         &self,
         peer: Arc<Identity>,
@@ -127,6 +130,12 @@ impl Handler for Scripted {
         if let Some(operation) = procedure.operation() {
             return self.call(peer, operation, payload, deadline);
         }
+        if let (Procedure::AppendBlocks, Some(lists)) = (procedure, self.lists.get()) {
+            let list: AppendBlocks = codec::decode(&payload).expect("blocks");
+            lists.lock().expect("not poisoned").push(list.blocks.len());
+            let results: Vec<BlockResult> = vec![Ok(RecordsStored::default()); list.blocks.len()];
+            return Box::pin(async move { Ok(codec::encode(&results).expect("encodes").into()) });
+        }
         let message = codec::encode(&unknown_operation(procedure)).expect("encodes");
         Box::pin(async { Err(bailiwick_transport::Refusal::new(1, message)) })
     }
@@ -134,12 +143,16 @@ impl Handler for Scripted {
     fn stream(
         &self,
         _peer: Arc<Identity>,
-        _operation: Operation,
+        operation: Operation,
         _header: Bytes,
         sender: StreamSender,
         receiver: StreamReceiver,
     ) -> BoxFuture<'_, Result<(), bailiwick_transport::Refusal>> {
-        Box::pin(async {
+        Box::pin(async move {
+            if operation != Operation::Relay {
+                let message = codec::encode(&unknown_operation(operation.into())).expect("encodes");
+                return Err(bailiwick_transport::Refusal::new(1, message));
+            }
             if let Some(address) = self.relays_to.get() {
                 let socket = bailiwick_transport::dial(address).await.expect("connects");
                 bailiwick_transport::relay::copy_both_ways(socket, sender, receiver).await;
@@ -198,6 +211,7 @@ impl Vault {
             asked: Mutex::default(),
             patience: Mutex::default(),
             relays_to: OnceLock::new(),
+            lists: OnceLock::new(),
         });
         let options = ServerOptions::default();
         let server =
@@ -211,6 +225,12 @@ impl Vault {
 
     pub(crate) fn relay_to(&self, other: &Self) {
         self.scripted.relays_to.get_or_init(|| other.address());
+    }
+
+    /// Makes the vault acknowledge lists of blocks. Returns the length of each list so far.
+    pub(crate) fn take_lists(&self) -> Vec<usize> {
+        let lists = self.scripted.lists.get_or_init(Mutex::default);
+        lists.lock().expect("not poisoned").clone()
     }
 
     pub(crate) fn stop(&self) {
@@ -296,6 +316,21 @@ impl World {
     /// usual trust file does not accept it.
     pub(crate) fn of_strangers() -> Self {
         Self::of(100, 2)
+    }
+
+    /// Creates a world with the usual approvers, whose certificate has a lasting period.
+    pub(crate) fn lasting() -> Self {
+        let mut world = Self::new();
+        let KeyCertificate { body, signatures } = &mut world.certificate;
+        body.periods = vec![Period::lasting(body.not_before)];
+        body.not_after = body.periods[0].not_after;
+        for signed in signatures {
+            signed.signature = body.sign(&world.members[&(signed.role, signed.slot)]);
+        }
+        let certificate = body.id();
+        world.leaves.pop();
+        world.log(LeafContent::Certificate { certificate });
+        world
     }
 
     /// Creates a world with 3-of-4 committees. [`World::trust`] still requires only two.

@@ -323,7 +323,7 @@ fn event_lines(leaves: &[(u64, OpenedLeaf)], events: &HashedEvents) -> Vec<LeafL
                 LoggedEvent::EndingsAccepted(EndingAcceptance { by, until, .. }) => {
                     format!("{by} accepts the endings that had arrived by {until}")
                 }
-                LoggedEvent::TheftNotice => "a declared theft is in effect".to_owned(),
+                LoggedEvent::TheftMarker => "a declared theft is in effect".to_owned(),
                 _ => describe(&leaf.content),
             },
         }

@@ -1,6 +1,6 @@
 //! `bailiwick node consent`: the operator of an approver or an edge consents to a new key for the
 //! organisation. The first run starts the delay on this machine's clock, and a run after it writes the
-//! consent. Any other member can start the same delay, so that it follows the successor in time.
+//! consent. Any other member can start the same delay, so that it follows the new key in time.
 
 use std::path::PathBuf;
 

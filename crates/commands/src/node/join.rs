@@ -1,6 +1,6 @@
 //! `bailiwick node join`: accepts the organisation's bundle, and writes the configuration or profile.
 //! The first run pins the organisation's key. Later runs accept only newer bundles with that key
-//! or a rightful successor of it, and pin the successor.
+//! or a rightful replacement of it, and pin the new key.
 
 use std::path::{Path, PathBuf};
 
@@ -67,7 +67,7 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
     };
     let has_lost_bundle = joined.has_lost_bundle();
     if has_lost_bundle && options.code.is_some() {
-        // The code replaces the pin, which cannot lead to a successor without the earlier bundles.
+        // The code replaces the pin, which cannot lead to a new key without the earlier bundles.
         joined.node.organisation = None;
     }
     let bundle = match joined.node.organisation {

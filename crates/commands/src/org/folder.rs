@@ -10,7 +10,7 @@
 //! <name>.roster    for the other organisation
 //! <name>.bundle    for its own machines
 //! <name>.courier   if the folder is offline: for the machine that publishes; it is secret
-//! <name>.succession, <name>.consent  a successor's request, and this organisation's consent to one
+//! <name>.succession, <name>.consent  a new key's request, and this organisation's consent to one
 //! backup-<region>.toml  the place of a region's backups, for a rehearsal
 //! ```
 
@@ -46,7 +46,7 @@ const ENCRYPTION_KEY: &str = "private/encryption.key";
 const AUTHORITY_KEY: &str = "private/authority.key";
 const AUTHORITY: &str = "authority.pem";
 const REVOCATIONS: &str = "revocations.pem";
-/// The file whose presence says that the organisation's key has named a successor.
+/// The file whose presence says that the organisation's key has named a new one.
 const HANDED_OVER: &str = "handed-over";
 
 /// An organisation's folder, locked against other commands.
@@ -184,7 +184,7 @@ impl OrgFolder {
             .to_string())
     }
 
-    /// Stops this folder from signing further changes, which the successor with this code would lack.
+    /// Stops this folder from signing further changes, which the new folder with this code would lack.
     pub(super) fn hand_over(&self, code: &Code) -> Result<(), Failure> {
         write_public(&self.path.join(HANDED_OVER), &format!("{code}\n"))
     }
@@ -212,9 +212,9 @@ impl OrgFolder {
         if let Some(code) = read_optional(&self.path.join(HANDED_OVER))? {
             return Err(Failure::refused(
                 what,
-                format!("this key has named the successor {}", code.trim()),
+                format!("this key has handed over to the key {}", code.trim()),
                 format!(
-                    "make the change in the successor's folder; if that one will never take over, \
+                    "make the change in the new key's folder; if that one will never take over, \
                      delete the file {HANDED_OVER}"
                 ),
             ));

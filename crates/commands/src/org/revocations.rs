@@ -21,7 +21,7 @@ use crate::runtime::block_on;
 const WHAT: &str = "no revocation list was published";
 const DAY: Duration = Duration::from_secs(86_400);
 /// How many days before a member's certificate expires the command begins to warn.
-const NOTICE_DAYS: u32 = 60;
+const WARNING_DAYS: u32 = 60;
 /// How often the lists are offered before a vault counts as having refused them.
 const ROUNDS: usize = 3;
 
@@ -41,7 +41,7 @@ fn give_due_list(courier: &Courier, folder: &Path, output: Output) -> Result<(),
         .map_err(|error| Failure::refused(WHAT, error.to_string(), courier::REMEDY))?;
     let publisher = Publisher::from_courier(courier, folder, WHAT)?;
     let outcomes = give_list(&publisher, list, &publisher.vaults())?;
-    if courier.ends() < now.plus(DAY * NOTICE_DAYS) {
+    if courier.ends() < now.plus(DAY * WARNING_DAYS) {
         let (ends, remedy) = (courier.ends(), courier::REMEDY);
         note(&format!(
             "warning: the courier's lists run out at {ends}: {remedy}"
@@ -94,10 +94,10 @@ fn sign_next_list(mut folder: OrgFolder, output: Output) -> Result<(), Failure> 
     outcomes.extend(give_list(&publisher, &list.unwrap_or_default(), &answered)?);
     let expiring = folder
         .organisation
-        .expiring_before(now.plus(DAY * NOTICE_DAYS));
+        .expiring_before(now.plus(DAY * WARNING_DAYS));
     if !expiring.is_empty() {
         note(&format!(
-            "warning: the certificates of {} expire within {NOTICE_DAYS} days: run `bailiwick org \
+            "warning: the certificates of {} expire within {WARNING_DAYS} days: run `bailiwick org \
              renew`, and hand out the bundle",
             listed(expiring, "")
         ));

@@ -38,7 +38,7 @@ pub struct SucceedOptions {
     pub outages: AcceptOptions,
 }
 
-/// The options of the commands that consent to a successor's request.
+/// The options of the commands that consent to a new key's request.
 #[derive(Clone, Debug, Args)]
 pub struct RequestOptions {
     /// The request, from `bailiwick org succeed`.
@@ -57,7 +57,7 @@ impl RequestOptions {
         SuccessionRequest::verify(&read(&self.request)?).map_err(refusal(NO_CONSENT))
     }
 
-    /// Makes sure that the request's code was compared with the successor of the roster `replaced`, and
+    /// Makes sure that the request's code was compared with the new administrator of the roster `replaced`, and
     /// warns of any objection by the old key.
     pub(crate) fn compare(
         &self,
@@ -115,20 +115,20 @@ pub(super) fn succeed(dir: &Path, options: &SucceedOptions, output: Output) -> R
     }
 }
 
-/// Creates the successor's folder, and writes its request.
+/// Creates the new key's folder, and writes its request.
 fn start(
     dir: &Path,
     bundle: &Bundle,
     last_roster: Option<String>,
     output: Output,
 ) -> Result<(), Failure> {
-    let what = "no successor was created";
+    let what = "no new key was created";
     let now = bailiwick_client::now();
     let own = bundle.own_files().map_err(refusal(what))?;
-    let (successor, request) =
+    let (incoming, request) =
         Organisation::succeed(bundle, last_roster, now, &mut bailiwick_random::rng())
             .map_err(refusal(what))?;
-    let folder = OrgFolder::create_with(dir, successor, own)?;
+    let folder = OrgFolder::create_with(dir, incoming, own)?;
     let roster = folder.organisation.roster();
     output.fields(&[
         ("organisation", roster.organisation.to_string()),
@@ -142,7 +142,7 @@ fn start(
     Ok(())
 }
 
-/// Takes the next step in the successor's folder, and writes its roster and bundle.
+/// Takes the next step in the new key's folder, and writes its roster and bundle.
 fn advance(
     mut folder: OrgFolder,
     consents: Vec<ConsentFile>,

@@ -189,7 +189,7 @@ struct Document {
     thefts: TheftReport,
     #[serde(flatten)]
     losses: losses::LossReport,
-    /// The successors of the jurisdictions' pseudonym keys.
+    /// The jurisdictions' later pseudonym keys.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pseudonym_keys: Vec<pseudonym_keys::KeyRow>,
     /// How long each approver's reserve of keys lasts.

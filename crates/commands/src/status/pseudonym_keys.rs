@@ -1,4 +1,4 @@
-//! Lists the successors of each jurisdiction's pseudonym key, and when they start.
+//! Lists the later pseudonym keys of each jurisdiction, and when they start.
 
 use bailiwick_client::Cluster;
 use bailiwick_client::pseudonym_keys::read_schedule;
@@ -12,7 +12,7 @@ use super::MAX_ELECTION_TIME;
 /// The last minute of the year 9999. A hold without an end can delay a key for longer.
 const LAST_DATE: Minute = Minute(4_223_371_679);
 
-/// A successor that a quorum of each committee has.
+/// A later key that a quorum of each committee has.
 #[derive(Debug, Serialize)]
 pub(super) struct KeyRow {
     jurisdiction: Jurisdiction,

@@ -13,9 +13,9 @@ use crate::output::Output;
 
 const DAY_SECONDS: u64 = 24 * 60 * 60;
 /// Keys that end within this many days are reported as a problem.
-const KEY_NOTICE_DAYS: u64 = 5;
+const KEY_WARNING_DAYS: u64 = 5;
 /// Certificates and revocation lists that expire within this many days are reported as a problem.
-const EXPIRY_NOTICE_DAYS: u64 = 7;
+const EXPIRY_WARNING_DAYS: u64 = 7;
 
 /// The part of `bailiwick status` that covers the services' reports.
 #[derive(Debug, Default, Serialize)]
@@ -88,8 +88,8 @@ pub(super) fn days_left(end: Timestamp, now: Timestamp) -> u64 {
 
 /// Returns the problem to report if a jurisdiction's keys end soon.
 pub(super) fn key_problem(jurisdiction: Jurisdiction, days_left: u64) -> Option<String> {
-    (days_left < KEY_NOTICE_DAYS).then(|| {
-        format!("{jurisdiction} has keys for less than {KEY_NOTICE_DAYS} days: run `bailiwick key rotate`")
+    (days_left < KEY_WARNING_DAYS).then(|| {
+        format!("{jurisdiction} has keys for less than {KEY_WARNING_DAYS} days: run `bailiwick key rotate`")
     })
 }
 
@@ -370,7 +370,7 @@ impl Overview {
         ends.sort();
         let soon = ends
             .iter()
-            .filter(|(end, _)| days_left(*end, now) < EXPIRY_NOTICE_DAYS);
+            .filter(|(end, _)| days_left(*end, now) < EXPIRY_WARNING_DAYS);
         self.problems
             .extend(soon.map(|(end, what)| format!("{what} expires at {end}")));
         self.next_expiry = ends.into_iter().next().map(|(end, what)| Expiry {

@@ -151,10 +151,7 @@ mod tests {
     fn append(term: u64, stamps: &[u64], committed: u64) -> AppendEntriesRequest<Types> {
         let entry = |(index, stamp): (u64, &u64)| Entry {
             log_id: log_id(term, index),
-            payload: EntryPayload::Normal(Proposal {
-                stamp: Timestamp(*stamp),
-                command: Bytes::new(),
-            }),
+            payload: EntryPayload::Normal(Proposal::new(Timestamp(*stamp), Bytes::new())),
         };
         AppendEntriesRequest {
             vote: Vote::new_committed(3, 1),

@@ -64,7 +64,7 @@ pub(crate) enum DigestCall {
     /// Asks the leader whether a voter other than the caller had the same content digest at or after
     /// this log index. The leader starts a comparison if it needs one.
     Confirm(Target, u64),
-    /// A call about losses, space or history.
+    /// A call about losses, space, history or backups.
     Member(Target, MemberCall),
     /// Asks for the rows of a range as they were after an entry, to mend the caller's store.
     Range(Target, LogId, RangeQuestion),
@@ -125,7 +125,7 @@ impl Host {
         for group in groups {
             let said = said.remove(&group.id).unwrap_or_default();
             let answered: Vec<NodeId> = said.keys().copied().collect();
-            group.release_past_states(&answered, 2 * self.timings().compare_period);
+            group.release_past_states(&answered, self.timings());
             if answered.is_empty() {
                 group.note_laggards(&answered);
                 continue;
@@ -291,14 +291,14 @@ impl Host {
             let trailing = member.and_then(|member| member.trailing);
             (is_silent, trailing.unwrap_or(u64::MAX), silent)
         };
-        let successor = group
+        let next_leader = group
             .replica_comparison(self.node())
             .others
             .into_iter()
             .filter(|other| voters.contains(&other.node) && other.agreement.serves())
             .map(|other| other.node)
             .min_by_key(distance);
-        if let Some(to) = successor
+        if let Some(to) = next_leader
             && let Err(error) = self.transfer_leader(group.id, to).await
         {
             tracing::warn!(group = %group.kind, %to, %error, "leadership transfer failed; trying again later");

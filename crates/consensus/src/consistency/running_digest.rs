@@ -49,6 +49,9 @@ const ENDED_PREFIX: &[u8] = b"digest.";
 const VERSION: u8 = 1;
 /// The number of bytes that the checksum covers before a write's key.
 const WRITE_HEAD_BYTES: usize = 11;
+/// The number of bytes of writes that are checksummed together. They fit into the processor's
+/// first-level cache.
+const STAGED_BYTES: usize = 6 << 10;
 
 /// The digests of the Raft log entries applied from the last multiple of 64 up to some index.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -135,13 +138,10 @@ impl RunningDigest {
         let Some(sums) = &mut self.sums else {
             return apply(store);
         };
-        let mut checksummed = ChecksummedStore {
-            sum: sums.effects,
-            store,
-        };
+        let mut checksummed = ChecksummedStore::new(store, sums.effects);
         let outcome = apply(&mut checksummed)?;
         checksummed.add(&[outcome.as_ref()]);
-        sums.effects = checksummed.sum;
+        sums.effects = checksummed.sum();
         let mut context = Context::new(&SHA256);
         context.update(&sums.entries.0);
         record_pieces(entry, |piece| context.update(piece))
@@ -195,13 +195,40 @@ fn ended_key(index: u64) -> Vec<u8> {
 /// A store wrapper that forwards all writes and computes a checksum over them.
 struct ChecksummedStore<'a> {
     store: &'a mut dyn WriteStore,
+    /// The checksum of all bytes before the staged ones.
     sum: u32,
+    /// The latest short pieces. The checksum of one long piece is much faster than theirs.
+    staged: [u8; STAGED_BYTES],
+    staged_bytes: usize,
 }
 
-impl ChecksummedStore<'_> {
+impl<'a> ChecksummedStore<'a> {
+    fn new(store: &'a mut dyn WriteStore, sum: u32) -> Self {
+        Self {
+            store,
+            sum,
+            staged: [0; STAGED_BYTES],
+            staged_bytes: 0,
+        }
+    }
+
+    #[inline]
     fn add(&mut self, pieces: &[&[u8]]) {
-        let add = |sum, piece: &&[u8]| crc32c::crc32c_append(sum, piece);
-        self.sum = pieces.iter().fold(self.sum, add);
+        for piece in pieces {
+            let end = self.staged_bytes + piece.len();
+            if let Some(room) = self.staged.get_mut(self.staged_bytes..end) {
+                room.copy_from_slice(piece);
+                self.staged_bytes = end;
+            } else {
+                self.sum = crc32c::crc32c_append(self.sum(), piece);
+                self.staged_bytes = 0;
+            }
+        }
+    }
+
+    /// Returns the checksum of everything that was added.
+    fn sum(&self) -> u32 {
+        crc32c::crc32c_append(self.sum, &self.staged[..self.staged_bytes])
     }
 }
 
@@ -244,17 +271,9 @@ impl WriteStore for ChecksummedStore<'_> {
     }
 
     fn put_many(&mut self, rows: &[(Table, &[u8], &[u8])]) -> Result<(), StoreError> {
-        // The checksum of one long piece is much faster than that of many short ones.
-        let lengths = rows
-            .iter()
-            .map(|(_, key, value)| WRITE_HEAD_BYTES + key.len() + value.len());
-        let mut bytes = Vec::with_capacity(lengths.sum());
         for (table, key, value) in rows {
-            bytes.extend_from_slice(&write_head(b'p', *table, key));
-            bytes.extend_from_slice(key);
-            bytes.extend_from_slice(value);
+            self.add(&[&write_head(b'p', *table, key), key, value]);
         }
-        self.add(&[&bytes]);
         self.store.put_many(rows)
     }
 
@@ -283,10 +302,7 @@ mod tests {
     fn entry(index: u64, command: &'static [u8]) -> Entry {
         Entry {
             log_id: log_id(3, index),
-            payload: EntryPayload::Normal(Proposal {
-                stamp: Timestamp(index),
-                command: command.into(),
-            }),
+            payload: EntryPayload::Normal(Proposal::new(Timestamp(index), command.into())),
         }
     }
 
@@ -330,30 +346,27 @@ mod tests {
         assert_eq!(point.sums.entries.to_string(), expected);
     }
 
-    /// Earlier releases put each row by itself, and their checksums must stay equal to ours.
+    /// Earlier releases add each row to the checksum at once, and their checksums must stay equal to
+    /// ours.
     #[test]
-    fn rows_that_are_put_together_have_the_checksum_of_single_puts() {
-        let rows: [(Table, &[u8], &[u8]); 2] = [
-            (ROWS, b"key", b"value"),
-            (Table::of_period(2, 3), b"k", b""),
-        ];
+    fn the_checksum_covers_all_writes_in_order_however_they_are_grouped() {
+        let long: Vec<u8> = (0..2 * STAGED_BYTES).map(|at| (at % 251) as u8).collect();
         let mut store = MemoryStore::default();
-        let mut checksummed = ChecksummedStore {
-            store: &mut store,
-            sum: 0,
-        };
-        checksummed.put_many(&rows).expect("memory");
-        let together = std::mem::take(&mut checksummed.sum);
-        for (table, key, value) in rows {
-            assert_eq!(
-                checksummed.get(table, key).expect("memory").as_deref(),
-                Some(value)
-            );
-            checksummed.put(table, key, value).expect("memory");
+        let mut checksummed = ChecksummedStore::new(&mut store, 7);
+        let mut bytes = Vec::new();
+        for length in [0, 5, 3000, 3000, 3000, STAGED_BYTES, 1, long.len(), 2] {
+            let value = &long[..length];
+            let rows: [(Table, &[u8], &[u8]); 2] =
+                [(ROWS, b"key", value), (Table::of_period(2, 3), b"k", b"")];
+            checksummed.put_many(&rows).expect("memory");
+            let stored = checksummed.get(ROWS, b"key").expect("memory");
+            assert_eq!(stored.as_deref(), Some(value));
+            checksummed.put(ROWS, b"a", b"b").expect("memory");
+            bytes.extend(b"p\x01\0\0\0\0\0\x03\0\0\0key");
+            bytes.extend(value);
+            bytes.extend(b"p\x02\0\x03\0\0\0\x01\0\0\0kp\x01\0\0\0\0\0\x01\0\0\0ab");
+            assert_eq!(checksummed.sum(), crc32c::crc32c_append(7, &bytes));
         }
-        let expected =
-            crc32c::crc32c(b"p\x01\0\0\0\0\0\x03\0\0\0keyvaluep\x02\0\x03\0\0\0\x01\0\0\0k");
-        assert_eq!((together, checksummed.sum), (expected, expected));
     }
 
     #[test]

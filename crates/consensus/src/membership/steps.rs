@@ -105,13 +105,13 @@ fn next_vote(
         }
         (new, Some(old)) if new.is_some() || voters.len() > wanted.len() => {
             if *old == report.leader {
-                let mut successors: Vec<&NodeId> =
+                let mut candidates: Vec<&NodeId> =
                     voters.iter().filter(|node| *node != old).collect();
-                successors.sort_by_key(|node| !wanted.contains(node));
-                let successor = successors
+                candidates.sort_by_key(|node| !wanted.contains(node));
+                let next_leader = candidates
                     .into_iter()
                     .find(|node| answers(node) && ready(node))?;
-                return Some(Step::Transfer(*successor));
+                return Some(Step::Transfer(*next_leader));
             }
             let surplus = voters.len().saturating_sub(wanted.len()).max(1);
             let gone: Vec<NodeId> = leaving

@@ -29,7 +29,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
 
 use crate::membership::member_id::{KnownMembers, MemberId};
-use crate::network::commit_notices::CommitNotices;
+use crate::network::empty_appends::EmptyAppends;
 use crate::network::links::{LinkError, Links};
 use crate::network::snapshot_sender::send_snapshot;
 use crate::network::wire::{
@@ -216,7 +216,7 @@ impl Peer {
         if let Err(LinkError::Call(CallError::Refused { code, message })) = &reply
             && *code == refusal::ADDRESSEE
         {
-            self.note_successor(message);
+            self.note_next_leader(message);
         }
         let answer = decode(&reply?).map_err(LinkError::Malformed)?;
         let network = &self.network;
@@ -225,7 +225,7 @@ impl Peer {
 
     /// Records the peer's new member id. A node sends it when it refuses a message addressed to its
     /// former id.
-    fn note_successor(&self, said: &[u8]) {
+    fn note_next_leader(&self, said: &[u8]) {
         let said = std::str::from_utf8(said).ok();
         if let Some(member) = said.and_then(|said| said.parse().ok()) {
             let known = &self.network.known_members;
@@ -438,7 +438,7 @@ impl Peer {
         let machine = &self.network.machine;
         let vote = first.vote;
         let send = async move {
-            let mut notices = CommitNotices::new();
+            let mut empty_appends = EmptyAppends::new();
             let mut follows_block = false;
             let mut next = Some(first);
             while let Some(request) = next {
@@ -447,12 +447,14 @@ impl Peer {
                 if under_way.send(()).await.is_err() {
                     return Ok(StreamEnd::Closed);
                 }
-                sender.send(message).await?;
+                sender.send_pieces(message).await?;
                 if let Some(last) = request.entries.last() {
                     follows_block = machine.is_small_block(last);
                 }
                 next = match tokio::time::timeout(STREAM_IDLE, input.next()).await {
-                    Ok(Some(request)) if follows_block => Some(notices.merge(request, input).await),
+                    Ok(Some(request)) if follows_block => {
+                        Some(empty_appends.merge(request, input).await)
+                    }
                     Ok(Some(request)) => Some(request),
                     Ok(None) => {
                         finish(sender).await;

@@ -1,7 +1,7 @@
 //! Raft messages between vault nodes: how they are encoded, sent and served.
 
 pub(crate) mod client;
-mod commit_notices;
+mod empty_appends;
 mod file_sender;
 pub(crate) mod links;
 pub(crate) mod server;

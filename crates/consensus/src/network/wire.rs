@@ -17,8 +17,7 @@ use serde::{Deserialize, Serialize};
 use crate::group::GroupKind;
 use crate::membership::member_id::MemberId;
 use crate::raft::{
-    Entry, LogId, SnapshotMeta, Types, Vote, decode, encode, entry, malformed, put_record,
-    record_length,
+    Entry, LogId, SnapshotMeta, Types, Vote, decode, encode, entry, malformed, record,
 };
 
 /// The maximum number of entries in one append. openraft is configured with the same limit.
@@ -157,52 +156,40 @@ struct AppendHead {
 }
 
 /// Encodes a Raft append as its header followed by the encoded log entries. The header and every
-/// entry are prefixed with a 4-byte length.
-pub(crate) fn encode_append(request: &AppendEntriesRequest<Types>) -> io::Result<Bytes> {
+/// entry are prefixed with a 4-byte length. Returns the message in pieces, among which are the
+/// entries' own buffers.
+pub(crate) fn encode_append(request: &AppendEntriesRequest<Types>) -> io::Result<Vec<Bytes>> {
     let head = encode(&AppendHead {
         vote: request.vote,
         prev_log_id: request.prev_log_id,
         leader_commit: request.leader_commit,
         entries: u32::try_from(request.entries.len()).map_err(io::Error::other)?,
-    })?;
-    let records: usize = request
-        .entries
-        .iter()
-        .map(|entry| 4 + record_length(entry))
-        .sum();
-    let mut buffer = BytesMut::with_capacity(4 + head.len() + records);
-    put_length(&mut buffer, head.len())?;
-    buffer.put_slice(&head);
-    for entry in &request.entries {
-        let at = buffer.len();
-        buffer.put_u32_le(0);
-        put_record(entry, &mut buffer)?;
-        let length = u32::try_from(buffer.len() - at - 4).map_err(io::Error::other)?;
-        buffer[at..at + 4].copy_from_slice(&length.to_le_bytes());
+    });
+    let fields = 1 + request.entries.len();
+    let mut lengths = BytesMut::with_capacity(4 * fields);
+    let mut pieces = Vec::with_capacity(2 * fields);
+    for field in std::iter::once(head).chain(request.entries.iter().map(record)) {
+        let field = field?;
+        lengths.put_u32_le(u32::try_from(field.len()).map_err(io::Error::other)?);
+        pieces.extend([lengths.split().freeze(), field]);
     }
-    Ok(buffer.freeze())
+    Ok(pieces)
 }
 
 /// Builds a call's payload from a 4-byte length, the encoded addressee of that length, and the
-/// encoded append.
-pub(crate) fn join(to: &[u8], append: &[u8]) -> Bytes {
-    let mut buffer = BytesMut::with_capacity(4 + to.len() + append.len());
+/// pieces of an encoded append.
+pub(crate) fn join(to: &[u8], append: &[Bytes]) -> Bytes {
     // An addressee is only a few bytes long, so the conversion cannot fail.
-    buffer.put_u32_le(u32::try_from(to.len()).unwrap_or(0));
-    buffer.put_slice(to);
-    buffer.put_slice(append);
-    buffer.freeze()
+    let length = u32::try_from(to.len()).unwrap_or(0).to_le_bytes();
+    let mut pieces = vec![&length[..], to];
+    pieces.extend(append.iter().map(|piece| &piece[..]));
+    pieces.concat().into()
 }
 
 /// Decodes a payload built by [`join`] into its addressee and append.
 pub(crate) fn split(mut payload: Bytes) -> io::Result<(Addressee, AppendEntriesRequest<Types>)> {
     let to = decode(&take_field(&mut payload)?)?;
     Ok((to, decode_append(payload)?))
-}
-
-fn put_length(buffer: &mut BytesMut, length: usize) -> io::Result<()> {
-    buffer.put_u32_le(u32::try_from(length).map_err(io::Error::other)?);
-    Ok(())
 }
 
 fn take_field(payload: &mut Bytes) -> io::Result<Bytes> {
@@ -373,6 +360,10 @@ mod tests {
             .collect()
     }
 
+    fn message(request: &AppendEntriesRequest<Types>) -> io::Result<Bytes> {
+        Ok(encode_append(request)?.concat().into())
+    }
+
     fn request() -> AppendEntriesRequest<Types> {
         AppendEntriesRequest {
             vote: Vote::new_committed(3, 1),
@@ -384,10 +375,10 @@ mod tests {
                 },
                 Entry {
                     log_id: log_id(3, 8),
-                    payload: EntryPayload::Normal(Proposal {
-                        stamp: Timestamp(5),
-                        command: Bytes::from_static(b"command"),
-                    }),
+                    payload: EntryPayload::Normal(Proposal::new(
+                        Timestamp(5),
+                        Bytes::from_static(b"command"),
+                    )),
                 },
             ],
             leader_commit: Some(log_id(2, 5)),
@@ -397,7 +388,7 @@ mod tests {
     #[test]
     fn appends_round_trip() {
         let sent = request();
-        let encoded = encode_append(&request()).expect("encodes");
+        let encoded = message(&request()).expect("encodes");
         let decoded = decode_append(encoded).expect("decodes");
         assert_eq!(decoded.vote, sent.vote);
         assert_eq!(decoded.prev_log_id, sent.prev_log_id);
@@ -434,7 +425,7 @@ mod tests {
             "0500000000000000",
             "636f6d6d616e64",
         ];
-        assert_eq!(hex(encode_append(&request())), expected.concat());
+        assert_eq!(hex(message(&request())), expected.concat());
     }
 
     #[test]
@@ -497,7 +488,7 @@ mod tests {
 
     #[test]
     fn malformed_appends_are_errors() {
-        let encoded = encode_append(&request()).expect("encodes");
+        let encoded = message(&request()).expect("encodes");
         for length in 0..encoded.len() {
             assert!(decode_append(encoded.slice(..length)).is_err(), "{length}");
         }
@@ -506,7 +497,7 @@ mod tests {
         assert!(decode_append(longer.freeze()).is_err());
         let mut gap = request();
         gap.prev_log_id = Some(log_id(2, 5));
-        let gap = encode_append(&gap).expect("encodes");
+        let gap = message(&gap).expect("encodes");
         assert!(decode_append(gap).is_err());
     }
 }

@@ -41,7 +41,7 @@ const CACHE_BYTES: usize = 4 << 20;
 /// The number of rows that are copied at a time.
 const PAGE_ROWS: usize = 256;
 /// After this time, an operator is told that the former store is still there.
-const NOTICE_AFTER: Duration = Duration::from_secs(10 * 60);
+const WARN_AFTER: Duration = Duration::from_secs(10 * 60);
 /// After this time, the former store is removed if only voters that have a former store themselves
 /// confirm the content. They may have it from the same sender, so an operator gets time to look.
 const LONGEST_DOUBT: Duration = Duration::from_secs(24 * 60 * 60);
@@ -292,7 +292,7 @@ impl Host {
     pub fn has_unconfirmed_snapshot(&self, id: GroupId) -> bool {
         self.find_group(id)
             .and_then(|group| *lock(&group.former_store.doubt))
-            .is_some_and(|doubt| doubt.since.elapsed() >= NOTICE_AFTER)
+            .is_some_and(|doubt| doubt.since.elapsed() >= WARN_AFTER)
     }
 }
 

@@ -45,6 +45,8 @@ pub(crate) enum MemberCall {
     /// Asks whether the log of the leader with this vote contradicts the receiver's committed entries. The
     /// answer is a `bool`.
     Refuses(Vote),
+    /// The leader says that the group's backup has the entries up to this index.
+    BackedUp(u64),
 }
 
 impl MemberCall {
@@ -84,6 +86,10 @@ impl Host {
                 MemberCall::LacksSpace(space) => encode(&self.note_shortage(from, group, space)),
                 MemberCall::CannotLead => encode(&group.cannot_lead()),
                 MemberCall::Refuses(leader) => encode(&group.refusals.is_refused(leader)),
+                MemberCall::BackedUp(last) => {
+                    group.note_backup(from, last);
+                    encode(&())
+                }
             }
         };
         let failed = |error: io::Error| refuse(refusal::STOPPED, error.to_string());

@@ -2,7 +2,8 @@
 //!
 //! Before each checkpoint, the replica keeps the store's previous durable state. That costs no copy,
 //! because it only keeps old files from being removed. Any later state follows from it by applying the
-//! log's entries in memory. A state is released soon after all members have passed the next one.
+//! log's entries in memory. A state is released soon after all members have passed the next one. The newest
+//! stays until a quiet member has made its own next checkpoint.
 
 use std::collections::VecDeque;
 use std::io;
@@ -16,6 +17,7 @@ use tokio::time::Instant;
 
 use crate::hosted_group::HostedGroup;
 use crate::locks::lock;
+use crate::options::RaftTimings;
 use crate::raft::{Entry, LogId, entry};
 use crate::storage::group_machine::{AppliedState, GroupMachine, apply_entry};
 
@@ -166,9 +168,10 @@ impl GroupMachine {
 
 impl HostedGroup {
     /// Releases the states that no member can need, after a round of comparison in which the nodes in
-    /// `answered` replied. Each stays for at least `least`, because a member that crashes goes back to
-    /// its last checkpoint.
-    pub(crate) fn release_past_states(&self, answered: &[NodeId], least: Duration) {
+    /// `answered` replied. Each stays for at least two rounds, because a member that crashes goes back
+    /// to its last checkpoint.
+    pub(crate) fn release_past_states(&self, answered: &[NodeId], timings: &RaftTimings) {
+        let least = 2 * timings.compare_period;
         let (_, members) = self.voters_and_members();
         let reached = |node: NodeId| match answered.contains(&node) {
             true => self.comparison.last(node),
@@ -179,9 +182,12 @@ impl HostedGroup {
             .filter(|node| *node != self.member.node());
         let everywhere = others.map(reached).min().unwrap_or(u64::MAX);
         let mut kept = lock(&self.machine.past_states().0);
+        let newest = kept.states.back().map(|past| past.next);
         kept.states.retain(|past| {
             let age = past.kept_at.elapsed();
-            age < least || (past.until > everywhere && age < LONGEST_KEEPING)
+            age < least
+                || (past.until > everywhere && age < LONGEST_KEEPING)
+                || (Some(past.next) == newest && age < timings.quiet_checkpoint_period)
         });
         kept.computed
             .take_if(|(.., computed_at)| computed_at.elapsed() >= least);

@@ -8,7 +8,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use bailiwick_shard::Outcome;
+use bailiwick_shard::{BlockStored, Outcome};
 use bailiwick_storage::{Disk, OsDisk, RecordStore, RecordStoreOptions, Scrub};
 use bailiwick_types::{GroupId, ShardId, SubjectPseudonym};
 use bytes::Bytes;
@@ -59,7 +59,10 @@ fn fill(store: &RecordStore, count: u64) {
             SubjectPseudonym(std::array::from_fn(|byte| id.0[30 + byte % 2]))
         });
         let outcome = apply(block.unwrap().command);
-        assert!(matches!(outcome, Outcome::BlockStored(block) if block.duplicates.is_empty()));
+        assert_eq!(
+            outcome,
+            Outcome::BlocksStored(vec![Ok(BlockStored::default())])
+        );
     };
     let mut left = count - LAST_RECORDS;
     while left > 0 {

@@ -106,9 +106,14 @@ pub(super) async fn write(cluster: Arc<Cluster>, group: Group, edge: &'static st
             continue;
         }
         let Some(block) = edge.block() else { continue };
-        match carry_out(&cluster, &group, &block.command).await {
+        let results = match carry_out(&cluster, &group, &block.command).await {
             None => break,
-            Some(Outcome::BlockStored(outcome)) if outcome.duplicates.is_empty() => {
+            Some(Outcome::BlocksStored(results)) => results,
+            Some(Outcome::Rejected(rejection)) => vec![Err(rejection)],
+            Some(_) => Vec::new(),
+        };
+        match &results[..] {
+            [Ok(outcome)] if outcome.duplicates.is_empty() => {
                 if group.is_added() {
                     cluster.count(|counts| counts.added_records += RECORDS);
                 }
@@ -118,11 +123,13 @@ pub(super) async fn write(cluster: Arc<Cluster>, group: Group, edge: &'static st
                     manifest: block.manifest,
                 });
             }
-            Some(Outcome::Rejected(Rejection::Block(
-                rejection::BlockRejection::Expired { .. }
-                | rejection::BlockRejection::EdgeTime { .. },
-            ))) => is_open = false,
-            Some(other) => {
+            [
+                Err(Rejection::Block(
+                    rejection::BlockRejection::Expired { .. }
+                    | rejection::BlockRejection::EdgeTime { .. },
+                )),
+            ] => is_open = false,
+            other => {
                 let shard = group.shard;
                 let number = block.number;
                 cluster.history.record_violation(format!(

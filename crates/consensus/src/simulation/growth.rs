@@ -24,7 +24,7 @@ pub(super) const GROWTH: &str = "BAILIWICK_GROWTH";
 pub(super) const STORM: Duration = Duration::from_secs(12);
 /// The number of partitions after the growth.
 const COUNT: u16 = 2;
-/// The growth is dated back by this much, because a run is far shorter than the notice to edges.
+/// The growth is dated back by this much, because a run is far shorter than the lead time for edges.
 const BACKDATING: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// Returns whether this process adds a partition.

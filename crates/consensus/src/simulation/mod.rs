@@ -542,10 +542,21 @@ async fn keep_nodes_running(cluster: &Arc<Cluster>) {
         match node.process() {
             Some(_) if node.disk.has_no_power() => cluster.end(node, End::PowerCut),
             Some(_) => node.disk.keep_power(),
-            None => faults::start(cluster, node).await,
+            None => start_beside_others(cluster, node).await,
         }
     }
     sleep(POLL_INTERVAL).await;
+}
+
+/// Starts a node. A slow start may be waiting for a stopped node, so it does not hold up the others.
+async fn start_beside_others(cluster: &Arc<Cluster>, node: &Arc<Node>) {
+    const SLOW_START: Duration = Duration::from_secs(10);
+    let mut start = Box::pin(faults::start(cluster, node));
+    if tokio::time::timeout(SLOW_START, &mut start).await.is_err() {
+        let others = cluster.nodes.values();
+        let starts = others.map(|other| faults::start(cluster, other));
+        futures::future::join(start, futures::future::join_all(starts)).await;
+    }
 }
 
 /// Waits until no command is pending, and all replicas have caught up and report no fault.

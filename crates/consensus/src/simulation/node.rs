@@ -103,6 +103,7 @@ pub(super) fn timings() -> RaftTimings {
     RaftTimings {
         copies_patience,
         checkpoint_period: Duration::from_secs(2),
+        quiet_checkpoint_period: Duration::from_secs(2),
         checkpoint_bytes: 64 << 10,
         snapshot_entries: 40,
         keep_entries: 8,

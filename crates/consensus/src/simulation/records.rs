@@ -3,16 +3,20 @@
 
 use std::time::Duration;
 
-use bailiwick_envelope::block::{BatchManifest, BlockPlace, SealedBlock, SealedRecord, block_root};
+use bailiwick_envelope::block::{
+    BatchManifest, BlockPlace, RowSuffix, SealedBlock, SealedRecord, block_root,
+};
 use bailiwick_envelope::certificate::{Member, MemberSignature, kid};
+use bailiwick_envelope::details::AccountPadding;
 use bailiwick_envelope::header::{
     Commitment, HeaderBody, SealedPart, SessionHeader, edge_certificate_hash,
 };
 use bailiwick_envelope::offer::KeyOffer;
+use bailiwick_envelope::rank::Rank;
 use bailiwick_envelope::{EncapsulationKey, IdentityKey, SUITE, SigningKey, sha256};
 use bailiwick_shard::{
-    CertificatePlan, Command, CommandBody, CommandVersion, CommitteePlan, Outcome, PlannedMember,
-    PlannedPeriod, query,
+    CONTENT_BYTES, CertificatePlan, Command, CommandBody, CommandVersion, CommitteePlan,
+    ListedBlock, Outcome, PlannedMember, PlannedPeriod, query,
 };
 use bailiwick_types::store::MemoryStore;
 use bailiwick_types::{
@@ -196,6 +200,7 @@ pub(crate) struct Edge {
     kid: KeyId,
     sessions: u64,
     session: Option<Session>,
+    has_details: bool,
 }
 
 /// An edge's session.
@@ -223,7 +228,14 @@ impl Edge {
             kid,
             sessions: 0,
             session: None,
+            has_details: false,
         }
+    }
+
+    /// Makes the records as a real edge does: with search tokens, details, content tags and ranks.
+    pub(crate) fn with_details(mut self) -> Self {
+        self.has_details = true;
+        self
     }
 
     /// Starts a new session, and returns the command that opens it together with its id.
@@ -288,6 +300,14 @@ impl Edge {
     ) -> Option<Block> {
         let session = self.session.as_mut()?;
         let number = session.next;
+        let details = RowSuffix::Details(AccountPadding::Short).row_length(Category::Ip)
+            - RowSuffix::None.row_length(Category::Ip);
+        let (details, tag, rank_bytes) = if self.has_details {
+            (details, 1, Rank::BYTES)
+        } else {
+            (0, 0, 0)
+        };
+        let length = SealedRecord::ciphertext_length(Category::Ip) + details;
         let record = |at: u64| {
             let text = format!("{} {} {number} {at}", self.name, self.sessions);
             let id = sha256(text.as_bytes());
@@ -299,7 +319,7 @@ impl Edge {
                 category: Category::Ip,
                 minute: session.opened_at.minute(),
                 alpha: id,
-                ciphertext: vec![id.0[1]; SealedRecord::ciphertext_length(Category::Ip)],
+                ciphertext: id.0.into_iter().cycle().take(length).collect(),
             }
         };
         let records: Vec<SealedRecord> = (0..count).map(record).collect();
@@ -326,9 +346,12 @@ impl Edge {
         };
         session.next += 1;
         session.previous = block.manifest.hash();
-        let body = CommandBody::AppendBlock {
-            block: block.to_wire().into(),
-        };
+        let body = CommandBody::AppendBlocks(vec![ListedBlock {
+            wire: block.to_wire().into(),
+            contents: vec![tag; block.records.len() * CONTENT_BYTES].into(),
+            numbers: Bytes::new(),
+            ranks: vec![1; block.records.len() * rank_bytes].into(),
+        }]);
         Some(Block {
             command: command(
                 self.name.as_str(),

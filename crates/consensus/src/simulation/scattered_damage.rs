@@ -268,7 +268,9 @@ pub(super) async fn repeat_first_commands(cluster: Arc<Cluster>) {
     let hosts = cluster.nodes.values().filter_map(|node| node.host());
     let has_lost_them = hosts
         .filter_map(|host| host.read_local(group.id).ok())
-        .any(|view| query::adopted_version(&view).is_ok_and(|it| !Feature::Losses.is_in(it)));
+        .any(|view| {
+            query::adopted_version(&view).is_ok_and(|version| !Feature::Losses.is_in(version))
+        });
     if !has_lost_them {
         return;
     }

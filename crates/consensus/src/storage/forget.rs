@@ -29,7 +29,8 @@ impl Host {
     ///
     /// A lagging member first gets [`crate::RaftTimings::keep_for_absent`] to catch up, and needs a
     /// snapshot after that. A member that is receiving a snapshot, or catching up from far behind,
-    /// gets longer. This copies all remaining data, so call it rarely.
+    /// gets longer. Within the same time, the backup must take the entries, or it needs a new base.
+    /// This copies all remaining data, so call it rarely.
     ///
     /// # Errors
     /// Returns a [`HostError`] if the disk fails, the group stops, or a step times out.
@@ -39,7 +40,10 @@ impl Host {
                 return Ok(false);
             };
             let upto = group.machine.applied_index();
-            self.wait_for_absent(&group, upto).await;
+            tokio::join!(
+                self.wait_for_absent(&group, upto),
+                self.wait_for_backup(&group, upto)
+            );
             let stopped = |cause: String| HostError::Stopped(id, cause);
             if let Some(damage) = group.machine.store().damage() {
                 return Err(HostError::Storage(damage));
@@ -69,6 +73,20 @@ impl Host {
             }
             is_rewritten.map_err(HostError::storage)
         })
+    }
+
+    /// Waits until the group's backup has entry `upto`, but no longer than for an absent member.
+    async fn wait_for_backup(&self, group: &HostedGroup, upto: u64) {
+        let deadline = Instant::now() + self.timings().keep_for_absent;
+        while group
+            .backup_mark
+            .purge_limit()
+            .is_some_and(|last| last < upto)
+            && Instant::now() < deadline
+            && !self.is_closed()
+        {
+            sleep(CHECK_PERIOD).await;
+        }
     }
 
     /// Waits until every other member has reported that it applied entry `upto`, or until its time

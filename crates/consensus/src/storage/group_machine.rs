@@ -9,7 +9,7 @@
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
 use bailiwick_storage::{
@@ -42,9 +42,8 @@ use crate::state_machine::StateMachine;
 use crate::storage::background::BackgroundWork;
 use crate::storage::backlog::Backlog;
 use crate::storage::incoming::{IncomingFiles, Turn};
-use crate::storage::recent_entries::RecentEntries;
+use crate::storage::memory_budget::{RowBudget, RowShare};
 use crate::storage::snapshot_receivers::SnapshotReceivers;
-use crate::storage::trickle::checkpoint_periods;
 
 /// The table for this crate's own rows in every group's record store. The state machines number
 /// their tables from 0 upwards.
@@ -63,6 +62,10 @@ const BATCH_BYTES: usize = 4 << 20;
 const MAX_BRIEF_ENTRIES: usize = 16;
 /// The maximum size in bytes of such a batch: a few blocks of 100 records.
 const MAX_BRIEF_BYTES: usize = 96 << 10;
+
+/// The size in bytes of new commands or rows below which a group counts as quiet. A checkpoint writes
+/// and syncs a file for each table, however few rows are new.
+const QUIET_BYTES: usize = 1 << 20;
 
 /// The size of the largest store without segment files that is rewritten while the group is
 /// running. Copying it takes about a second.
@@ -160,6 +163,8 @@ struct Inner {
     /// Held while entries are applied or skipped, or a snapshot is installed.
     applying: Mutex<()>,
     applied_index: watch::Sender<u64>,
+    /// Signals that an entry was applied that is not a block of records.
+    applied_other: watch::Sender<()>,
     /// The index of the first entry that the store could lose in a power cut.
     durable_before: AtomicU64,
     /// The size in bytes of the Raft log entries applied since the store was last flushed to disk.
@@ -167,7 +172,7 @@ struct Inner {
     /// Bytes of entries applied since the start.
     bytes: AtomicU64,
     checkpointing: Mutex<Instant>,
-    /// Whether [`GroupMachine::checkpoint_if_full`] has started a checkpoint that has not ended.
+    /// Whether [`GroupMachine::start_checkpoint`] has started a checkpoint that has not ended.
     has_checkpoint_task: AtomicBool,
     /// Whether a snapshot has been built or installed, so that there is one to return to openraft.
     snapshotted: AtomicBool,
@@ -177,7 +182,8 @@ struct Inner {
     checks: Checks,
     receivers: SnapshotReceivers,
     incoming: IncomingFiles,
-    recent_entries: RecentEntries,
+    /// The store's part of the node's memory for rows.
+    row_share: OnceLock<RowShare>,
     backlog: Backlog,
     past_states: PastStates,
 }
@@ -186,6 +192,19 @@ struct Inner {
 /// same store.
 #[derive(Clone)]
 pub(crate) struct GroupMachine(Arc<Inner>);
+
+/// A reference to a [`GroupMachine`] that does not keep its store open.
+pub(super) struct WeakMachine(Weak<Inner>);
+
+impl WeakMachine {
+    pub(super) fn is_open(&self) -> bool {
+        self.0.strong_count() > 0
+    }
+
+    pub(super) fn upgrade(&self) -> Option<GroupMachine> {
+        self.0.upgrade().map(GroupMachine)
+    }
+}
 
 impl GroupMachine {
     /// Returns whether another clone of this machine, or a view of its store, exists.
@@ -212,6 +231,7 @@ impl GroupMachine {
             applied: Mutex::new(applied),
             applying: Mutex::default(),
             applied_index: watch::Sender::new(index),
+            applied_other: watch::Sender::new(()),
             durable_before: AtomicU64::new(before),
             bytes_since: AtomicU64::new(0),
             bytes: AtomicU64::new(0),
@@ -223,7 +243,7 @@ impl GroupMachine {
             checks,
             receivers: SnapshotReceivers::default(),
             incoming: IncomingFiles::default(),
-            recent_entries: RecentEntries::default(),
+            row_share: OnceLock::new(),
             backlog: Backlog::default(),
             past_states: PastStates::default(),
         })))
@@ -273,6 +293,10 @@ impl GroupMachine {
         self.0.applied_index.subscribe()
     }
 
+    pub(crate) fn watch_applied_except_blocks(&self) -> watch::Receiver<()> {
+        self.0.applied_other.subscribe()
+    }
+
     /// Returns the total size in bytes of the entries applied since the store was opened.
     pub(crate) fn applied_bytes(&self) -> u64 {
         self.0.bytes.load(Ordering::Relaxed)
@@ -298,9 +322,27 @@ impl GroupMachine {
         &self.0.incoming
     }
 
-    /// Returns the applied entries that are kept for backups.
-    pub(crate) fn recent_entries(&self) -> &RecentEntries {
-        &self.0.recent_entries
+    /// Makes the store's rows count towards the node's budget.
+    pub(crate) fn join_budget(&self, budget: &Arc<RowBudget>) {
+        let join = || budget.join(WeakMachine(Arc::downgrade(&self.0)));
+        self.0.row_share.get_or_init(join);
+    }
+
+    /// Returns the memory of the store's rows, as the node's budget knows it.
+    pub(super) fn counted_row_bytes(&self) -> usize {
+        self.0.row_share.get().map_or(0, RowShare::bytes)
+    }
+
+    /// Updates the node's budget. A damaged store cannot free its rows, so they do not count.
+    fn count_rows(&self) {
+        if let Some(share) = self.0.row_share.get() {
+            let store = &self.0.store;
+            share.set_bytes(if store.is_damaged() {
+                0
+            } else {
+                store.row_bytes()
+            });
+        }
     }
 
     /// Returns the sizes of the entries that are in the log but not applied yet.
@@ -371,6 +413,12 @@ impl GroupMachine {
 
     /// Makes everything applied so far durable, unless the store is damaged. Blocks.
     pub(crate) fn checkpoint(&self) -> io::Result<()> {
+        let result = self.write_checkpoint();
+        self.count_rows();
+        result
+    }
+
+    fn write_checkpoint(&self) -> io::Result<()> {
         let wanted = self.applied().next_index();
         // Only one flush to disk runs at a time. A caller that had to wait skips its own flush if
         // the other covered its entries, even though more were applied meanwhile.
@@ -395,12 +443,30 @@ impl GroupMachine {
         Ok(())
     }
 
-    /// Starts a checkpoint in the background if the store has enough rows in memory. By the host's
-    /// next periodic check, a busy group could have twice as many.
+    /// Starts a checkpoint if this store, or the whole node, has enough rows in memory. By the host's
+    /// next periodic check, there could be twice as many.
     fn checkpoint_if_full(&self) {
-        let inner = &self.0;
-        if !inner.store.needs_checkpoint() || inner.has_checkpoint_task.swap(true, Ordering::AcqRel)
-        {
+        self.count_rows();
+        let share = self.0.row_share.get();
+        if self.0.store.needs_checkpoint() {
+            self.start_checkpoint();
+        } else if let Some(largest) = share.and_then(RowShare::group_to_checkpoint) {
+            largest.start_checkpoint();
+        }
+    }
+
+    /// Waits for a checkpoint if the node has no memory left for this group's rows.
+    async fn make_room(&self) -> io::Result<()> {
+        if self.0.row_share.get().is_some_and(RowShare::must_wait) {
+            let machine = self.clone();
+            run_blocking(move || machine.checkpoint()).await?;
+        }
+        Ok(())
+    }
+
+    /// Starts a checkpoint in the background, unless one is running there.
+    fn start_checkpoint(&self) {
+        if self.0.has_checkpoint_task.swap(true, Ordering::AcqRel) {
             return;
         }
         let machine = self.clone();
@@ -449,19 +515,26 @@ impl GroupMachine {
     }
 
     /// Returns whether the store should be made durable: it has changes, and either enough bytes
-    /// were applied or `period` has passed. On a node with many `groups`, a few changes wait longer.
-    pub(crate) fn checkpoint_due(&self, period: Duration, groups: usize) -> bool {
+    /// were applied or `period` has passed. A quiet group also waits for `quiet_period`.
+    pub(crate) fn checkpoint_due(&self, period: Duration, quiet_period: Duration) -> bool {
         let bytes = self.0.bytes_since.load(Ordering::Relaxed);
-        let period = period * checkpoint_periods(bytes, groups);
         let changed = self.0.durable_before.load(Ordering::Acquire) < self.applied().next_index();
         let full = bytes >= self.0.options.checkpoint_bytes || self.0.store.needs_checkpoint();
         // If the lock is taken, the store is being flushed to disk right now.
-        let old = self
-            .0
-            .checkpointing
-            .try_lock()
-            .is_ok_and(|last| last.elapsed() >= period);
-        changed && (full || old)
+        let age = self.0.checkpointing.try_lock().map(|last| last.elapsed());
+        let is_old = |age| age >= period && (age >= quiet_period || !self.is_quiet());
+        changed && (full || age.is_ok_and(is_old))
+    }
+
+    /// Returns whether the changes since the last checkpoint can wait in the write-ahead log. A change
+    /// of members cannot, because the repair of a damaged log reads them from the store. A store
+    /// without segment files is cheap to write, and only a checkpoint makes it use them.
+    fn is_quiet(&self) -> bool {
+        let members_changed_at = index_or_zero(*self.applied().membership.log_id());
+        self.unflushed_bytes() < QUIET_BYTES as u64
+            && self.counted_row_bytes() < QUIET_BYTES
+            && members_changed_at < self.0.durable_before.load(Ordering::Acquire)
+            && self.0.store.has_files()
     }
 
     /// Ensures that all Raft log entries up to `index` are durable in the store, flushing it to
@@ -495,6 +568,11 @@ impl GroupMachine {
         };
         self.set_applied(applied);
         self.hand_over_view();
+        let machine = self.state_machine();
+        let is_block = |entry: &Entry| matches!(&entry.payload, EntryPayload::Normal(proposal) if machine.is_block(&proposal.command));
+        if !entries.iter().all(is_block) {
+            self.0.applied_other.send_replace(());
+        }
         self.0.recorders.apply.record(begun.elapsed());
         Ok(outcomes)
     }
@@ -639,8 +717,6 @@ impl GroupMachine {
         entries: &[Entry],
         responders: Vec<Option<ApplyResponder<Types>>>,
     ) -> io::Result<()> {
-        let generation = self.0.checks.generation();
-        self.0.recent_entries.push(generation, entries);
         let outcomes = in_place(self.is_brief(entries), || self.apply_batch(entries))?
             .into_iter()
             .zip(responders);
@@ -813,6 +889,7 @@ impl RaftStateMachine<Types> for GroupMachine {
             batch.push(entry);
             responders.push(responder);
             if batch.len() >= BATCH_ENTRIES || bytes >= BATCH_BYTES || stops {
+                self.make_room().await?;
                 self.apply_and_respond(&batch, std::mem::take(&mut responders))?;
                 batch.clear();
                 bytes = 0;
@@ -821,6 +898,7 @@ impl RaftStateMachine<Types> for GroupMachine {
         if batch.is_empty() {
             return Ok(());
         }
+        self.make_room().await?;
         self.apply_and_respond(&batch, responders)
     }
 

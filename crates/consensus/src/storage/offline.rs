@@ -20,7 +20,10 @@ use openraft::{EmptyNode, EntryPayload, Membership};
 
 use crate::group::{GroupKind, group_directory};
 use crate::membership::member_id::{self, MemberId, next_vote_record, read_vote};
-use crate::raft::{Entry, LogId, Proposal, StoredMembership, Vote, encode, entry, log_id, record};
+use crate::raft::{
+    Entry, LogId, Proposal, StoredMembership, Vote, decode, encode, entry, log_id, record,
+};
+use crate::repair::past_states::read_entries;
 use crate::state_machine::{StateMachine, shard_machines};
 use crate::storage::group_machine::{APPLIED_KEY, APPLIED_TABLE, AppliedState, apply_entry};
 use crate::storage::saved::{SnapshotPosition, snapshot_meta};
@@ -242,6 +245,33 @@ impl OfflineNode {
         kind: &GroupKind,
         query: impl FnOnce(&dyn ReadStore) -> Result<T, StoreError>,
     ) -> Result<(Survey, T), OfflineError> {
+        self.survey_before(u64::MAX, group, kind, query)
+    }
+
+    /// Runs `query` on the state after the entries that the node knows to be committed. Nothing is
+    /// changed on disk.
+    ///
+    /// # Errors
+    /// [`OfflineError`].
+    pub fn read_committed<T>(
+        &self,
+        group: GroupId,
+        kind: &GroupKind,
+        query: impl FnOnce(&dyn ReadStore) -> Result<T, StoreError>,
+    ) -> Result<T, OfflineError> {
+        let end = committed_end(&self.wal.group(group)).map_err(storage(group))?;
+        let (_, answer) = self.survey_before(end, group, kind, query)?;
+        Ok(answer)
+    }
+
+    /// Works like [`OfflineNode::survey`], but applies only the entries before index `end`.
+    fn survey_before<T>(
+        &self,
+        end: u64,
+        group: GroupId,
+        kind: &GroupKind,
+        query: impl FnOnce(&dyn ReadStore) -> Result<T, StoreError>,
+    ) -> Result<(Survey, T), OfflineError> {
         let store = self.store(group)?;
         let log = self.wal.group(group);
         let machine = shard_machines()(kind);
@@ -250,7 +280,7 @@ impl OfflineNode {
             let mut applied =
                 AppliedState::load(&*rows).map_err(|error| StoreError(error.to_string()))?;
             let stored = applied.next_index().saturating_sub(1);
-            let last = replay(&log, machine.as_ref(), rows, &mut applied)
+            let last = replay(&log, end, machine.as_ref(), rows, &mut applied)
                 .map_err(|error| StoreError(error.to_string()))?;
             found = Some((stored, last, applied, query(&*rows)?));
             // Return an error to roll the transaction back, since this is only a trial.
@@ -309,11 +339,8 @@ impl OfflineNode {
         let mut entries = vec![alone];
         entries.extend((index + 1..).zip(commands).map(|(index, command)| Entry {
             log_id: log_id(term, index),
-            payload: EntryPayload::Normal(Proposal {
-                // Log time never runs backwards, so a zero timestamp leaves it unchanged.
-                stamp: Timestamp::default(),
-                command: command.into(),
-            }),
+            // Log time never runs backwards, so a zero timestamp leaves it unchanged.
+            payload: EntryPayload::Normal(Proposal::new(Timestamp::default(), command.into())),
         }));
         let last = (term, survey.last.1 + entries.len() as u64);
         let row = |entry: &Entry| {
@@ -342,14 +369,30 @@ impl OfflineNode {
     }
 }
 
-/// Applies every log entry that the store has not applied yet, and returns the id of the last one.
+/// Returns the index after the last committed entry, or 0 if the log does not have that entry.
+fn committed_end(log: &GroupLog) -> io::Result<u64> {
+    let position = log
+        .state()
+        .committed
+        .map(|bytes| decode::<Option<LogId>>(&bytes));
+    let Some(committed) = position.transpose()?.flatten() else {
+        return Ok(0);
+    };
+    let end = committed.index.saturating_add(1);
+    let own = read_entries(log, committed.index, end)?.pop();
+    Ok(own.filter(|own| own.log_id == committed).map_or(0, |_| end))
+}
+
+/// Applies the log's entries before index `end` that the store has not applied yet, and returns the id
+/// of the last one.
 fn replay(
     log: &GroupLog,
+    end: u64,
     machine: &dyn StateMachine,
     rows: &mut dyn WriteStore,
     applied: &mut AppliedState,
 ) -> io::Result<Option<LogId>> {
-    let end = log.state().last.map_or(0, |last| last.saturating_add(1));
+    let end = end.min(log.state().last.map_or(0, |last| last.saturating_add(1)));
     while applied.next_index() < end {
         let records = log
             .read(applied.next_index()..end, READ_BYTES)
@@ -402,4 +445,34 @@ fn durably(write: impl FnOnce(Completion)) -> Result<(), OfflineError> {
         .recv()
         .unwrap_or(Err(WalError::Closed))
         .map_err(OfflineError::Log)
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_storage::SimulatedDisk;
+
+    use super::*;
+
+    #[test]
+    fn only_an_entry_of_the_log_itself_counts_as_committed() {
+        let wal = Wal::open(SimulatedDisk::new(1).shared(), WalOptions::new(NodeId(1)));
+        let log = wal.expect("opens").group(GroupId(1));
+        let blank = |index| {
+            let entry = Entry {
+                log_id: log_id(2, index),
+                payload: EntryPayload::Blank,
+            };
+            let payload = record(&entry).expect("encodes");
+            LogRecord { index, payload }
+        };
+        durably(|done| log.append((0..5).map(blank).collect(), done)).expect("appended");
+        let end_with = |committed: Option<LogId>| {
+            log.save_committed(encode(&committed).expect("encodes"));
+            committed_end(&log).expect("read")
+        };
+        assert_eq!(end_with(Some(log_id(2, 3))), 4);
+        for other in [None, Some(log_id(3, 3)), Some(log_id(2, 5))] {
+            assert_eq!(end_with(other), 0, "{other:?}");
+        }
+    }
 }

@@ -28,6 +28,7 @@ use crate::state_machine::StateMachine;
 use crate::storage::group_machine::{GroupMachine, MachineOptions};
 use crate::storage::incoming::PartialFile;
 use crate::storage::log_store::LogStore;
+use crate::storage::memory_budget::RowBudget;
 
 const ROWS: Table = Table::new(1);
 
@@ -127,10 +128,7 @@ fn proposal(term: u64, index: u64, salt: u64) -> Entry {
     command.extend_from_slice(&salt.to_be_bytes());
     Entry {
         log_id: log_id(term, index),
-        payload: EntryPayload::Normal(Proposal {
-            stamp: Timestamp(1000 + index),
-            command: Bytes::from(command),
-        }),
+        payload: EntryPayload::Normal(Proposal::new(Timestamp(1000 + index), Bytes::from(command))),
     }
 }
 
@@ -415,9 +413,42 @@ async fn a_store_with_enough_rows_in_memory_is_made_durable_at_once() {
         while machine.is_shared() {
             tokio::task::yield_now().await;
         }
-        let has_changes = machine.checkpoint_due(Duration::ZERO, 1);
+        let has_changes = machine.checkpoint_due(Duration::ZERO, Duration::ZERO);
         assert_eq!(has_changes, round % 2 == 0, "round {round}");
     }
+}
+
+#[tokio::test]
+async fn the_group_with_the_most_rows_frees_the_nodes_memory() {
+    let budget = RowBudget::new(45 << 10);
+    let [mut large, mut small] = [(); 2].map(|()| open_machine(Keeper));
+    for machine in [&large, &small] {
+        machine.past_states().pause();
+        machine.join_budget(&budget);
+    }
+    let entries =
+        |indexes: std::ops::Range<u64>| indexes.map(|index| proposal(1, index, 690)).collect();
+    let settle = async |machine: &GroupMachine| {
+        while machine.is_shared() {
+            tokio::task::yield_now().await;
+        }
+        machine.store().row_bytes()
+    };
+    // Each entry adds about 750 bytes. Neither store reaches its own limit of 32 KiB.
+    apply(&mut large, entries(1..29)).await.unwrap();
+    apply(&mut small, entries(1..3)).await.unwrap();
+    assert!(settle(&large).await > 20_000);
+    apply(&mut small, entries(3..17)).await.unwrap();
+    assert_eq!(settle(&large).await, 0);
+    assert!(settle(&small).await > 10_000);
+
+    // The background checkpoint has no chance to run between these calls.
+    let budget = RowBudget::new(10 << 10);
+    let mut alone = open_machine(Keeper);
+    alone.join_budget(&budget);
+    apply(&mut alone, entries(1..21)).await.unwrap();
+    apply(&mut alone, entries(21..22)).await.unwrap();
+    assert!(alone.store().row_bytes() < 5000, "the write has waited");
 }
 
 /// Installing a snapshot does not read its files again, so damage must be found when they arrive.
@@ -509,10 +540,7 @@ async fn log_time_never_goes_back() {
     let mut machine = open_machine(Times(seen.clone()));
     let stamped = |index, stamp| Entry {
         log_id: log_id(1, index),
-        payload: EntryPayload::Normal(Proposal {
-            stamp: Timestamp(stamp),
-            command: Bytes::new(),
-        }),
+        payload: EntryPayload::Normal(Proposal::new(Timestamp(stamp), Bytes::new())),
     };
     let entries = vec![stamped(1, 1005), stamped(2, 1003), stamped(3, 1009)];
     apply(&mut machine, entries).await.unwrap();

@@ -99,7 +99,7 @@ async fn leadership_is_handed_over_on_request() {
     let old = cluster.leader().await;
     cluster.propose(b"before").await;
     let to = old % 3 + 1;
-    until("its successor to have it", || {
+    until("the next leader to have it", || {
         (cluster.local_rows(to).len() == 1).then_some(())
     })
     .await;

@@ -4,6 +4,7 @@
 mod support;
 
 mod backlog;
+mod backups;
 mod cluster;
 mod file_transfer;
 mod forget;
@@ -18,3 +19,4 @@ mod replicas;
 mod slow_receiver;
 mod snapshots;
 mod space;
+mod trickle;

@@ -249,6 +249,8 @@ pub struct Cluster {
     pub slow_loaders: BTreeMap<u64, Arc<SlowLoader>>,
     /// The space that the nodes that are started from now on keep for other commands than blocks.
     pub reserve_bytes: u64,
+    /// The entries that the nodes that are started from now on keep for a backup.
+    pub backup_bytes: usize,
     /// Whether the hosts connect to each other directly rather than through proxies.
     direct: bool,
     size: u64,
@@ -326,6 +328,7 @@ impl Cluster {
             disks: BTreeMap::new(),
             slow_loaders: BTreeMap::new(),
             reserve_bytes: 0,
+            backup_bytes: 0,
             direct,
             size,
             ports: Vec::new(),
@@ -392,6 +395,7 @@ impl Cluster {
         options.clock = clock.clone();
         options.replaces_damaged_log = true;
         options.reserve_bytes = self.reserve_bytes;
+        options.backup_bytes = self.backup_bytes;
         options.severed = self.severed.get(&id).cloned().unwrap_or_default();
         if let Some(disk) = self.disks.get(&id) {
             options.disk = disk.shared();

@@ -38,7 +38,7 @@ struct CasesPage {
     words: String,
     groups: Vec<Filter>,
     states: Vec<Filter>,
-    /// A notice that names the jurisdictions that did not answer.
+    /// A banner that names the jurisdictions that did not answer.
     missing: Option<String>,
     counts: String,
     cases: Vec<CaseRow>,

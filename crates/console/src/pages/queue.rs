@@ -36,7 +36,7 @@ pub(crate) struct Part {
 #[template(path = "queue.html")]
 struct QueuePage {
     shell: Shell,
-    /// Notices that the list is incomplete.
+    /// The banners which say that the list is incomplete.
     notes: Vec<String>,
     next: Option<Row>,
     counts: String,

@@ -55,11 +55,11 @@ pub fn read_secret(path: &Path) -> Result<Zeroizing<[u8; 32]>, KeyFileError> {
 }
 
 /// The content of a pseudonym key's file. The first line has the first key. Each further line has a
-/// successor, a space, and the time before which it does not start.
+/// later key, a space, and the time before which it does not start.
 pub struct PseudonymSecrets {
     /// The first key.
     pub first: Zeroizing<[u8; 32]>,
-    /// The successors, oldest first, each with its earliest start.
+    /// The later keys, oldest first, each with its earliest start.
     pub successors: Vec<(Zeroizing<[u8; 32]>, Minute)>,
 }
 
@@ -78,7 +78,7 @@ impl PseudonymSecrets {
             hex::decode_to_slice(digits.trim(), bytes.as_mut_slice()).ok()?;
             Some(bytes)
         };
-        let successor = |line: &str| {
+        let later_key = |line: &str| {
             let (digits, time) = line.trim().split_once(' ')?;
             Some((
                 secret(digits)?,
@@ -87,7 +87,7 @@ impl PseudonymSecrets {
         };
         let mut lines = text.trim().lines();
         let first = secret(lines.next()?)?;
-        let successors: Vec<_> = lines.map(successor).collect::<Option<_>>()?;
+        let successors: Vec<_> = lines.map(later_key).collect::<Option<_>>()?;
         let is_valid = successors.len() < usize::from(KEYS)
             && successors.is_sorted_by_key(|(_, start)| *start);
         is_valid.then_some(Self { first, successors })
@@ -106,7 +106,7 @@ pub fn read_pseudonym_secrets(path: &Path) -> Result<PseudonymSecrets, KeyFileEr
     }
 }
 
-/// Reads the key of a jurisdiction's pseudonyms, with its successors.
+/// Reads all keys of a jurisdiction's pseudonyms.
 ///
 /// # Errors
 /// [`KeyFileError`] names the file.

@@ -153,7 +153,7 @@ pub(crate) fn fault() -> Option<String> {
     FAULT.lock().unwrap_or_else(PoisonError::into_inner).clone()
 }
 
-/// Returns the offers that are worth fetching, the best first. A successor's manifest cannot be
+/// Returns the offers that are worth fetching, the best first. A new key's manifest cannot be
 /// verified before its bundle is open, so such offers come last.
 fn newer_offers(
     mut listed: Vec<(String, BundleManifest)>,

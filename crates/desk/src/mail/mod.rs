@@ -157,8 +157,8 @@ struct State {
     acknowledged: Vec<(Timestamp, String, bool)>,
     /// The time before which a deferred e-mail is not tried again.
     retry_at: BTreeMap<Digest, Timestamp>,
-    /// The notices to the provider's own people that have not been sent.
-    notices: Vec<Outgoing>,
+    /// The announcements to the provider's own people that have not been sent.
+    announcements: Vec<Outgoing>,
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {

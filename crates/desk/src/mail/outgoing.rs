@@ -155,11 +155,12 @@ impl Mailroom {
         Ok(Ok(()))
     }
 
-    /// Adds a notice to one of the provider's own people. It replaces an unsent one with its subject.
-    pub(crate) fn notify(&self, notice: Outgoing) {
-        let notices = &mut lock(&self.state).notices;
-        notices.retain(|it| (&it.to, &it.subject) != (&notice.to, &notice.subject));
-        notices.push(notice);
+    /// Adds an announcement to one of the provider's own people. It replaces an unsent one with its subject.
+    pub(crate) fn announce(&self, announcement: Outgoing) {
+        let announcements = &mut lock(&self.state).announcements;
+        announcements
+            .retain(|it| (&it.to, &it.subject) != (&announcement.to, &announcement.subject));
+        announcements.push(announcement);
     }
 
     /// Records the mail service's report, and returns the next e-mail to send. That e-mail keeps
@@ -172,7 +173,9 @@ impl Mailroom {
             None => {}
             Some((id, Outcome::Deferred)) => drop(state.retry_at.insert(id, now.plus(RETRY_AFTER))),
             Some((id, outcome)) => {
-                state.notices.retain(|notice| notice.id != id);
+                state
+                    .announcements
+                    .retain(|announcement| announcement.id != id);
                 if let Some((arrival, _)) = self.find_dispatch(|it| it.mail.id == id) {
                     let delivery = match outcome {
                         Outcome::Accepted => Delivery::Sent,
@@ -186,14 +189,18 @@ impl Mailroom {
             self.advance(arrival, late.mail.id, Delivery::Failed, now)?;
         }
         let is_due = |id: &Digest| !state.retry_at.contains_key(id);
-        let notice = state.notices.iter().find(|notice| is_due(&notice.id));
+        let announcement = state
+            .announcements
+            .iter()
+            .find(|announcement| is_due(&announcement.id));
         let next = self
             .dispatches(|it| it.is_waiting() && is_due(&it.mail.id))
             .into_iter()
             .min_by_key(|(_, dispatch)| dispatch.expires_at());
-        let Some((arrival, Dispatch { mail, .. })) = next.as_ref().filter(|_| notice.is_none())
+        let Some((arrival, Dispatch { mail, .. })) =
+            next.as_ref().filter(|_| announcement.is_none())
         else {
-            return Ok(notice.cloned());
+            return Ok(announcement.cloned());
         };
         let (id, to) = (mail.id, mail.to.clone());
         let attachment = match mail.kind.file_name() {

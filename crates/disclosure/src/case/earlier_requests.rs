@@ -14,6 +14,7 @@ use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::case::EarlierFact;
 use bailiwick_policy::is_same_reference;
+use bailiwick_policy::law::Law;
 use bailiwick_types::limits::CASES_KEPT;
 use bailiwick_types::{Digest, Jurisdiction, Name, RequestId, SubjectPseudonym, Timestamp};
 
@@ -22,9 +23,8 @@ use crate::follower::LogFollower;
 use crate::follower::daily_releases::DailyRelease;
 use crate::trust::Seat;
 
-/// The time in which an emergency's recall can count as a correction. Vaults also recall an emergency
-/// that was not validated, for which the shipped policies allow at least twice as long.
-const EMERGENCY_CORRECTION_TIME: Duration = Duration::from_secs(24 * 3600);
+/// The longest time in which an emergency's recall can count as a correction, under any policy.
+const MAX_CORRECTION_TIME: Duration = Duration::from_secs(24 * 3600);
 
 /// The fields that the approver keeps of an earlier request.
 #[derive(Clone, Debug)]
@@ -295,11 +295,13 @@ impl EarlierRequests {
     /// Two kinds of request are left out because they are really the same matter. One is an earlier
     /// generation of this case, or the same order before its officer signed it, if it was neither
     /// answered nor refused. The other is the search that found this request's subjects.
+    /// `law` is the issuing state's, if the approver has it.
     pub(crate) fn related_earlier_requests(
         &self,
         follower: &LogFollower,
         place: LeafPlace,
         request: &DisclosureRequest,
+        law: Option<&Law>,
     ) -> Option<Vec<EarlierFact>> {
         let subjects: BTreeSet<SubjectPseudonym> =
             request.scope.iter().map(|line| line.subject).collect();
@@ -328,7 +330,7 @@ impl EarlierRequests {
                 let is_over = refused || recalled || earlier.not_after <= follower.log_time();
                 // A correction can recall a request between its release and its answer. The
                 // request stays in this list, so reviewers must still judge the repetition.
-                let may_ask_again = !released || may_be_corrected(follower, id, request.id());
+                let may_ask_again = !released || may_be_corrected(follower, id, request.id(), law);
                 related.push(EarlierFact {
                     authority: earlier.authority.clone(),
                     reference: earlier.reference.clone(),
@@ -368,7 +370,12 @@ fn has_order(follower: &LogFollower, request: RequestId) -> bool {
 /// Returns whether a correction can explain the recall of the released request `earlier`. It cannot
 /// if `later` has the very same order, if the order was annulled or objected to, or if an emergency
 /// was recalled so late that its validation may have been missed.
-fn may_be_corrected(follower: &LogFollower, earlier: RequestId, later: RequestId) -> bool {
+fn may_be_corrected(
+    follower: &LogFollower,
+    earlier: RequestId,
+    later: RequestId,
+    law: Option<&Law>,
+) -> bool {
     let orders = follower.order_history();
     let recall = follower
         .facts()
@@ -385,8 +392,26 @@ fn may_be_corrected(follower: &LogFollower, earlier: RequestId, later: RequestId
         matches!(statement.what, Stated::Annulled | Stated::EnforcingObjected)
     });
     let may_lack_validation = order.ticket.priority == TicketPriority::Emergency
-        && logged.logged_at.plus(EMERGENCY_CORRECTION_TIME) <= recall.logged_at;
+        && logged.logged_at.plus(emergency_correction_time(law)) <= recall.logged_at;
     order.ticket.order != later_order.ticket.order && !is_overruled && !may_lack_validation
+}
+
+/// Returns the time in which an emergency's recall can count as a correction. Vaults also recall an
+/// emergency that was not validated, so this is at most half of the shortest time that `law` allows
+/// for a validation. The log does not say under which instrument the emergency came.
+fn emergency_correction_time(law: Option<&Law>) -> Duration {
+    law.iter()
+        .flat_map(|law| law.instruments.values())
+        .flat_map(|instrument| {
+            [
+                &instrument.subscriber,
+                &instrument.identification,
+                &instrument.traffic,
+            ]
+        })
+        .filter_map(|terms| terms.as_ref()?.validate_within_hours)
+        .map(|hours| Duration::from_secs(u64::from(hours) * 3600) / 2)
+        .fold(MAX_CORRECTION_TIME, Duration::min)
 }
 
 /// Returns whether `request` replaces an earlier request, either as its later generation or by

@@ -195,7 +195,7 @@ fn only_a_uuid_may_also_be_asked_for_in_its_other_case() {
     }
 }
 
-/// Attack: intake and a vault leave out the records under a successor, or slip in another person as
+/// Attack: intake and a vault leave out the records under a later key, or slip in another person as
 /// an alias. The approver derives the aliases with its own keys.
 #[test]
 fn a_request_must_cover_exactly_the_keys_that_its_window_needs() {

@@ -97,8 +97,8 @@ impl MemberKeys {
         self.sign_roster_with_keys(trust, None, now)
     }
 
-    /// Works like [`Self::sign_roster_of_signers`], and also lists the successors of the member's
-    /// pseudonym key. The vaults start one only when a quorum of each committee has listed it.
+    /// Works like [`Self::sign_roster_of_signers`], and also lists the member's later
+    /// pseudonym keys. The vaults start one only when a quorum of each committee has listed it.
     ///
     /// # Errors
     /// Returns [`KeysError`] if the trust file does not list this member.
@@ -110,7 +110,7 @@ impl MemberKeys {
     ) -> Result<SignerRoster, KeysError> {
         let seat = self.seat(trust)?;
         let mut signers = trust.signers.clone();
-        signers.add_released_successors(&successors_of(pseudonyms));
+        signers.add_released_later_keys(&later_keys_of(pseudonyms));
         Ok(SignerRoster::sign(
             (trust.jurisdiction, &trust.origin),
             (seat.role, seat.slot),
@@ -126,12 +126,12 @@ impl MemberKeys {
         roster: &SignerRoster,
         pseudonyms: Option<&PseudonymKey>,
     ) -> Option<ExtendedRoster> {
-        let extensions = ExtendedRoster::extensions_for(&successors_of(pseudonyms));
+        let extensions = ExtendedRoster::extensions_for(&later_keys_of(pseudonyms));
         (!extensions.is_empty())
             .then(|| ExtendedRoster::sign(roster.clone(), extensions, self.signing_key()))
     }
 }
 
-fn successors_of(pseudonyms: Option<&PseudonymKey>) -> Vec<KeySuccessor> {
+fn later_keys_of(pseudonyms: Option<&PseudonymKey>) -> Vec<KeySuccessor> {
     pseudonyms.map_or_else(Vec::new, |key| key.successors().collect())
 }

@@ -7,8 +7,8 @@
 
 use std::cell::LazyCell;
 
-use axum::body::Bytes;
 use bailiwick_api::edge::{BackendRecord, FieldError, FieldErrorCode, NamedEndingInput};
+use bailiwick_client::normalise::record_text::RecordText;
 use bailiwick_client::normalise::{
     NormalisedDeletion, parse_backend_record, parse_deletion, parse_ending,
 };
@@ -16,13 +16,14 @@ use bailiwick_types::Timestamp;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
+use super::split::Piece;
+
 /// Parsed events of one kind, each with its place in the call.
 type Placed<T> = Vec<(usize, Result<T, FieldError>)>;
 
 /// The events of a call. A text that is none of the three kinds counts as an invalid record.
-#[derive(Default)]
-pub(super) struct Events {
-    pub(super) records: Placed<BackendRecord>,
+pub(crate) struct Events<Record> {
+    pub(crate) records: Placed<Record>,
     pub(super) endings: Placed<NamedEndingInput>,
     pub(super) deletions: Placed<NormalisedDeletion>,
 }
@@ -34,12 +35,25 @@ struct TimeFields {
     deleted_at: Option<IgnoredAny>,
 }
 
-impl Events {
-    /// Parses the `texts` into which `body` was split.
-    pub(super) fn parse(body: &[u8], texts: &[Bytes], now: Timestamp) -> Self {
-        let mut events = Self::default();
-        let is_broken = LazyCell::new(|| texts.iter().any(|text| !is_object(text)));
-        for (place, text) in texts.iter().enumerate() {
+impl<Record> Events<Record> {
+    /// Parses the `pieces` into which `body` was split, and passes each record through `validate`.
+    pub(super) fn parse(
+        body: &[u8],
+        pieces: &[Piece<'_>],
+        now: Timestamp,
+        validate: impl Fn(&RecordText<'_>) -> Result<Record, FieldError>,
+    ) -> Self {
+        let mut events = Self {
+            records: Vec::with_capacity(pieces.len()),
+            endings: Vec::new(),
+            deletions: Vec::new(),
+        };
+        let is_broken = LazyCell::new(|| pieces.iter().any(|piece| !is_object(piece.text)));
+        for (place, Piece { text, record }) in pieces.iter().enumerate() {
+            if let Some(record) = record {
+                events.records.push((place, validate(record)));
+                continue;
+            }
             let record = parse_record_text(text);
             let times = match record {
                 Ok(_) => TimeFields::default(),
@@ -55,6 +69,7 @@ impl Events {
             } else if times.deleted_at.is_some() {
                 events.deletions.push((place, parse_deletion(text, now)));
             } else {
+                let record = record.and_then(|record| validate(&record.into()));
                 events.records.push((place, record));
             }
         }
@@ -101,10 +116,10 @@ pub(super) fn parse_record_text(text: &[u8]) -> Result<BackendRecord, FieldError
 mod tests {
     use super::*;
 
-    fn parse(body: &str) -> Events {
-        let body = Bytes::from(body.to_owned());
-        let texts = crate::ingest::split::split(&body, 100).expect("a few texts");
-        Events::parse(&body, &texts, Timestamp::from_seconds(1_800_000_000))
+    fn parse(body: &str) -> Events<()> {
+        let pieces = crate::ingest::split::split(body.as_bytes(), 100).expect("a few texts");
+        let now = Timestamp::from_seconds(1_800_000_000);
+        Events::parse(body.as_bytes(), &pieces, now, |_| Ok(()))
     }
 
     fn valid_places<T>(events: &Placed<T>) -> Vec<usize> {

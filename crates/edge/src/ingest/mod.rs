@@ -27,16 +27,20 @@ use bailiwick_api::edge::{
 use bailiwick_api::ingest::{INGEST_BODY_BYTES, INGEST_RECORDS, Ingested};
 use bailiwick_api::schema::{Described, Schemas};
 use bailiwick_client::normalise::NormalisedDeletion;
+use bailiwick_client::normalise::record_text::RecordText;
 use bailiwick_service::clock;
 use bailiwick_service::http::{Route, refuse};
 use bailiwick_types::{Identity, Name};
 use futures::future::join_all;
 
 use super::Edge;
+use super::admission::ValidRecord;
 use super::api::{USUAL_RECORD_BYTES, compute};
 use super::endings::OverBudget;
+use super::put::bare_result;
 use super::refusals::Tally;
 use events::Events;
+use split::TooMany;
 
 /// The number of a call's deletions that are sent to the vaults at the same time.
 const CONCURRENT_DELETIONS: usize = 16;
@@ -84,9 +88,8 @@ async fn ingest(
         return Err(refuse(status, "content-type", "unsupported", reason));
     }
     let records = body.len() / USUAL_RECORD_BYTES;
-    let parse = move || {
-        split::split(&body, INGEST_RECORDS).map(|texts| Events::parse(&body, &texts, clock::now()))
-    };
+    let (reader, sender) = (edge.clone(), caller.clone());
+    let parse = move || read_events(&reader, &sender.id, &body);
     let mut events = compute(records, parse).await?.map_err(|_| {
         let reason = format!("a call can have at most {INGEST_RECORDS} records");
         refuse(StatusCode::PAYLOAD_TOO_LARGE, "body", "too_many", &reason)
@@ -119,6 +122,18 @@ async fn ingest(
     edge.metrics.refusals.report(&outcomes.tally);
     let reply = outcomes.into_reply();
     Ok((status(&reply), Json(reply)).into_response())
+}
+
+/// Parses and validates the events of a body.
+pub(super) fn read_events(
+    edge: &Edge,
+    backend: &Name,
+    body: &[u8],
+) -> Result<Events<ValidRecord>, TooMany> {
+    let now = clock::now();
+    let pieces = split::split(body, INGEST_RECORDS)?;
+    let validate = |text: &RecordText<'_>| edge.validate(backend, text, now);
+    Ok(Events::parse(body, &pieces, now, validate))
 }
 
 /// Returns whether a body is declared as protobuf. Such a body can contain JSON texts, of which
@@ -166,17 +181,6 @@ fn deletion_result(results: Vec<DeletionResult>) -> RecordResult {
         Some(_) => RecordStatus::Unknown,
     };
     bare_result(status, error)
-}
-
-fn bare_result(status: RecordStatus, error: Option<FieldError>) -> RecordResult {
-    RecordResult {
-        id: None,
-        status,
-        custody: None,
-        basis: None,
-        territory: None,
-        error,
-    }
 }
 
 /// Builds the response to a call of which a valid record may not be stored.

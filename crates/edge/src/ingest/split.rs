@@ -3,22 +3,31 @@
 //! A body is JSON Lines, a list of records, or an object with such a list in `records`. Shippers
 //! build these by joining log lines, so a single broken line can make the whole body invalid JSON.
 //! From the first such fault on, the body is therefore cut at each line end, or in a list before
-//! each record, and the pieces are read on their own. Every byte is parsed at most twice.
+//! each record, and the pieces are read on their own. The time is linear in the body's length.
 
-use axum::body::Bytes;
+use bailiwick_client::normalise::record_text::RecordText;
 use serde::de::IgnoredAny;
+
+use crate::api::USUAL_RECORD_BYTES;
 
 /// The error for a body with more than the allowed number of records.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct TooMany;
+pub(crate) struct TooMany;
+
+/// One JSON object of a body, or malformed text between two.
+pub(super) struct Piece<'a> {
+    pub(super) text: &'a [u8],
+    /// The text as a record, if it is a usual one. It is read while its end is sought.
+    pub(super) record: Option<RecordText<'a>>,
+}
 
 /// Splits an HTTP body into the text of each JSON record. Malformed text between records is
 /// returned as separate elements, so that it can be refused.
-pub(super) fn split(body: &Bytes, limit: usize) -> Result<Vec<Bytes>, TooMany> {
-    let mut texts = Vec::new();
-    let mut keep = |text: &[u8]| {
-        texts.push(body.slice_ref(text));
-        if texts.len() > limit {
+pub(super) fn split<'a>(body: &'a [u8], limit: usize) -> Result<Vec<Piece<'a>>, TooMany> {
+    let mut pieces = Vec::with_capacity(limit.min(body.len() / USUAL_RECORD_BYTES));
+    let mut keep = |text: &'a [u8], record: Option<RecordText<'a>>| {
+        pieces.push(Piece { text, record });
+        if pieces.len() > limit {
             Err(TooMany)
         } else {
             Ok(())
@@ -34,18 +43,18 @@ pub(super) fn split(body: &Bytes, limit: usize) -> Result<Vec<Bytes>, TooMany> {
         let (piece, after) = rest.split_at(piece_length(rest, is_list));
         let unread = objects(piece, &mut keep)?;
         if !unread.is_empty() {
-            keep(unread)?;
+            keep(unread, None)?;
         }
         rest = after;
     }
-    Ok(texts)
+    Ok(pieces)
 }
 
 /// Passes each JSON object at the start of `text` to `keep`, and returns the rest of the text from
 /// the first syntax error on.
 fn objects<'a>(
     mut text: &'a [u8],
-    keep: &mut impl FnMut(&[u8]) -> Result<(), TooMany>,
+    keep: &mut impl FnMut(&'a [u8], Option<RecordText<'a>>) -> Result<(), TooMany>,
 ) -> Result<&'a [u8], TooMany> {
     loop {
         let is_between = |byte: &&u8| byte.is_ascii_whitespace() || b",]}\0".contains(byte);
@@ -54,12 +63,17 @@ fn objects<'a>(
             text = inside;
             continue;
         }
-        let mut values = serde_json::Deserializer::from_slice(text).into_iter::<IgnoredAny>();
-        if !text.starts_with(b"{") || !matches!(values.next(), Some(Ok(_))) {
+        if !text.starts_with(b"{") {
             return Ok(text);
         }
-        let (object, rest) = text.split_at(values.byte_offset());
-        keep(object)?;
+        let mut values = serde_json::Deserializer::from_slice(text).into_iter::<IgnoredAny>();
+        let (record, length) = match RecordText::read_usual(text) {
+            Some((record, length)) => (Some(record), length),
+            None if matches!(values.next(), Some(Ok(_))) => (None, values.byte_offset()),
+            None => return Ok(text),
+        };
+        let (object, rest) = text.split_at(length);
+        keep(object, record)?;
         text = rest;
     }
 }
@@ -112,13 +126,29 @@ mod tests {
     use super::*;
 
     const RECORD: &str = r#"{"account":"a,{b]","ip":{"address":"192.0.2.5","seen_at":1795503600}}"#;
+    const USUAL_RECORD: &str = r#"{"account":"a,{b]","phone":{"number":"+1","confirmed_at":"-"}}"#;
 
     /// Splits a body in which `R` stands for a record. The result has `R` for each record, and `x`
     /// for every other piece.
     fn pieces(body: &str) -> String {
-        let texts = split(&body.replace('R', RECORD).into(), 10).expect("a few");
-        let letter = |text: &Bytes| if text == RECORD { 'R' } else { 'x' };
-        texts.iter().map(letter).collect()
+        let [bare, usual] = [RECORD, USUAL_RECORD].map(|record| {
+            let body = body.replace('R', record);
+            let pieces = split(body.as_bytes(), 10).expect("a few");
+            let letter = |piece: &Piece<'_>| {
+                assert_eq!(
+                    piece.record.is_some(),
+                    piece.text == USUAL_RECORD.as_bytes()
+                );
+                if piece.text == record.as_bytes() {
+                    'R'
+                } else {
+                    'x'
+                }
+            };
+            pieces.iter().map(letter).collect::<String>()
+        });
+        assert_eq!(bare, usual, "{body}");
+        usual
     }
 
     #[test]
@@ -161,7 +191,7 @@ mod tests {
     fn nesting_and_numbers_are_bounded() {
         assert_eq!(pieces(&"{\"records\":[".repeat(100_000)), "");
         assert_eq!(pieces(&"{\"a\":".repeat(100_000)), "x");
-        assert_eq!(split(&"x\n".repeat(11).into(), 10), Err(TooMany));
+        assert!(split("x\n".repeat(11).as_bytes(), 10).is_err());
     }
 
     #[test]
@@ -170,8 +200,10 @@ mod tests {
         bailiwick_testkit::fuzz::Target {
             name: "ingested-body",
             samples: samples
-                .map(|body| body.replace('R', RECORD).into_bytes())
-                .into(),
+                .map(|body| {
+                    [RECORD, USUAL_RECORD].map(|record| body.replace('R', record).into_bytes())
+                })
+                .concat(),
             words: &[
                 b"{",
                 b"}",
@@ -186,11 +218,10 @@ mod tests {
             ],
         }
         .fuzz(|body| {
-            let texts =
-                split(&Bytes::copy_from_slice(body), 1000).map_err(|_| "too many".to_owned())?;
+            let texts = split(body, 1000).map_err(|_| "too many".to_owned())?;
             let mut faults = texts
                 .iter()
-                .filter_map(|text| super::super::events::parse_record_text(text).err());
+                .filter_map(|piece| super::super::events::parse_record_text(piece.text).err());
             faults
                 .next_back()
                 .map_or(Ok(()), |fault| Err(fault.to_string()))

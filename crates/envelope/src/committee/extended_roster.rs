@@ -47,26 +47,26 @@ impl ExtendedRoster {
         member.verify(SignatureTag::Signers, fill, &self.roster.signature)
     }
 
-    /// Returns the extensions of an approver that has these successors of the pseudonym key.
-    pub fn extensions_for(successors: &[KeySuccessor]) -> Extensions {
+    /// Returns the extensions of an approver that has these later pseudonym keys.
+    pub fn extensions_for(later_keys: &[KeySuccessor]) -> Extensions {
         let mut extensions = Extensions::default();
-        if !successors.is_empty() {
+        if !later_keys.is_empty() {
             let mut value = Encoder::new();
-            value.items(successors);
-            extensions.set_critical(ExtensionTag::KEY_SUCCESSORS, value.finish());
+            value.items(later_keys);
+            extensions.set_critical(ExtensionTag::LATER_KEYS, value.finish());
         }
         extensions
     }
 
-    /// Returns the successors of the pseudonym key that the approver has.
+    /// Returns the later pseudonym keys that the approver has.
     ///
     /// # Errors
     /// Returns [`ExtensionError`] if their list is invalid, or if another extension is critical.
-    pub fn key_successors(&self) -> Result<Vec<KeySuccessor>, ExtensionError> {
-        let tag = ExtensionTag::KEY_SUCCESSORS;
+    pub fn later_keys(&self) -> Result<Vec<KeySuccessor>, ExtensionError> {
+        let tag = ExtensionTag::LATER_KEYS;
         self.extensions.check_critical(&[tag])?;
         let Some(value) = self.extensions.value(tag) else {
-            return Ok(self.roster.signers.released_successors());
+            return Ok(self.roster.signers.released_later_keys());
         };
         let mut decoder = Decoder::new(value);
         decoder

@@ -41,7 +41,7 @@ pub enum Right {
     Reviewer,
     /// Makes the kind of statement that [`Stated::as_str`] names.
     States(&'static str),
-    /// Signs nothing. The grant names a [successor of the pseudonym key](crate::pseudonym_keys).
+    /// Signs nothing. The grant names a [later pseudonym key](crate::pseudonym_keys).
     PseudonymKey,
 }
 

@@ -2,8 +2,8 @@
 //! of leaf that they do not know, and released auditors could never read that log again. The log
 //! therefore has only the hash of such an event, in the form of an enrolment.
 //!
-//! When a theft takes effect, one more such leaf follows: its *notice*. Its digest begins with a fixed
-//! mark, so a reader of the log knows that there is a theft without asking a vault.
+//! When a theft takes effect, one more such leaf follows: its *marker*. Its digest begins with a fixed
+//! prefix, so a reader of the log knows that there is a theft without asking a vault.
 
 use bailiwick_types::Digest;
 
@@ -12,31 +12,31 @@ use crate::leaf::LeafContent;
 use crate::tags::{HashTag, hash};
 use crate::theft::{DeclaredTheft, TheftDeclaration};
 
-/// The first bytes of a notice's digest. The rest is from the hash of the declared theft.
-const NOTICE_MARK: &[u8; 12] = b"theft notice";
+/// The first bytes of a marker's digest. The rest is from the hash of the declared theft.
+const MARKER_PREFIX: &[u8; 12] = b"theft notice";
 
 impl DeclaredTheft {
-    /// Returns the digest of this theft's notice.
-    pub fn notice(&self) -> Digest {
+    /// Returns the digest of this theft's marker.
+    pub fn marker(&self) -> Digest {
         let mut digest = hash(HashTag::CommandKey, |e| {
             self.theft.encode(e).text("").u64(self.declared_at.0);
         });
-        digest.0[..NOTICE_MARK.len()].copy_from_slice(NOTICE_MARK);
+        digest.0[..MARKER_PREFIX.len()].copy_from_slice(MARKER_PREFIX);
         digest
     }
 
     /// Returns the content of the leaf that announces this theft.
     pub fn leaf(&self) -> LeafContent {
-        let digest = self.notice();
+        let digest = self.marker();
         LeafContent::Enrolment { digest }
     }
 }
 
 impl LeafContent {
-    /// Returns the result of [`DeclaredTheft::notice`], if this leaf announces a theft.
-    pub fn theft_notice(&self) -> Option<Digest> {
+    /// Returns the result of [`DeclaredTheft::marker`], if this leaf announces a theft.
+    pub fn theft_marker(&self) -> Option<Digest> {
         match self {
-            Self::Enrolment { digest } if digest.0.starts_with(NOTICE_MARK) => Some(*digest),
+            Self::Enrolment { digest } if digest.0.starts_with(MARKER_PREFIX) => Some(*digest),
             _ => None,
         }
     }

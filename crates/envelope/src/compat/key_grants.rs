@@ -1,4 +1,4 @@
-//! A successor of the pseudonym key in the form of a grant, which is how released vaults read it in
+//! A later pseudonym key in the form of a grant, which is how released vaults read it in
 //! a list of signers.
 
 use bailiwick_types::Minute;
@@ -24,20 +24,20 @@ impl KeySuccessor {
         let (fingerprint, rest) = grant.key.0.split_first_chunk()?;
         let (number, rest) = rest.split_first_chunk()?;
         let not_before = Minute(u32::from_be_bytes(*rest.first_chunk()?));
-        let successor = Self::new(u16::from_be_bytes(*number), not_before, *fingerprint);
-        grant.is_of(Right::PseudonymKey).then_some(successor)
+        let later_key = Self::new(u16::from_be_bytes(*number), not_before, *fingerprint);
+        grant.is_of(Right::PseudonymKey).then_some(later_key)
     }
 }
 
 impl Signers {
-    /// Adds the successors in the form that released vaults read.
-    pub fn add_released_successors(&mut self, successors: &[KeySuccessor]) {
+    /// Adds the later keys in the form that released vaults read.
+    pub fn add_released_later_keys(&mut self, later_keys: &[KeySuccessor]) {
         self.grants
-            .extend(successors.iter().map(|key| key.to_grant()));
+            .extend(later_keys.iter().map(|key| key.to_grant()));
     }
 
-    /// Returns the successors that the list has in the form that released approvers write.
-    pub fn released_successors(&self) -> Vec<KeySuccessor> {
+    /// Returns the later keys that the list has in the form that released approvers write.
+    pub fn released_later_keys(&self) -> Vec<KeySuccessor> {
         self.grants
             .iter()
             .filter_map(KeySuccessor::from_grant)

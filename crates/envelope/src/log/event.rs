@@ -15,15 +15,15 @@ pub enum LoggedEvent<'a> {
     /// An operator accepted endings that were over the daily budget.
     EndingsAccepted(&'a EndingAcceptance),
     /// A theft that two operators have declared is in effect.
-    TheftNotice,
+    TheftMarker,
 }
 
 impl<'a> LoggedEvent<'a> {
     /// Reads a leaf. A vault has supplied `declarations`, but one counts only if the leaf has its
     /// hash.
     pub fn of(content: &'a LeafContent, declarations: &'a [TheftDeclaration]) -> Self {
-        if content.theft_notice().is_some() {
-            return Self::TheftNotice;
+        if content.theft_marker().is_some() {
+            return Self::TheftMarker;
         }
         declarations
             .iter()
@@ -48,7 +48,7 @@ impl<'a> LoggedEvent<'a> {
         match self {
             Self::Plain(content) => content.kind().as_str(),
             Self::EndingsAccepted(_) => "endings-accepted",
-            Self::Theft(_) | Self::TheftNotice => "theft",
+            Self::Theft(_) | Self::TheftMarker => "theft",
         }
     }
 }

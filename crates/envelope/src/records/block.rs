@@ -15,7 +15,7 @@
 //! The wire form stores the fields that all records share only once. Labels are rebuilt from it and
 //! from the session. Signatures and hashes cover the manifest, not the wire form.
 
-use bailiwick_tlog::{Hash, MerkleTree, VerifyError, verify_inclusion};
+use bailiwick_tlog::{Hash, VerifyError, chunk_roots, empty_root, verify_inclusion};
 use bailiwick_types::{
     Category, Digest, Jurisdiction, Minute, Name, RecordId, SessionId, SubjectPseudonym, Timestamp,
 };
@@ -24,12 +24,13 @@ use crate::details::{AccountPadding, SealedDetails};
 use crate::encoding::{Canonical, DecodeError};
 use crate::keys::{IdentityKey, Signature, SignatureError, SigningKey, sign};
 use crate::label::Label;
-use crate::search::SearchToken;
+use crate::search::{SearchToken, TOKEN_BYTES};
 use crate::tags::{HashTag, SignatureTag, hash};
 use crate::{canonical_fields, canonical_serde};
 
 pub use super::borrowed::{BorrowedBlock, BorrowedRecord};
 pub use super::leaf_hasher::LeafHasher;
+use super::leaf_hasher::hashed_fields;
 
 /// The number of bytes that sealing adds to a padded plaintext: the random value `rho` and the AEAD
 /// tag.
@@ -45,6 +46,41 @@ pub(super) const SHORT_DETAILS: u8 = HAS_TOKEN | 0x40;
 pub(super) const LONG_DETAILS: u8 = HAS_TOKEN | 0x20;
 /// The size in bytes of the fields that precede the records in an encoded block.
 pub(super) const BLOCK_HEAD: usize = 32 + 2 + 2 + 32 + 32 + 8 + 64 + 2;
+
+/// The data that follows the ciphertext in a row of the wire form.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum RowSuffix {
+    /// The record cannot be searched.
+    None,
+    /// A search token.
+    Token,
+    /// A search token and details.
+    Details(AccountPadding),
+}
+
+impl RowSuffix {
+    /// Returns the first byte of a row with this suffix.
+    pub fn row_code(self, category: Category) -> u8 {
+        let flags = match self {
+            Self::None => 0,
+            Self::Token => HAS_TOKEN,
+            Self::Details(AccountPadding::Short) => SHORT_DETAILS,
+            Self::Details(AccountPadding::Long) => LONG_DETAILS,
+        };
+        category.code() | flags
+    }
+
+    /// Returns the length in bytes of a row with this suffix.
+    pub fn row_length(self, category: Category) -> usize {
+        let suffix = match self {
+            Self::None => 0,
+            Self::Token => TOKEN_BYTES,
+            Self::Details(padding) => padding.suffix_length(category),
+        };
+        ROW_HEAD + SealedRecord::ciphertext_length(category) + suffix
+    }
+}
 
 /// A sealed record as it is stored, without the label fields that its whole block shares.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -88,13 +124,12 @@ impl SealedRecord {
 
     /// Appends the record to `bytes` as a row of the wire form.
     pub fn write_row(&self, bytes: &mut Vec<u8>) {
-        let flag = match self.details().map(|details| details.padding) {
-            Some(AccountPadding::Short) => SHORT_DETAILS,
-            Some(AccountPadding::Long) => LONG_DETAILS,
-            None if self.search_token().is_some() => HAS_TOKEN,
-            None => 0,
+        let suffix = match self.details() {
+            Some(details) => RowSuffix::Details(details.padding),
+            None if self.search_token().is_some() => RowSuffix::Token,
+            None => RowSuffix::None,
         };
-        bytes.push(self.category.code() | flag);
+        bytes.push(suffix.row_code(self.category));
         bytes.extend_from_slice(&self.record.0);
         bytes.extend_from_slice(&self.subject.0);
         bytes.extend_from_slice(&self.minute.0.to_be_bytes());
@@ -303,15 +338,21 @@ impl SealedBlock {
 
 /// Computes the records' Merkle leaves, in order.
 pub fn block_leaves(place: &BlockPlace, records: &[SealedRecord]) -> Vec<[u8; 32]> {
-    let mut hasher = LeafHasher::new(place);
-    let leaf =
-        |(index, record): (usize, &SealedRecord)| hasher.hash_sealed_record(index as u16, record);
-    records.iter().enumerate().map(leaf).collect()
+    LeafHasher::new(place).leaves(records.len(), |index| hashed_fields(&records[index]))
 }
 
 /// Computes the Merkle root over the records' leaves.
 pub fn block_root(place: &BlockPlace, records: &[SealedRecord]) -> Digest {
-    Digest(MerkleTree::from_leaves(block_leaves(place, records)).root())
+    root_of_leaves(&block_leaves(place, records))
+}
+
+/// Computes the Merkle root over a block's leaves.
+pub fn root_of_leaves(leaves: &[[u8; 32]]) -> Digest {
+    Digest(
+        chunk_roots(leaves, u32::MAX)
+            .pop()
+            .unwrap_or_else(empty_root),
+    )
 }
 
 /// The state of a session that its next block is verified against.

@@ -119,12 +119,7 @@ impl<'a> BorrowedBlock<'a> {
 
     /// Computes the records' Merkle leaves, in order.
     pub fn leaves(&self, place: &BlockPlace) -> Vec<[u8; 32]> {
-        let mut hasher = LeafHasher::new(place);
-        self.records
-            .iter()
-            .enumerate()
-            .map(|(index, record)| hasher.leaf(index as u16, record))
-            .collect()
+        LeafHasher::new(place).leaves(self.records.len(), |index| self.records[index])
     }
 
     /// Copies the block.

@@ -151,9 +151,13 @@ impl LoginDetails {
         index: u16,
         values: impl IntoIterator<Item = &'a [u8; 32]>,
     ) -> [u8; LOGIN_BYTES] {
+        self.seal_with_pad(&login_pad(block, index, values))
+    }
+
+    /// Encrypts the details like [`Self::seal`], given the hash `H("token", "login", b, i, v ..)`.
+    pub fn seal_with_pad(self, pad: &[u8; 32]) -> [u8; LOGIN_BYTES] {
         let [high, low] = self.port.unwrap_or(0).to_be_bytes();
-        let time = time_code(self.second, self.error_seconds);
-        mask([high, low, time], block, index, values)
+        mask([high, low, time_code(self.second, self.error_seconds)], pad)
     }
 
     /// Reverses [`Self::seal`]. Every three bytes stand for some details, so the result means
@@ -164,7 +168,7 @@ impl LoginDetails {
         index: u16,
         values: impl IntoIterator<Item = &'a [u8; 32]>,
     ) -> Option<Self> {
-        let [high, low, time] = mask(sealed, block, index, values);
+        let [high, low, time] = mask(sealed, &login_pad(block, index, values));
         let port = Some(u16::from_be_bytes([high, low])).filter(|port| *port != 0);
         Some(Self::from_time_code(port, time))
     }
@@ -185,21 +189,24 @@ fn time_code(second: u8, error_seconds: u32) -> u8 {
             .unwrap_or(15)
 }
 
-/// Applies a login's one-time pad. The pad depends on the record's position, so that vaults cannot
+/// Computes a login's one-time pad. The pad depends on the record's position, so that vaults cannot
 /// see which logins from one address have the same port.
-fn mask<'a>(
-    bytes: [u8; LOGIN_BYTES],
+fn login_pad<'a>(
     block: u16,
     index: u16,
     values: impl IntoIterator<Item = &'a [u8; 32]>,
-) -> [u8; LOGIN_BYTES] {
+) -> [u8; 32] {
     let pad = hash(HashTag::SearchToken, |e| {
         e.text("login").u16(block).u16(index);
         for value in values {
             e.bytes(value);
         }
     });
-    std::array::from_fn(|position| bytes[position] ^ pad.0[position])
+    pad.0
+}
+
+fn mask(bytes: [u8; LOGIN_BYTES], pad: &[u8; 32]) -> [u8; LOGIN_BYTES] {
+    std::array::from_fn(|position| bytes[position] ^ pad[position])
 }
 
 #[cfg(test)]

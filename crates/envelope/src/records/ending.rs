@@ -99,7 +99,8 @@ impl EndingReceipt {
     }
 }
 
-/// The confirmation or ending that ends a number under another of the account's pseudonyms.
+/// A number's *next event*: the confirmation or ending that ends it under another of the account's
+/// pseudonyms.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Successor {
@@ -139,7 +140,7 @@ impl Successor {
 #[non_exhaustive]
 pub struct WaitingEnding {
     /// The ending's time.
-    pub successor: Successor,
+    pub event: Successor,
     /// The backend that has sent it. A copy must name that backend, so that the declaration of a theft
     /// takes back both.
     pub backend: Option<Name>,
@@ -149,7 +150,7 @@ impl WaitingEnding {
     /// Describes an ending at the time `at`, without its rank.
     pub fn new(at: EventTime, backend: Option<Name>) -> Self {
         Self {
-            successor: Successor::ending(at, true),
+            event: Successor::ending(at, true),
             backend,
         }
     }
@@ -165,6 +166,8 @@ worded_enum! {
         Unconfirmed => "unconfirmed",
         /// A backend or an edge that has been declared stolen may have sent the report.
         Theft => "theft",
+        /// The ending may concern a number that is stored under another of the account's pseudonyms.
+        Unmatched => "unmatched",
     }
 }
 
@@ -221,4 +224,42 @@ impl EndingAcceptance {
     pub fn new(by: Name, until: Timestamp) -> Self {
         Self { by, until }
     }
+}
+
+/// A fact about one pseudonym that can affect a phone number under another pseudonym of its account
+/// (docs/explanation/cryptography.md section 20).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct NumberTrace {
+    /// The pseudonym.
+    pub subject: SubjectPseudonym,
+    /// The minute of the event.
+    pub minute: Minute,
+    /// The kind of event.
+    pub kind: TraceKind,
+}
+
+impl NumberTrace {
+    /// Creates a trace.
+    pub fn new(subject: SubjectPseudonym, minute: Minute, kind: TraceKind) -> Self {
+        Self {
+            subject,
+            minute,
+            kind,
+        }
+    }
+}
+
+/// The kind of a [`NumberTrace`]. An ending comes with the reason that an answer gives for doubting it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum TraceKind {
+    /// The pseudonym has a phone record with this id.
+    Record(RecordId),
+    /// The pseudonym's number stopped, because another pseudonym confirmed one that may be the same.
+    Handover,
+    /// An ending names this record, which the pseudonym does not know.
+    EndingOfRecord(RecordId, Doubt),
+    /// An ending may concern the number that another pseudonym had in this earlier minute.
+    EndingOfMinute(Minute, Doubt),
 }

@@ -6,9 +6,12 @@ use bailiwick_types::{Category, Digest, Minute, RecordId, SubjectPseudonym};
 use super::block::{BlockPlace, BorrowedRecord, SealedRecord};
 use crate::encoding::Canonical;
 use crate::label::Label;
-use crate::tags::{HashTag, hash_input, sha256};
+use crate::tags::{HashTag, hash_input, sha256, sha256_each};
 
-/// Computes the leaves of one block without allocating. It encodes the hash's input once, and
+/// The number of records whose ciphertexts are hashed before their leaves.
+const AT_ONCE: usize = 64;
+
+/// Computes the leaves of one block. It encodes the hash's input once, and
 /// overwrites the fields that differ between records.
 #[derive(Clone, Debug)]
 pub struct LeafHasher {
@@ -43,6 +46,38 @@ impl LeafHasher {
 
     /// Computes the leaf of the record at `index` in the block.
     pub fn leaf(&mut self, index: u16, record: &BorrowedRecord<'_>) -> [u8; 32] {
+        sha256(self.input(index, record, &sha256(record.ciphertext).0)).0
+    }
+
+    /// Computes the leaves of the block's first `count` records, several at once. `record` returns the
+    /// record with the given index, and is called twice for each.
+    pub fn leaves<'a>(
+        &mut self,
+        count: usize,
+        record: impl Fn(usize) -> BorrowedRecord<'a>,
+    ) -> Vec<[u8; 32]> {
+        let mut leaves = vec![[0; 32]; count];
+        let mut ciphertext_hashes = [[0; 32]; AT_ONCE];
+        for (first, leaves) in (0..).step_by(AT_ONCE).zip(leaves.chunks_mut(AT_ONCE)) {
+            sha256_each(&mut ciphertext_hashes[..leaves.len()], |offset, message| {
+                message.raw(record(first + offset).ciphertext);
+            });
+            sha256_each(leaves, |offset, message| {
+                let index = first + offset;
+                // A block has at most 4,096 records.
+                message.raw(self.input(index as u16, &record(index), &ciphertext_hashes[offset]));
+            });
+        }
+        leaves
+    }
+
+    /// Returns the bytes whose hash is the record's leaf.
+    fn input(
+        &mut self,
+        index: u16,
+        record: &BorrowedRecord<'_>,
+        ciphertext_hash: &[u8; 32],
+    ) -> &[u8] {
         let start = self.label_start;
         let end = self.input.len() - 2 * (4 + 32);
         let mut put = |position: usize, bytes: &[u8]| {
@@ -58,23 +93,21 @@ impl LeafHasher {
         put(end - 9, &[record.category.code()]);
         put(end - 4, &record.minute.0.to_be_bytes());
         put(end + 4, &record.alpha.0);
-        put(end + 40, &sha256(record.ciphertext).0);
-        sha256(&self.input).0
+        put(end + 40, ciphertext_hash);
+        &self.input
     }
+}
 
-    /// Computes the leaf of an owned record.
-    pub(super) fn hash_sealed_record(&mut self, index: u16, record: &SealedRecord) -> [u8; 32] {
-        let record = BorrowedRecord {
-            record: record.record,
-            subject: record.subject,
-            category: record.category,
-            minute: record.minute,
-            alpha: record.alpha,
-            ciphertext: &record.ciphertext,
-            // The leaf does not depend on the row's encoding.
-            row: &[],
-        };
-        self.leaf(index, &record)
+/// Borrows the fields of a record on which its leaf depends. The row stays empty.
+pub(super) fn hashed_fields(record: &SealedRecord) -> BorrowedRecord<'_> {
+    BorrowedRecord {
+        record: record.record,
+        subject: record.subject,
+        category: record.category,
+        minute: record.minute,
+        alpha: record.alpha,
+        ciphertext: &record.ciphertext,
+        row: &[],
     }
 }
 
@@ -86,11 +119,16 @@ mod tests {
     use super::*;
 
     proptest! {
+        #![proptest_config(ProptestConfig::with_cases(48))]
+
         #[test]
         fn leaves_equal_the_definition(
             edge in "[a-z][a-z0-9-]{0,63}",
             (sid, block, pseudonym_version) in any::<([u8; 32], u16, u16)>(),
-            records in any::<[(u16, [u8; 16], [u8; 16], u32, [u8; 32], bool); 2]>(),
+            records in proptest::collection::vec(
+                any::<(u16, [u8; 16], [u8; 16], u32, [u8; 32], bool)>(),
+                1..AT_ONCE + 16,
+            ),
         ) {
             let place = BlockPlace {
                 sid: SessionId(sid),
@@ -100,6 +138,8 @@ mod tests {
                 pseudonym_version,
             };
             let mut hasher = LeafHasher::new(&place);
+            let mut block = Vec::new();
+            let mut leaves = Vec::new();
             for (index, id, subject, minute, alpha, is_phone) in records {
                 let category = if is_phone { Category::Phone } else { Category::Ip };
                 let record = SealedRecord {
@@ -117,8 +157,11 @@ mod tests {
                 let borrowed = BorrowedRecord::from_row(&row).expect("a row");
                 prop_assert_eq!(borrowed.row, &row[..]);
                 prop_assert_eq!(hasher.leaf(index, &borrowed), expected);
-                prop_assert_eq!(hasher.hash_sealed_record(index, &record), expected);
+                let label = record.label(&place, block.len() as u16);
+                leaves.push(label.manifest_leaf_of(&record.alpha, &record.ciphertext).0);
+                block.push(record);
             }
+            prop_assert_eq!(crate::block::block_leaves(&place, &block), leaves);
         }
     }
 }

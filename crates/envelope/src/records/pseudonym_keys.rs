@@ -1,7 +1,7 @@
-//! The public facts about the successors of a jurisdiction's pseudonym key (docs/explanation/cryptography.md
+//! The public facts about the later pseudonym keys of a jurisdiction (docs/explanation/cryptography.md
 //! section 20). The keys themselves are in `bailiwick-threshold`.
 //!
-//! The first key has the number 1, and its successors follow. A record's own minute decides which key
+//! The first key has the number 1, and the later keys follow. A record's own minute decides which key
 //! it may be stored under, so a scope needs only the keys that start before its last window ends.
 
 use std::collections::BTreeSet;
@@ -21,7 +21,7 @@ pub const KEYS: u16 = 16;
 /// The least time between the moment that the vaults schedule a key and its start.
 pub const NOTICE: Duration = Duration::from_secs(15 * 60);
 
-/// A successor, as an approver's list of signers names it.
+/// A later key, as an approver's list of signers names it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct KeySuccessor {
@@ -34,7 +34,7 @@ pub struct KeySuccessor {
 }
 
 impl KeySuccessor {
-    /// Describes a successor.
+    /// Describes a later key.
     pub fn new(number: u16, not_before: Minute, fingerprint: [u8; 16]) -> Self {
         Self {
             number,
@@ -46,7 +46,7 @@ impl KeySuccessor {
 
 canonical_fields!(KeySuccessor as "successor": number, not_before, fingerprint);
 
-/// A successor that a quorum of each committee has.
+/// A later key that a quorum of each committee has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ScheduledKey {

@@ -52,23 +52,22 @@ impl Rank {
         time: Timestamp,
     ) -> Self {
         let (shuffle, pads) = secret.split_at(SHUFFLE_BYTES);
-        let mut seconds: [usize; SECONDS] = std::array::from_fn(|slot| slot);
-        for slot in 1..SECONDS {
-            let draw = u16::from_be_bytes([shuffle[2 * slot], shuffle[2 * slot + 1]]);
-            seconds.swap(slot, usize::from(draw) % (slot + 1));
-        }
-        let second = (time.seconds() % SECONDS as u64) as usize;
+        let seconds = shuffle_seconds(shuffle);
+        let second = (time.seconds() % SECONDS as u64) as u8;
         let slot = seconds
             .iter()
             .position(|candidate| *candidate == second)
             .expect("a shuffle keeps every second");
-        let mut shares = 0u64;
-        for other in (0..SECONDS).filter(|other| *other != slot) {
-            let (low, high) = (slot.min(other), slot.max(other));
+        let pad = |low: usize, high: usize| {
             let pair = high * (high - 1) / 2 + low;
-            let pad = (pads[pair / 8] >> (pair % 8)) & 1 == 1;
-            let is_flipped = other < slot && seconds[other] < second;
-            shares |= u64::from(pad != is_flipped) << other;
+            u64::from(pads[pair / 8] >> (pair % 8)) & 1
+        };
+        let mut shares = 0u64;
+        for (lower, its_second) in seconds[..slot].iter().enumerate() {
+            shares |= (pad(lower, slot) ^ u64::from(*its_second < second)) << lower;
+        }
+        for higher in slot + 1..SECONDS {
+            shares |= pad(slot, higher) << higher;
         }
         let fraction = offset.wrapping_add((time.micros() % MICROS_PER_SECOND) as u32);
         let mut bytes = [0; Self::BYTES];
@@ -161,6 +160,35 @@ impl Rank {
     }
 }
 
+/// Returns the second that each slot stands for, by a Fisher-Yates shuffle with two secret bytes for
+/// each slot.
+fn shuffle_seconds(secret: &[u8]) -> [u8; SECONDS] {
+    let mut seconds = [0; SECONDS];
+    for (slot, draw) in (0..SECONDS).zip(secret.as_chunks().0) {
+        let other = remainder(u16::from_be_bytes(*draw), slot + 1);
+        seconds[slot] = seconds[other];
+        seconds[other] = slot as u8;
+    }
+    seconds
+}
+
+/// Computes `draw % divisor` for a divisor from 1 to 60. It multiplies by the reciprocal, because 60
+/// divisions would take longer than the hashes of a rank.
+#[inline]
+fn remainder(draw: u16, divisor: usize) -> usize {
+    const RECIPROCALS: [u64; SECONDS + 1] = {
+        let mut reciprocals = [0; SECONDS + 1];
+        let mut divisor = 1;
+        while divisor <= SECONDS {
+            reciprocals[divisor] = (1_u64 << 32).div_ceil(divisor as u64);
+            divisor += 1;
+        }
+        reciprocals
+    };
+    let quotient = (u64::from(draw) * RECIPROCALS[divisor]) >> 32;
+    usize::from(draw) - quotient as usize * divisor
+}
+
 /// The time of a record, an ending or a deletion, as a vault knows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -223,6 +251,41 @@ mod tests {
             Rank::new([1, 2], &secret, u32::from_be_bytes([a, b, c, d]), time)
         };
         micros.iter().map(rank).collect()
+    }
+
+    #[test]
+    fn the_remainder_is_exact() {
+        for divisor in 1..=SECONDS {
+            let is_exact = |draw: u16| remainder(draw, divisor) == usize::from(draw) % divisor;
+            assert!((0..=u16::MAX).all(is_exact), "{divisor}");
+        }
+    }
+
+    /// New ranks must compare with stored ones, so the shuffle and the pads may never change.
+    #[test]
+    fn slots_and_shares_equal_the_definition() {
+        for (seed, second) in (0..120).zip((0..SECONDS).cycle()) {
+            let secret: Vec<u8> = (0..11).flat_map(|index| draw(seed, index)).collect();
+            let (shuffle, pads) = secret.split_at(SHUFFLE_BYTES);
+            let mut seconds: Vec<usize> = (0..SECONDS).collect();
+            for slot in 1..SECONDS {
+                let draw = u16::from_be_bytes([shuffle[2 * slot], shuffle[2 * slot + 1]]);
+                seconds.swap(slot, usize::from(draw) % (slot + 1));
+            }
+            let rank = ranks(seed, &[second as u64 * MICROS_PER_SECOND])[0];
+            let slot = usize::from(rank.slot());
+            assert_eq!(seconds[slot], second);
+            for other in 0..64 {
+                let (low, high) = (slot.min(other), slot.max(other));
+                let expected = low != high && high < SECONDS && {
+                    let pair = high * (high - 1) / 2 + low;
+                    let pad = (pads[pair / 8] >> (pair % 8)) & 1 == 1;
+                    let is_earlier = seconds.get(other).is_some_and(|time| *time < second);
+                    pad != (other < slot && is_earlier)
+                };
+                assert_eq!(rank.share(other as u8) == 1, expected);
+            }
+        }
     }
 
     #[test]

@@ -105,13 +105,24 @@ impl Plaintext {
     /// Returns [`DecodeError::Value`] if the number does not have 1 to 15 digits, or the port is 0.
     pub fn to_padded(&self) -> Result<Zeroizing<Vec<u8>>, DecodeError> {
         let mut bytes = Zeroizing::new(Vec::with_capacity(self.category().padded_length()));
+        self.write_padded(&mut bytes)?;
+        Ok(bytes)
+    }
+
+    /// Appends the result of [`Plaintext::to_padded`] to `bytes`. The caller reserves room for it, because
+    /// reallocating would leave a copy in memory, and wipes the bytes afterwards.
+    ///
+    /// # Errors
+    /// As [`Plaintext::to_padded`].
+    pub fn write_padded(&self, bytes: &mut Vec<u8>) -> Result<(), DecodeError> {
+        let end = bytes.len() + self.category().padded_length();
         bytes.push(VERSION);
         match self {
-            Self::Phone(phone) => encode_phone(phone, &mut bytes)?,
-            Self::Ip(ip) => encode_ip(ip, &mut bytes)?,
+            Self::Phone(phone) => encode_phone(phone, bytes)?,
+            Self::Ip(ip) => encode_ip(ip, bytes)?,
         }
-        bytes.resize(self.category().padded_length(), 0);
-        Ok(bytes)
+        bytes.resize(end, 0);
+        Ok(())
     }
 
     /// Decodes a padded plaintext.
@@ -152,7 +163,7 @@ fn encode_phone(phone: &PhoneRecord, bytes: &mut Vec<u8>) -> Result<(), DecodeEr
     }
     bytes.push(digits.len() as u8);
     bytes.extend_from_slice(digits);
-    bytes.resize(2 + DIGITS, 0);
+    bytes.resize(bytes.len() + DIGITS - digits.len(), 0);
     bytes.extend_from_slice(&phone.confirmed_at.0.to_be_bytes());
     Ok(())
 }

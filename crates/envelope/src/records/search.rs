@@ -29,7 +29,7 @@ use crate::header::{HeaderError, SessionHeader, VerifiedHeader};
 use crate::keys::{IdentityKey, Signature, SignatureError};
 use crate::label::Label;
 use crate::request::ScopeLine;
-use crate::tags::{HashTag, hash};
+use crate::tags::{HashTag, hash, hash_each};
 use crate::{Field, canonical_fields};
 
 /// The size of a search token in bytes.
@@ -343,6 +343,20 @@ pub fn late_identifier(identifier: &SubjectPseudonym, seen: Minute) -> SubjectPs
     SubjectPseudonym(late)
 }
 
+/// Computes [`late_identifier`] of each address and minute, several at once.
+pub fn late_identifiers(addresses: &[(SubjectPseudonym, Minute)]) -> Vec<SubjectPseudonym> {
+    let mut digests = vec![[0; 32]; addresses.len()];
+    hash_each(HashTag::Search, &mut digests, |index, message| {
+        let (identifier, seen) = addresses[index];
+        message
+            .field(b"late")
+            .field(&identifier.0)
+            .field(&hour_of(seen).0.to_be_bytes());
+    });
+    let truncate = |digest: &[u8; 32]| SubjectPseudonym(std::array::from_fn(|byte| digest[byte]));
+    digests.iter().map(truncate).collect()
+}
+
 /// Computes `s = H("search", sid, kind, q)`, the input from which approvers compute their values
 /// for one identifier in one session.
 pub fn search_input(sid: &SessionId, category: Category, identifier: &SubjectPseudonym) -> Digest {
@@ -439,6 +453,8 @@ mod tests {
         };
         let [first, second] = [6059, 6060].map(|seen| late_identifier(&subject, Minute(seen)));
         assert_ne!(first, second);
+        let addresses = [6059, 6060].map(|seen| (subject, Minute(seen)));
+        assert_eq!(late_identifiers(&addresses), [first, second]);
         assert_eq!(allowed(9000), [first, second]);
         assert_eq!(allowed(6050), [subject, first]);
         assert_eq!(allowed(6030), [subject]);

@@ -8,7 +8,7 @@
 //!                                  "bailiwick log 3\n" | the same, always with indexes and second looks | ended requests;
 //!                                  once there are any of those
 //!                                  "bailiwick log 4\n" | growths, one of the above; once partitions were added
-//!                                  "bailiwick log 5\n" | notices of thefts, one of the above; once the log has any
+//!                                  "bailiwick log 5\n" | markers of thefts, one of the above; once the log has any
 //! <data>/<jurisdiction>/log.steps  step ..
 //! step = complement of the length u32 | length u32 | (signed note, opened leaves, agreed) | first 8 bytes of its SHA-256
 //! agreed = the tree that both committees had cosigned last
@@ -256,9 +256,9 @@ type State = (
 
 fn encode(follower: &LogFollower) -> Result<Vec<u8>, codec::CodecError> {
     let state = encode_without_thefts(follower)?;
-    match follower.theft_notices() {
+    match follower.theft_markers() {
         [] => Ok(state),
-        notices => Ok([FORM_WITH_THEFTS, &codec::encode_file(&(notices, state))?].concat()),
+        markers => Ok([FORM_WITH_THEFTS, &codec::encode_file(&(markers, state))?].concat()),
     }
 }
 
@@ -303,8 +303,8 @@ fn decode(bytes: &[u8]) -> Option<LogFollower> {
     let Some(bytes) = bytes.strip_prefix(FORM_WITH_THEFTS) else {
         return decode_without_thefts(bytes);
     };
-    let (notices, state): (Vec<Digest>, Vec<u8>) = codec::decode_file(bytes).ok()?;
-    Some(decode_without_thefts(&state)?.with_theft_notices(notices))
+    let (markers, state): (Vec<Digest>, Vec<u8>) = codec::decode_file(bytes).ok()?;
+    Some(decode_without_thefts(&state)?.with_theft_markers(markers))
 }
 
 fn decode_without_thefts(bytes: &[u8]) -> Option<LogFollower> {

@@ -2,7 +2,7 @@
 //! order's numbers and addresses to accounts. The checks are in `bailiwick-disclosure`.
 //!
 //! A vault that gives no proof, or a wrong one, can only cause a finding. So can one that hides a
-//! theft, because the approver's own copy of the log has its notice.
+//! theft, because the approver's own copy of the log has its marker.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -343,7 +343,7 @@ impl JurisdictionFollower {
         link: &Link,
         touched: &TouchedPartitions,
     ) -> Result<(), StepError> {
-        if !self.log.follower().theft_notices().is_empty() {
+        if !self.log.follower().theft_markers().is_empty() {
             let shown = self.read_thefts(link, 0).await?;
             if self.log.follower().has_hidden_theft(&shown) {
                 tracing::error!(shard = %self.shard, "alarm: the leader does not show a theft that is in the log, so releases wait");

@@ -10,8 +10,6 @@ use crate::config::{ConfigError, parse, rebase, refuse};
 /// The longest time between two increments. A backup then stays within five minutes even if one
 /// upload has to be repeated.
 const MAX_EVERY_SECONDS: u64 = 120;
-/// The smallest buffer for commands.
-const MIN_BUFFER_MIB: u16 = 8;
 const DAY_SECONDS: u64 = 86_400;
 
 /// Settings for the continuous backup of the groups that a vault leads.
@@ -36,7 +34,7 @@ pub struct BackupSection {
     /// How long a backup is kept. Vaults delete older files in a folder. A bucket needs a lifecycle rule with this age.
     #[serde(default = "default_keep_days")]
     pub keep_days: u32,
-    /// The memory for commands that are not in the backup yet, in MiB for all groups together.
+    /// No effect. Commands that are not in the backup yet wait in the write-ahead log.
     #[serde(default = "default_buffer_mib")]
     pub buffer_mib: u16,
     /// An S3-compatible bucket for the backups.
@@ -93,10 +91,6 @@ impl BackupSection {
         if !(1..=longest).contains(&self.base_every_seconds) {
             let reason = format!("must be between 1 and {longest}, which is half of keep_days");
             return Err(refuse(path, "backup.base_every_seconds", &reason));
-        }
-        if self.buffer_mib < MIN_BUFFER_MIB {
-            let reason = format!("must be at least {MIN_BUFFER_MIB}");
-            return Err(refuse(path, "backup.buffer_mib", &reason));
         }
         (self.bucket.iter()).try_for_each(|bucket| bucket.check(path))
     }
@@ -197,7 +191,7 @@ mod tests {
     fn the_section_gets_its_region_and_paths_from_the_file() {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("vault.toml");
-        std::fs::write(&path, FILE).expect("written");
+        std::fs::write(&path, FILE.replace('#', "buffer_mib = 64")).expect("written");
         let section = BackupSection::load(&path).expect("valid");
         assert_eq!(section.region, "eu".parse().ok());
         assert_eq!(section.key, folder.path().join("backup.writer"));
@@ -213,7 +207,6 @@ mod tests {
             ("#", "every_seconds = 121", "backup.every_seconds"),
             ("#", "keep_days = 0", "backup.keep_days"),
             ("#", "keep_days = 1", "between 1 and 43200"),
-            ("#", "buffer_mib = 7", "backup.buffer_mib"),
             ("#", "keep = 7", "unknown field `keep`"),
             ("https://", "", "backup.bucket.endpoint"),
             ("https://", "https://user:word@", "backup.bucket.endpoint"),

@@ -36,7 +36,7 @@ pub struct VaultConfig {
     /// The `host:port` for health checks and metrics. It has no authentication, so keep it on loopback or a management
     /// network.
     pub health: String,
-    /// The memory for caching the record stores, in MiB for all groups together.
+    /// The memory for new rows and all caches, in MiB for all groups together.
     #[serde(default = "default_cache_mib")]
     pub cache_mib: u16,
     /// The number of records at which a group that this vault leads refuses new sessions. The default and maximum is
@@ -262,7 +262,7 @@ pub struct WitnessSection {
     pub every_checkpoint: bool,
 }
 
-/// Returns the default cache size, with which all caches of a vault fit into 128 MB.
+/// Returns the default memory budget, which is about half of what a busy vault takes.
 pub fn default_cache_mib() -> u16 {
     64
 }

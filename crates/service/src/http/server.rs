@@ -17,7 +17,7 @@ use bailiwick_types::Identity;
 use hyper::body::Incoming;
 use hyper_util::rt::{TokioExecutor, TokioTimer};
 use hyper_util::server::conn::auto;
-use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::io::{AsyncRead, AsyncWrite, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;
 use tower::ServiceExt;
@@ -26,6 +26,8 @@ use super::route::forbidding_router;
 
 /// The timeout for the TLS handshake.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
+/// The most that one system call reads from a socket. TLS alone would read 4 kB at a time.
+const READ_BYTES: usize = 32 << 10;
 /// An HTTP/2 peer that has been silent for this long is pinged, and has as long again to answer.
 const PING: Duration = Duration::from_secs(20);
 
@@ -84,6 +86,7 @@ async fn serve_connection(
 ) {
     let _ = stream.set_nodelay(true);
     let pending = PendingHandshake::new(tls);
+    let stream = BufReader::with_capacity(READ_BYTES, stream);
     let accepting = list_exchange::accept(stream, tls, tls.server_config_http());
     let Ok(Ok(accepted)) = tokio::time::timeout(HANDSHAKE_TIMEOUT, accepting).await else {
         tracing::debug!("a handshake failed");

@@ -1,4 +1,4 @@
-//! Schedules the successors of the pseudonym key (docs/explanation/cryptography.md section 20). The vaults never
+//! Schedules the later pseudonym keys (docs/explanation/cryptography.md section 20). The vaults never
 //! get a key. They only decide when each one starts, and refuse scopes that lack one.
 //!
 //! The invariant is that no open hold, and no request at its entry, covers a minute in which a key
@@ -9,7 +9,7 @@ use bailiwick_envelope::request::ScopeLine;
 use bailiwick_types::Minute;
 use bailiwick_types::store::{ReadStore, StoreError};
 
-use super::root::agreed_successors;
+use super::root::agreed_later_keys;
 use crate::compat::Feature;
 use crate::holds;
 use crate::machine::{Machine, Stop};
@@ -17,7 +17,7 @@ use crate::rejection::Rejection;
 use crate::state::rows::{read, write};
 use crate::state::tables::PSEUDONYM_KEYS;
 
-/// Returns the successors that have been scheduled, in the order of their numbers.
+/// Returns the later keys that have been scheduled, in the order of their numbers.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -25,13 +25,13 @@ pub fn schedule(store: &dyn ReadStore) -> Result<Vec<ScheduledKey>, StoreError> 
     Ok(read(store, PSEUDONYM_KEYS, &[])?.unwrap_or_default())
 }
 
-/// Schedules the successors on which the approvers newly agree. A key stays even if they drop it, because
+/// Schedules the later keys on which the approvers newly agree. A key stays even if they drop it, because
 /// records may have been stored under it.
 pub(crate) fn follow_root(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     if machine.state.shard.partition != 0 || !machine.has(Feature::PseudonymKeys)? {
         return Ok(());
     }
-    let mut agreed = agreed_successors(machine)?;
+    let mut agreed = agreed_later_keys(machine)?;
     agreed.sort();
     let mut keys = schedule(machine.reader())?;
     let known = keys.len();

@@ -85,7 +85,7 @@ pub(crate) fn publish(
     let slot = roster.slot;
     let is_valid = is_for_here(machine, roster)
         && roster.signers.is_bounded()
-        && extended.key_successors().is_ok();
+        && extended.later_keys().is_ok();
     let member = occupant_key(machine, role, slot)?
         .filter(|member| is_valid && extended.verify(member).is_ok())
         .ok_or(SignerRejection::Roster { role, slot })?;
@@ -202,20 +202,20 @@ fn committee_signers(
     Ok((usize::from(threshold.needed()), lists))
 }
 
-/// Returns the successors of the pseudonym key that a quorum of each committee lists.
-pub(super) fn agreed_successors(machine: &Machine<'_>) -> Result<Vec<KeySuccessor>, StoreError> {
+/// Returns the later pseudonym keys that a quorum of each committee lists.
+pub(super) fn agreed_later_keys(machine: &Machine<'_>) -> Result<Vec<KeySuccessor>, StoreError> {
     let store = machine.reader();
     if !machine.has(Feature::Extensions)? {
-        return Ok(root(store)?.map_or_else(Vec::new, |root| root.signers.released_successors()));
+        return Ok(root(store)?.map_or_else(Vec::new, |root| root.signers.released_later_keys()));
     }
-    let mut agreed = committee_successors(machine, Role::Workflow)?;
-    let others = committee_successors(machine, Role::LegalReview)?;
+    let mut agreed = committee_later_keys(machine, Role::Workflow)?;
+    let others = committee_later_keys(machine, Role::LegalReview)?;
     agreed.retain(|key| others.contains(key));
     Ok(agreed)
 }
 
-/// Returns the successors that a quorum of one committee lists.
-fn committee_successors(
+/// Returns the later keys that a quorum of one committee lists.
+fn committee_later_keys(
     machine: &Machine<'_>,
     role: Role,
 ) -> Result<Vec<KeySuccessor>, StoreError> {
@@ -223,7 +223,7 @@ fn committee_successors(
     let mut votes: BTreeMap<KeySuccessor, BTreeSet<Slot>> = BTreeMap::new();
     for slot in threshold.slots() {
         if let Some(roster) = current_signer_roster(machine, role, slot)? {
-            let listed = with_extensions(machine.reader(), roster)?.key_successors();
+            let listed = with_extensions(machine.reader(), roster)?.later_keys();
             for key in listed.unwrap_or_default() {
                 votes.entry(key).or_default().insert(slot);
             }

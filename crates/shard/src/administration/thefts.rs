@@ -24,7 +24,7 @@ use crate::state::tables::{THEFTS, sessions};
 
 const DECLARED: &[u8] = b"declared";
 const PROPOSED: &[u8] = b"proposed";
-/// The key of the number of declared thefts whose notices are in the log.
+/// The key of the number of declared thefts whose markers are in the log.
 const ANNOUNCED: &[u8] = b"announced";
 /// The key prefix of the operators' declarations.
 const DECLARATIONS: &[u8] = b"by";
@@ -61,7 +61,7 @@ pub(crate) fn declare(machine: &mut Machine<'_>, theft: Theft) -> Result<Outcome
     if thefts.iter().any(|known| known.theft == theft)
         || own().any(|proposal| proposal.theft == theft)
     {
-        log_notices(machine)?;
+        log_markers(machine)?;
         return Ok(Outcome::Accepted);
     }
     let first = proposals.iter().position(|first| first.theft == theft);
@@ -80,13 +80,13 @@ pub(crate) fn declare(machine: &mut Machine<'_>, theft: Theft) -> Result<Outcome
         proposals.push(Proposal { theft, by, at });
     }
     write(machine.store, THEFTS, PROPOSED, &proposals)?;
-    log_notices(machine)?;
+    log_markers(machine)?;
     Ok(Outcome::Accepted)
 }
 
-/// Logs the notices that the home group's log lacks, by which approvers learn of thefts. That includes
+/// Logs the markers that the home group's log lacks, by which approvers learn of thefts. That includes
 /// the thefts that were declared under an earlier release.
-fn log_notices(machine: &mut Machine<'_>) -> Result<(), StoreError> {
+fn log_markers(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     if machine.state.shard.partition != 0 || !machine.has(Feature::DoubtfulRecords)? {
         return Ok(());
     }

@@ -31,6 +31,7 @@ pub(crate) fn adopt(machine: &mut Machine<'_>, version: CommandVersion) -> Resul
     }
     if version > before {
         write(machine.store, ADOPTED, &[], &version)?;
+        machine.adopted.set(Some(version));
     }
     let turns_on = |feature: Feature| !feature.is_in(before) && feature.is_in(version);
     if turns_on(Feature::LivePeriods) {

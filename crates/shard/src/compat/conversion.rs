@@ -20,7 +20,6 @@ use crate::job::Job;
 use crate::machine::{Machine, Stop};
 use crate::payloads::{Entry, OrderWithFiles};
 use crate::period_end::Groups;
-use crate::records::blocks::IncomingBlock;
 use crate::rejection::Rejection;
 use crate::retention::subject_erasure::DeletedAt;
 use crate::view::Enrolled;
@@ -87,6 +86,13 @@ pub(crate) fn into_job(machine: &Machine<'_>, body: CommandBody) -> Result<Job, 
         | Wire::Unused43(none) => match none {},
         // `signed::check` has removed the only wrapper that a command may have.
         Wire::Signed { .. } => return Err(Rejection::Malformed.into()),
+        // `apply` stores blocks without a job, and no signed command may contain them.
+        Wire::AppendBlock { .. }
+        | Wire::AppendRecords { .. }
+        | Wire::AppendSearchable { .. }
+        | Wire::AppendNumbers { .. }
+        | Wire::AppendRanked { .. }
+        | Wire::AppendBlocks(_) => return Err(Rejection::Malformed.into()),
 
         // These variants share a job.
         Wire::EnrolEdge { edge: name, key } => Job::Enrol(Kind::Edge, Enrolled::Edge { name, key }),
@@ -115,50 +121,6 @@ pub(crate) fn into_job(machine: &Machine<'_>, body: CommandBody) -> Result<Job, 
         Wire::ProposeChange(change) | Wire::ProposeSeals(change) => Job::ProposeChange(change),
         Wire::ShredPeriod { kid } => Job::ShredPeriod(kid, Groups::One),
         Wire::EndPeriod { kid } => Job::ShredPeriod(kid, Groups::Several),
-        Wire::AppendBlock { block } => Job::AppendBlock(IncomingBlock {
-            wire: block,
-            contents: None,
-            numbers: Vec::new(),
-            ranks: Vec::new(),
-            may_have_tokens: false,
-        }),
-        Wire::AppendRecords { block, contents } => Job::AppendBlock(IncomingBlock {
-            wire: block,
-            contents: Some(contents),
-            numbers: Vec::new(),
-            ranks: Vec::new(),
-            may_have_tokens: false,
-        }),
-        Wire::AppendSearchable { block, contents } => Job::AppendBlock(IncomingBlock {
-            wire: block,
-            contents: Some(contents),
-            numbers: Vec::new(),
-            ranks: Vec::new(),
-            may_have_tokens: true,
-        }),
-        Wire::AppendNumbers {
-            block,
-            contents,
-            numbers,
-        } => Job::AppendBlock(IncomingBlock {
-            wire: block,
-            contents: Some(contents),
-            numbers,
-            ranks: Vec::new(),
-            may_have_tokens: true,
-        }),
-        Wire::AppendRanked {
-            block,
-            contents,
-            numbers,
-            ranks,
-        } => Job::AppendBlock(IncomingBlock {
-            wire: block,
-            contents: Some(contents),
-            numbers,
-            ranks,
-            may_have_tokens: true,
-        }),
         Wire::DeleteAccount {
             shard,
             subject,

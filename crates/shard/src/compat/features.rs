@@ -244,7 +244,7 @@ features! {
     OrderedEvents = 17,
     /// Two operators can declare a backend or an edge stolen, and deletions name their sender.
     DeclaredThefts = 17,
-    /// The pseudonym key can have successors, which requests and holds must cover. Intake can add
+    /// The pseudonym key can be replaced by later keys, which requests and holds must cover. Intake can add
     /// notes to a request, about its aliases under those keys and about an extended secrecy.
     PseudonymKeys = 17,
     /// A shard remembers the times for which a restore or a recovery may have lost writes.
@@ -264,6 +264,8 @@ features! {
 
     /// The home group keeps a Merkle tree of its blocks, and logs its root within ten minutes.
     BlockTree = 18,
+    /// One command stores several blocks.
+    BlockLists = 18,
     /// Requests and lists of signers can have extensions, and intake's notes have their own command.
     Extensions = 18,
     /// A shard keeps each operator's declaration of a theft, with its signature.
@@ -276,7 +278,8 @@ features! {
     /// Approvers keep keys in reserve, with which a quorum makes certificates while they are absent.
     KeyReserves = 18,
     /// A record that may be forged ends no number in a selection, a hold or a search. A request can
-    /// state carry rules, and the home group logs a notice of each declared theft. A number whose
-    /// end was backdated is selected until its deletion is due.
+    /// state carry rules, and the home group logs a marker of each declared theft. A number whose
+    /// end was backdated is selected until its deletion is due. A theft takes back the copies that
+    /// other edges may have made of the thief's endings.
     DoubtfulRecords = 18,
 }

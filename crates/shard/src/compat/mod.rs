@@ -10,6 +10,7 @@
 //! | `wire` | the commands as the Raft log stores them, often with several variants for one job |
 //! | `wire_versions` | the feature that each of those variants needs |
 //! | `conversion` | the job that each variant stands for, and the contents that it must reject |
+//! | `block_commands` | the blocks in each of the variants that store records |
 //! | `adopted` | the version that a shard has adopted, and so the features that it has |
 //! | `adoption` | how a shard moves to a newer version, and what it does with an unknown one |
 //! | `statement_rules` | the rules by which each version accepts a statement about a case |
@@ -18,6 +19,7 @@
 
 pub(crate) mod adopted;
 pub(crate) mod adoption;
+pub(crate) mod block_commands;
 pub(crate) mod conversion;
 mod features;
 pub(crate) mod period_scans;

@@ -46,7 +46,9 @@ use serde::{Deserialize, Serialize};
 use crate::administration::signed::Proof;
 use crate::command_version::CommandVersion;
 use crate::partitions::growth::CopiedLayout;
-use crate::payloads::{CertificatePlan, Entry, HomeState, MemberRefusal, OrderWithFiles, Unused};
+use crate::payloads::{
+    CertificatePlan, Entry, HomeState, ListedBlock, MemberRefusal, OrderWithFiles, Unused,
+};
 
 /// A command for a shard, with its idempotency key and its caller.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -68,7 +70,7 @@ impl Command {
     /// # Errors
     /// [`CodecError`] if the encoding is longer than the codec's limit.
     pub fn to_bytes(&self) -> Result<Vec<u8>, CodecError> {
-        codec::encode(self)
+        codec::encode_exact(self)
     }
 }
 
@@ -652,6 +654,9 @@ pub enum CommandBody {
         /// The request's list of extensions.
         extensions: RequestExtensions,
     },
+    /// Stores up to [`ENTRY_BLOCKS`](bailiwick_types::limits::ENTRY_BLOCKS) blocks of one edge, in
+    /// order. Each is checked and stored like a [`CommandBody::AppendRanked`], or rejected on its own.
+    AppendBlocks(Vec<ListedBlock>),
 }
 
 impl CommandBody {
@@ -687,7 +692,7 @@ impl CommandBody {
         }
     }
 
-    /// Returns whether the command stores a block of records, in any of the variants for that.
+    /// Returns whether the command stores blocks of records, in any of the variants for that.
     pub fn is_block(&self) -> bool {
         matches!(
             self,
@@ -696,6 +701,7 @@ impl CommandBody {
                 | Self::AppendSearchable { .. }
                 | Self::AppendNumbers { .. }
                 | Self::AppendRanked { .. }
+                | Self::AppendBlocks(_)
         )
     }
 }

@@ -164,6 +164,7 @@ impl CommandBody {
                 Feature::UnconfirmedEndings
             }
             Self::FreezeExtendedPart { .. } => Feature::DoubtfulRecords,
+            Self::AppendBlocks(_) => Feature::BlockLists,
             Self::DeclareTheft(_) => Feature::DeclaredThefts,
             Self::ReserveKeys(_) | Self::CallWithReserves(..) => Feature::KeyReserves,
             Self::Grow { .. } | Self::CopyLayout(_) => Feature::Growth,

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use bailiwick_envelope::ending::NumberTrace;
 use bailiwick_envelope::evidence::Evidence;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Minute, ShardId, SubjectPseudonym};
 
-use crate::records::numbers::{number_periods, number_records};
+use crate::records::numbers::{number_periods, number_records, traces};
 use crate::requests::evidence::page;
 use crate::state::PAGE;
 
@@ -40,4 +41,21 @@ pub fn confirmations(
     // The signed manifests are proof enough, and the headers are many times their size.
     evidence.sessions.clear();
     Ok(evidence)
+}
+
+/// Returns the facts about these subjects that can affect a number under another pseudonym of the same
+/// account. The records that [`confirmations`] returns are not repeated.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn number_traces(
+    store: &dyn ReadStore,
+    subjects: &[SubjectPseudonym],
+) -> Result<Vec<NumberTrace>, StoreError> {
+    let periods = number_periods(store)?;
+    let mut found = Vec::new();
+    for subject in BTreeSet::from_iter(subjects) {
+        found.extend(traces::of_subject(store, &periods, subject)?);
+    }
+    Ok(found)
 }

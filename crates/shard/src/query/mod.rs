@@ -85,7 +85,7 @@ pub use crate::retention::purge::is_due as must_purge;
 pub use crate::retention::subject_records::kept_by_policy;
 pub use crate::retention::view as retention;
 pub use cases::{CasePage, CaseQuery, search_cases};
-pub use confirmations::confirmations;
+pub use confirmations::{confirmations, number_traces};
 pub use holds::{held_evidence, holds, kept_by_holds, urgent_holds};
 pub use labels::{labels, lines_with_records};
 pub use numbers::{

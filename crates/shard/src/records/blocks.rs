@@ -6,25 +6,25 @@
 //! module finds such records.
 
 use bailiwick_envelope::DecodeError;
-use bailiwick_envelope::block::{BlockPlace, BorrowedBlock, BorrowedRecord};
+use bailiwick_envelope::block::{BlockPlace, BorrowedBlock, root_of_leaves};
 use bailiwick_envelope::leaf::LeafContent;
 pub(crate) use bailiwick_envelope::loss::MINUTE_LEAD;
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::rank::Rank;
-use bailiwick_tlog::MerkleTree;
+use bailiwick_tlog::chunk_roots;
 use bailiwick_types::limits::{HEADER_CLOCK_SKEW, SESSION_GRACE};
-use bailiwick_types::store::{StoreError, Table};
+use bailiwick_types::store::StoreError;
 use bailiwick_types::{Category, Digest, Timestamp};
 use bytes::Bytes;
 
-use super::duplicates::{KnownIds, Place, StoredId};
+use super::duplicates::{KnownIds, StoredId};
 use super::sessions::{SessionPlace, place_of_blocks};
 use super::{numbers, stored_blocks, tokens};
 use crate::administration::enrolment::edge_key;
 use crate::compat::Feature;
 use crate::keys::certificates::period as period_row;
 use crate::machine::{Machine, Stop};
-use crate::outcome::{BlockStored, CONFLICT, ERASED, INDEX_BITS, Outcome};
+use crate::outcome::{BlockStored, CONFLICT, ERASED, INDEX_BITS};
 use crate::partitions::check_subjects;
 use crate::rejection::BlockRejection;
 use crate::retention::{removal_budget, tombstones};
@@ -39,24 +39,12 @@ use crate::state::tables::{
 /// two, so that the roots are nodes of the block's tree.
 pub(crate) const CHUNK: u16 = 16;
 
-/// The number of new records whose rows are written together. They fit into the processor's
-/// first-level cache.
-const PUT_TOGETHER: usize = 48;
-
-/// A record that is about to be stored, with its key in the table of subjects.
-struct NewRecord<'block> {
-    record: &'block BorrowedRecord<'block>,
-    place: Place,
-    subject_key: [u8; 29],
-    rank: Rank,
-}
-
 /// A block as an edge has sent it, with the data that accompanies it.
-pub(crate) struct IncomingBlock {
+pub(crate) struct IncomingBlock<'a> {
     /// The block's wire form.
-    pub(crate) wire: Bytes,
+    pub(crate) wire: &'a [u8],
     /// Each record's content tag, if the edge sent them.
-    pub(crate) contents: Option<Bytes>,
+    pub(crate) contents: Option<&'a [u8]>,
     /// A keyed hash for each record by which the vaults recognise a repeated phone number, or none
     /// at all.
     pub(crate) numbers: Vec<NumberTag>,
@@ -67,11 +55,14 @@ pub(crate) struct IncomingBlock {
 }
 
 /// Decodes, checks and stores a block.
-pub(crate) fn append(machine: &mut Machine<'_>, incoming: &IncomingBlock) -> Result<Outcome, Stop> {
+pub(crate) fn append(
+    machine: &mut Machine<'_>,
+    incoming: &IncomingBlock<'_>,
+) -> Result<BlockStored, Stop> {
     let block = if incoming.may_have_tokens {
-        BorrowedBlock::from_wire(&incoming.wire)
+        BorrowedBlock::from_wire(incoming.wire)
     } else {
-        BorrowedBlock::from_plain_wire(&incoming.wire)
+        BorrowedBlock::from_plain_wire(incoming.wire)
     }
     .map_err(malformed)?;
     if !machine.has(Feature::RecordDetails)? {
@@ -97,8 +88,8 @@ fn malformed(error: DecodeError) -> BlockRejection {
 fn check_and_store(
     machine: &mut Machine<'_>,
     block: BorrowedBlock<'_>,
-    incoming: &IncomingBlock,
-) -> Result<Outcome, Stop> {
+    incoming: &IncomingBlock<'_>,
+) -> Result<BlockStored, Stop> {
     let sid = block.manifest.sid;
     let unknown = BlockRejection::UnknownSession(sid);
     let SessionPlace {
@@ -116,7 +107,7 @@ fn check_and_store(
     let manifest_hash = block.manifest.hash();
     let last = session.next_block.checked_sub(1);
     if last == Some(block.manifest.block) && manifest_hash == session.previous {
-        return Ok(Outcome::BlockStored(session.last_outcome));
+        return Ok(session.last_outcome);
     }
     machine.check_not_frozen()?;
     check(machine, &session, &block)?;
@@ -133,7 +124,7 @@ fn check_and_store(
         let reason = "a lasting key period takes only phone numbers".to_owned();
         return Err(BlockRejection::Malformed { reason }.into());
     }
-    let known = match incoming.contents.as_deref() {
+    let known = match incoming.contents {
         Some(tags) => {
             KnownIds::with_content_tags(machine.reader(), period, before, &block.records, tags)?
         }
@@ -185,7 +176,7 @@ fn check_and_store(
     session.last_edge_time = manifest.manifest.edge_time;
     session.last_outcome = outcome.clone();
     write(machine.store, sessions(period), &key, &session)?;
-    Ok(Outcome::BlockStored(outcome))
+    Ok(outcome)
 }
 
 /// Logs a block in the log of a partition other than the home group. The home group's log commits
@@ -263,12 +254,9 @@ fn check_root(
     block: &BorrowedBlock<'_>,
 ) -> Result<(Vec<[u8; 32]>, Bytes), BlockRejection> {
     let leaves = block.leaves(place);
-    let roots: Vec<[u8; 32]> = leaves
-        .chunks(usize::from(CHUNK))
-        .map(|chunk| MerkleTree::from_leaves(chunk.to_vec()).root())
-        .collect();
+    let roots = chunk_roots(&leaves, CHUNK.ilog2());
     let chunks = Bytes::from(roots.concat());
-    if Digest(MerkleTree::from_leaves(roots).root()) == block.manifest.root {
+    if root_of_leaves(&roots) == block.manifest.root {
         Ok((leaves, chunks))
     } else {
         Err(BlockRejection::Root)
@@ -291,19 +279,14 @@ fn store_records(
     let phones_before = statistics.phones;
     let erased = tombstones::covered_records(machine.reader(), &block.records, ranks)?;
     let mut duplicates = Vec::new();
-    let lookups = known.look_up(machine.reader(), &block.records)?;
-    let mut new = Vec::new();
-    for (index, (record, lookup)) in block.records.iter().zip(lookups).enumerate() {
-        let index = index as u16;
-        if lookup.is_repeated || new.len() == PUT_TOGETHER {
-            put_records(machine, period, &mut new)?;
-        }
+    let mut lookups = known.look_up(machine.reader(), &block.records)?;
+    for (index, record) in (0_u16..).zip(&block.records) {
         // Check this first, because reporting a held record as a duplicate would reveal the hold.
         if erased[usize::from(index)] {
             duplicates.push(index | ERASED);
             continue;
         }
-        if let Some(stored) = known.find(machine.reader(), index, record, lookup)? {
+        if let Some(stored) = known.find(machine.reader(), index, record, &mut lookups)? {
             duplicates.push(match stored {
                 StoredId::Same => index,
                 StoredId::Other => index | CONFLICT,
@@ -315,18 +298,21 @@ fn store_records(
             block: block.manifest.block,
             index,
         };
-        new.push(NewRecord {
-            record,
-            place: known.encode_place(position),
-            rank: ranks.get(usize::from(index)).copied().unwrap_or_default(),
-            subject_key: subject_key(&record.subject, record.minute, record.category, position),
-        });
+        let place = known.encode_place(position);
+        let rank = ranks.get(usize::from(index)).copied().unwrap_or_default();
+        let subject_key = subject_key(&record.subject, record.minute, record.category, position);
+        // The order of the rows must not change, because replicas of different releases compare a
+        // checksum of their writes.
+        machine.store.put_many(&[
+            (records(period), place.position(), record.row),
+            (subjects(period), &subject_key, rank.as_bytes()),
+            (record_ids(period), &record.record.0, place.as_bytes()),
+        ])?;
         statistics.records += 1;
         statistics.phones += u64::from(record.category == Category::Phone);
         statistics.first_minute = statistics.first_minute.min(record.minute);
         statistics.last_minute = statistics.last_minute.max(record.minute);
     }
-    put_records(machine, period, &mut new)?;
     removal_budget::note_size(machine)?;
     machine.state.records += statistics.records - records_before;
     machine.state.phones += statistics.phones - phones_before;
@@ -337,34 +323,4 @@ fn store_records(
         &statistics,
     )?;
     Ok(duplicates)
-}
-
-/// Writes the rows of new records, and empties the list. The order of the rows must not change,
-/// because replicas of different releases compare a checksum of their writes.
-fn put_records(
-    machine: &mut Machine<'_>,
-    period: u32,
-    new: &mut Vec<NewRecord<'_>>,
-) -> Result<(), StoreError> {
-    let mut rows: Vec<(Table, &[u8], &[u8])> = Vec::with_capacity(3 * new.len());
-    for new_record in new.iter() {
-        rows.push((
-            records(period),
-            new_record.place.position(),
-            new_record.record.row,
-        ));
-        rows.push((
-            subjects(period),
-            &new_record.subject_key,
-            new_record.rank.as_bytes(),
-        ));
-        rows.push((
-            record_ids(period),
-            &new_record.record.record.0,
-            new_record.place.as_bytes(),
-        ));
-    }
-    machine.store.put_many(&rows)?;
-    new.clear();
-    Ok(())
 }

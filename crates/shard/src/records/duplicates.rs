@@ -11,6 +11,8 @@
 //! [`CommandBody::AppendRecords`](crate::CommandBody::AppendRecords). For records without a tag, it
 //! compares the labels.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use bailiwick_envelope::block::BorrowedRecord;
 use bailiwick_types::Minute;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -37,14 +39,14 @@ pub(crate) enum StoredId {
     Other,
 }
 
-/// The result of looking up a record's id before any record of its block is stored.
+/// The result of looking up a block's ids before any of its records is stored. Records are named by
+/// their indexes in the block, and new ones do not appear.
 #[derive(Default)]
-pub(crate) struct Lookup {
-    /// The first period that has the id, with the value that is stored under it.
-    stored: Option<(u32, Vec<u8>)>,
-    /// Whether another record of the block has the same id. The earlier records of the block must
-    /// then be stored before [`KnownIds::find`] is called.
-    pub(crate) is_repeated: bool,
+pub(crate) struct Lookups {
+    /// The first period that has a record's id, with the value that is stored under it.
+    stored: BTreeMap<u16, (u32, Vec<u8>)>,
+    /// The records whose id another record of the block has too.
+    repeated: BTreeSet<u16>,
 }
 
 /// The value stored under a record's id: its position, followed by its tag if it has one.
@@ -123,19 +125,21 @@ impl<'a> KnownIds<'a> {
         self.period
     }
 
-    /// Looks up the ids of all records of a block together, and returns one result for each.
+    /// Looks up the ids of all records of a block together.
     pub(crate) fn look_up(
         &self,
         store: &dyn ReadStore,
         block: &[BorrowedRecord<'_>],
-    ) -> Result<Vec<Lookup>, StoreError> {
-        let mut lookups: Vec<Lookup> = block.iter().map(|_| Lookup::default()).collect();
-        let ids = block.iter().map(|item| u128::from_be_bytes(item.record.0));
-        let mut order: Vec<(u128, usize)> = ids.zip(0..).collect();
-        order.sort_unstable_by_key(|(id, _)| *id);
-        for same in order.chunk_by(|item, next| item.0 == next.0) {
-            for (_, at) in same {
-                lookups[*at].is_repeated = same.len() > 1;
+    ) -> Result<Lookups, StoreError> {
+        let record = |index: u16| &block[usize::from(index)];
+        let id = |index: &u16| u128::from_be_bytes(record(*index).record.0);
+        // A block has at most 4,096 records.
+        let mut order: Vec<u16> = (0..block.len() as u16).collect();
+        order.sort_unstable_by_key(id);
+        let mut lookups = Lookups::default();
+        for same in order.chunk_by(|index, next| id(index) == id(next)) {
+            if same.len() > 1 {
+                lookups.repeated.extend(same);
             }
         }
         let periods = [self.period]
@@ -144,30 +148,36 @@ impl<'a> KnownIds<'a> {
             .map(|period| (period, Minute(0), Minute(u32::MAX)))
             .chain(self.others.iter().copied());
         for (period, first, last) in periods {
-            let asked: Vec<usize> = order
+            let asked: Vec<u16> = order
                 .iter()
-                .map(|(_, at)| *at)
-                .filter(|at| (first..=last).contains(&block[*at].minute))
-                .filter(|at| lookups[*at].stored.is_none())
+                .copied()
+                .filter(|index| (first..=last).contains(&record(*index).minute))
+                .filter(|index| !lookups.stored.contains_key(index))
                 .collect();
-            let keys: Vec<&[u8]> = asked.iter().map(|at| &block[*at].record.0[..]).collect();
-            for (at, place) in asked.iter().zip(store.get_many(record_ids(period), &keys)?) {
-                lookups[*at].stored = place.map(|place| (period, place));
+            let keys: Vec<&[u8]> = asked
+                .iter()
+                .map(|index| &record(*index).record.0[..])
+                .collect();
+            for (index, place) in asked.iter().zip(store.get_many(record_ids(period), &keys)?) {
+                if let Some(place) = place {
+                    lookups.stored.insert(*index, (period, place));
+                }
             }
         }
         Ok(lookups)
     }
 
-    /// Returns the meaning of a record's id, or `None` if the id is new.
+    /// Returns the meaning of a record's id, or `None` if the id is new. The block's earlier records
+    /// must have been stored.
     pub(crate) fn find(
         &self,
         store: &dyn ReadStore,
         index: u16,
         record: &BorrowedRecord<'_>,
-        lookup: Lookup,
+        lookups: &mut Lookups,
     ) -> Result<Option<StoredId>, StoreError> {
-        let mut stored = lookup.stored;
-        if lookup.is_repeated
+        let mut stored = lookups.stored.remove(&index);
+        if lookups.repeated.contains(&index)
             && let Some(place) = store.get(record_ids(self.period), &record.record.0)?
         {
             stored = Some((self.period, place));

@@ -128,12 +128,19 @@ pub(crate) fn withheld_numbers(
     let history = number_records(store, &number_periods(store)?, subject)?;
     let ends = trusted_ends(store, &history)?;
     let counts_from_arrival = has_feature(store, Feature::DoubtfulRecords)?;
+    // One earlier record counts for its whole span, or a repeated confirmation could hide the holder.
+    let mut ended_separately = BTreeSet::new();
+    for phone in history.iter().filter(|_| counts_from_arrival) {
+        if has_separate_end(store, phone)? {
+            ended_separately.insert(phone.span.from);
+        }
+    }
     for phone in &history {
         let place = (phone.period, phone.position);
         let Some(mut start) = ends.get(&place).copied().filter(|end| is_due(*end)) else {
             continue;
         };
-        if counts_from_arrival && has_separate_end(store, phone)? {
+        if ended_separately.contains(&phone.span.from) {
             start = retention_start(store, &terms, phone, start)?;
         }
         if is_due(start)

@@ -339,6 +339,7 @@ fn stories() -> Vec<World> {
         people_with_passkeys::signed(),
         searches::searched().0,
         crate::signed::history(),
+        crate::block_lists::history(),
         crate::reserves::history(),
         crate::extensions::history(),
         crate::home_proofs::history(),

@@ -90,11 +90,11 @@ fn a_record_costs_three_puts_and_one_get() {
     let elapsed = begin.elapsed();
     let outcome = Outcome::from_bytes(&outcome).unwrap();
     assert_eq!(outcome, Outcome::BlockStored(BlockStored::default()));
-    // Each block also writes 4 rows: the state, session, manifest and statistics. It reads 16: the
+    // Each block also writes 4 rows: the state, session, manifest and statistics. It reads 13: the
     // state, the session's place and row, the edge and whether it is stolen, the partitions, the
-    // statistics, the digest of earlier blocks, the adopted version (four times), the key period,
+    // statistics, the digest of earlier blocks, the adopted version, the key period,
     // the latest tombstone, the open loss and the group's size at the start of the day.
-    assert_eq!((store.puts, store.gets.get()), (3 * 4096 + 4, 4096 + 16));
+    assert_eq!((store.puts, store.gets.get()), (3 * 4096 + 4, 4096 + 13));
     let bytes = store.bytes as f64 / 4096.0;
     assert!(bytes < 230.0, "{bytes} bytes of keys and values a record");
     let micros = elapsed.as_secs_f64() * 1e6 / 4096.0;

@@ -33,11 +33,11 @@ pub fn entering(
     CommandBody::EnterExtended(Box::new((OrderWithFiles { order, files }, list)))
 }
 
-fn successor() -> KeySuccessor {
+fn later_key() -> KeySuccessor {
     KeySuccessor::new(2, Minute(0), [9; 16])
 }
 
-/// Signs a list that has no grants, and so names the successor only in its extensions.
+/// Signs a list that has no grants, and so names the later key only in its extensions.
 fn roster(world: &World, seat: (Role, Slot), extensions: Extensions) -> ExtendedRoster {
     let key = identity(seat.0, seat.1);
     let signers = Signers::new([].into(), 1);
@@ -57,7 +57,7 @@ pub fn history() -> World {
     let note = IntakeNote::SecretUntil(world.now);
     let outcome = world.by("intake-1", CommandBody::NoteRequest(request.id(), note));
     assert_eq!(outcome, Outcome::Accepted);
-    let extensions = ExtendedRoster::extensions_for(&[successor()]);
+    let extensions = ExtendedRoster::extensions_for(&[later_key()]);
     world.by(
         "member",
         extending(roster(&world, members()[0], extensions)),
@@ -88,7 +88,7 @@ fn a_request_is_entered_only_with_its_own_extensions() {
 fn a_list_of_signers_counts_only_with_the_extensions_that_were_signed() {
     let mut world = World::governed();
     world.adopt();
-    let listed = ExtendedRoster::extensions_for(&[successor()]);
+    let listed = ExtendedRoster::extensions_for(&[later_key()]);
     let seat = members()[0];
     let genuine = roster(&world, seat, listed.clone());
     refused(&mut world, "member", publishing(genuine.roster.clone()));
@@ -114,7 +114,7 @@ fn a_list_of_signers_counts_only_with_the_extensions_that_were_signed() {
     }
     assert_eq!(
         query::pseudonym_keys(&world.store).unwrap()[0].key,
-        successor()
+        later_key()
     );
 
     // A later plain list replaces the extensions too.

@@ -19,7 +19,7 @@ use crate::partitions::{collect_parts, enter};
 use crate::retention::{kept, sweep, write};
 use crate::signed::{refused, send, staff, trust};
 use crate::world::*;
-use crate::{continuation, deletions, erasures, holds, kept as notices, thefts};
+use crate::{continuation, deletions, erasures, holds, kept as keep_lists, thefts};
 
 fn grow(count: u16) -> CommandBody {
     CommandBody::Grow {
@@ -233,7 +233,7 @@ fn a_new_partition_inherits_thefts_and_a_budget_for_deletions() {
     let added = &mut groups.0[1];
     assert_eq!(query::thefts(&added.store).unwrap().len(), 1);
 
-    notices::allow(added, 1, 365);
+    keep_lists::allow(added, 1, 365);
     let (shard, last) = (added.shard, added.now.minute());
     let records: Vec<_> = (0_u128..)
         .map(|number| SubjectPseudonym(number.to_be_bytes()))
@@ -352,7 +352,7 @@ impl Model {
                     let group = self.groups.joined(partition);
                     // A group that was alone needs no permission.
                     if partition > 0 || history.first > 1 {
-                        notices::allow(group, 1, 365);
+                        keep_lists::allow(group, 1, 365);
                     }
                     let outcome = deletions::delete(group, number);
                     assert!(
@@ -436,9 +436,9 @@ impl Model {
         for partition in 0..self.groups.history().latest().count() {
             let group = self.groups.joined(partition);
             group.now = group.now.plus(DAY * 731);
-            let scope = notices::whole(group, 1, &Vec::from_iter(held.iter().copied()));
-            notices::keep(group, scope);
-            notices::allow(group, 1, 365);
+            let scope = keep_lists::whole(group, 1, &Vec::from_iter(held.iter().copied()));
+            keep_lists::keep(group, scope);
+            keep_lists::allow(group, 1, 365);
             deletions::purge(group);
             sweep(group);
         }

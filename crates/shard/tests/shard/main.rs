@@ -7,6 +7,7 @@
 
 mod any_command;
 mod audit;
+mod block_lists;
 mod block_tree;
 mod case_replay;
 mod cases;

@@ -328,10 +328,10 @@ fn a_number_in_another_jurisdiction_ends_only_an_earlier_one() {
     let elsewhere = |number| EndingKind::ConfirmedElsewhere(tag(number));
     report(&mut world, elsewhere(2), time(20, 0));
     store(&mut world, Some(1), time(30, 20_000));
-    let successor = report(&mut world, elsewhere(2), time(30, 10_000))
+    let next_event = report(&mut world, elsewhere(2), time(30, 10_000))
         .successor
         .unwrap();
-    assert!(successor.minute == ago(30) && successor.is_certain && !successor.is_ending);
+    assert!(next_event.minute == ago(30) && next_event.is_certain && !next_event.is_ending);
     assert_eq!(
         selected(&world, 2, 1),
         [30],

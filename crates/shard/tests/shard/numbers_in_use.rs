@@ -186,6 +186,17 @@ fn an_end_that_is_dated_before_the_retention_hides_no_number_for_a_week() {
 }
 
 #[test]
+fn a_backdated_confirmation_does_not_let_a_backdated_end_hide_its_number() {
+    let mut world = ready();
+    confirm(&mut world, &[(1, 300)]);
+    assert_eq!(left_on(&mut world, 20), 1);
+    lasting(&mut world);
+    confirm(&mut world, &[(1, 260)]);
+    report(&mut world, EndingKind::AnyNumber, time(200, 0));
+    assert_eq!(selected(&world, 250, 240), [260]);
+}
+
+#[test]
 fn without_the_delay_a_replaced_number_is_selected_and_deleted_at_once() {
     let mut world = at_version(version_before(Feature::DelayedNumberDeletion));
     lasting(&mut world);

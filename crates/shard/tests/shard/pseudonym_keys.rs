@@ -17,7 +17,7 @@ use crate::holds::{order, place};
 use crate::signed::publish;
 use crate::world::*;
 
-/// Returns the keys of a machine whose bundle has successors with these earliest starts.
+/// Returns the keys of a machine whose bundle has later keys with these earliest starts.
 fn keys(starts: &[Minute]) -> PseudonymKey {
     let first = PseudonymKey::new(1, [1; 32]);
     (starts.iter().zip(2..)).fold(first, |key, (start, secret)| {

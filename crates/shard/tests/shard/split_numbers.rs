@@ -1,7 +1,7 @@
 //! Tests a number's start and end in every order of arrival, for an account whose events lie on both
 //! sides of a pseudonym key's start. Subjects 1 and 2 are its pseudonyms, and the test plays the edge.
 
-use bailiwick_envelope::ending::{Ending, EndingKind, Successor, WaitingEnding};
+use bailiwick_envelope::ending::{Doubt, Ending, EndingKind, Successor, TraceKind, WaitingEnding};
 use bailiwick_envelope::numbers::{NumberEnd, NumberTag};
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::theft::Sender;
@@ -39,15 +39,15 @@ fn keep(world: &mut World, ending: Ending) -> Option<WaitingEnding> {
     }
 }
 
-/// Returns the ending that a successor gives to a number under `key`.
-fn back(key: u8, number: u8, successor: Successor) -> Ending {
-    let named = if successor.is_certain {
+/// Returns the ending that the next event gives to a number under `key`.
+fn back(key: u8, number: u8, next_event: Successor) -> Ending {
+    let named = if next_event.is_certain {
         tag(number)
     } else {
         NumberTag::NONE
     };
-    let at = event_time(successor.minute.start());
-    if successor.is_ending {
+    let at = event_time(next_event.minute.start());
+    if next_event.is_ending {
         Ending::new(subject(key), at, EndingKind::Number(named)).for_other_case()
     } else {
         Ending::new(subject(key), at, EndingKind::ReplacedElsewhere(named))
@@ -55,7 +55,18 @@ fn back(key: u8, number: u8, successor: Successor) -> Ending {
 }
 
 /// Sends an event that is dated `days` days ago, and tells the other pseudonym if it is in use.
-fn send(world: &mut World, (days, event): (u32, Event)) {
+fn send(world: &mut World, event: (u32, Event)) {
+    send_as(world, event, Edge::Current);
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Edge {
+    Current,
+    /// An edge of release 1.1.0, which sends no notes.
+    Released,
+}
+
+fn send_as(world: &mut World, (days, event): (u32, Event), edge: Edge) {
     let in_use = query::subjects_with_numbers(&world.store, &[subject(1), subject(2)]).unwrap();
     let (own, other, is_told) = if days > KEY_START || in_use == [true, false] {
         (1, 2, in_use[1])
@@ -75,13 +86,14 @@ fn send(world: &mut World, (days, event): (u32, Event)) {
         Confirm(number) => {
             let note = EndingKind::EarlierRecord(id(time(days, 0)), tag(number));
             if own < other
+                && edge == Edge::Current
                 && let Some(waiting) = keep(world, copy(note))
             {
-                keep(world, back(own, number, waiting.successor));
+                keep(world, back(own, number, waiting.event));
             }
             let question = copy(EndingKind::ConfirmedElsewhere(tag(number)));
-            if let Some(successor) = report_all(world, vec![question])[0].successor {
-                report_all(world, vec![back(own, number, successor)]);
+            if let Some(next_event) = report_all(world, vec![question])[0].successor {
+                report_all(world, vec![back(own, number, next_event)]);
             }
         }
     }
@@ -191,7 +203,7 @@ fn the_reply_to_a_note_names_the_endings_sender_and_leaves_out_a_thief() {
 }
 
 #[test]
-fn a_deleted_or_refused_number_is_the_successor_of_a_late_record() {
+fn a_deleted_or_refused_number_is_the_next_event_of_a_late_record() {
     for is_refused in [false, true] {
         let mut world = numbers_in_use::ready();
         store_for(&mut world, 2, Some(1), time(250, 0));
@@ -229,4 +241,177 @@ fn a_thiefs_note_stops_disarming_an_ending_once_the_theft_is_declared() {
         periods(&world, 15),
         [(ago(20), NumberEnd::At(ago(10)), false)]
     );
+}
+
+/// Returns the traces of both pseudonyms, each with its subject and its minute.
+fn traces(world: &World) -> Vec<(u8, Minute, TraceKind)> {
+    let traces = query::number_traces(&world.store, &[subject(1), subject(2)]).unwrap();
+    traces
+        .iter()
+        .map(|trace| {
+            (
+                if trace.subject == subject(1) { 1 } else { 2 },
+                trace.minute,
+                trace.kind,
+            )
+        })
+        .collect()
+}
+
+#[test]
+fn the_events_that_a_missing_note_would_hide_leave_a_trace() {
+    let named = id(time(30, 0));
+    let (by_id, any) = (EndingKind::Record(named), EndingKind::AnyNumber);
+    let handover = (1, ago(20), TraceKind::Handover);
+    let unknown = |days| {
+        (
+            2,
+            ago(days),
+            TraceKind::EndingOfRecord(named, Doubt::Unmatched),
+        )
+    };
+    let passed_over = (
+        2,
+        ago(20),
+        TraceKind::EndingOfMinute(ago(30), Doubt::Unmatched),
+    );
+    for (events, expected) in [
+        (&[(20, Confirm(2))][..], &[][..]),
+        (&[(20, End(any))], &[]),
+        (&[(20, Confirm(1))], &[handover]),
+        (&[(20, End(by_id))], &[unknown(20)]),
+        (&[(20, OverBudget(by_id))], &[unknown(20)]),
+        (
+            &[(20, Confirm(1)), (10, End(by_id))],
+            &[handover, unknown(10)],
+        ),
+        (&[(20, OverBudget(any)), (10, Confirm(2))], &[passed_over]),
+        (
+            &[
+                (20, OverBudget(EndingKind::Number(tag(3)))),
+                (10, Confirm(2)),
+            ],
+            &[],
+        ),
+    ] {
+        let mut world = ready();
+        for event in events.iter().chain(&[(30, Confirm(1))]) {
+            send_as(&mut world, *event, Edge::Released);
+        }
+        assert_eq!(traces(&world), expected, "{events:?}");
+        confirm(&mut world);
+        assert_eq!(traces(&world), expected, "once confirmed: {events:?}");
+    }
+}
+
+/// The second number arrives last, as under the other letter case, or if both arrive at the same time.
+#[test]
+fn an_ending_whose_number_went_on_under_another_pseudonym_leaves_a_trace() {
+    let onward = (
+        1,
+        ago(10),
+        TraceKind::EndingOfMinute(ago(20), Doubt::Unmatched),
+    );
+    for (named, is_traced) in [(30, true), (40, false)] {
+        let mut world = ready();
+        store_for(&mut world, 1, Some(2), time(40, 0));
+        store_for(&mut world, 1, Some(1), time(30, 0));
+        store_for(&mut world, 2, Some(1), time(20, 0));
+        let question = ending(1, 20, EndingKind::ConfirmedElsewhere(tag(1)));
+        let by_id = ending(1, 10, EndingKind::Record(id(time(named, 0))));
+        report_all(&mut world, vec![question.for_other_case(), by_id]);
+        let mut expected = vec![(1, ago(20), TraceKind::Handover)];
+        expected.extend(is_traced.then_some(onward));
+        assert_eq!(traces(&world), expected, "{named}");
+    }
+}
+
+#[test]
+fn a_record_that_shares_its_minute_can_be_found_by_its_id() {
+    let mut world = ready();
+    for millis in [0, 5_000] {
+        store_for(&mut world, 1, Some(1), time(30, millis));
+    }
+    let second = TraceKind::Record(id(time(30, 5_000)));
+    assert_eq!(traces(&world), [(1, ago(30), second)]);
+}
+
+#[test]
+fn a_handover_outlives_the_earlier_record() {
+    let mut world = numbers_in_use::ready();
+    store_for(&mut world, 1, Some(1), time(400, 0));
+    store_for(&mut world, 2, Some(1), time(300, 0));
+    let bound = ending(1, 300, EndingKind::ReplacedElsewhere(NumberTag::NONE));
+    report_all(&mut world, vec![bound]);
+    world.wait(8 * 86_400);
+    sweep(&mut world);
+    assert_eq!((kept(&world, 1), kept(&world, 2)), (0, 1));
+    assert_eq!(traces(&world), [(1, ago(300), TraceKind::Handover)]);
+}
+
+#[test]
+fn a_record_is_noted_after_hundreds_of_others() {
+    let mut world = ready();
+    send(&mut world, (20, Confirm(1)));
+    let note = |days| {
+        ending(
+            2,
+            days,
+            EndingKind::EarlierRecord(id(time(days, 0)), tag(2)),
+        )
+    };
+    let body = keeping(&world, (40..340).map(note).collect());
+    assert_eq!(
+        world.by("edge-1", body),
+        Outcome::EndingsKept(vec![None; 300])
+    );
+    send(&mut world, (30, Confirm(1)));
+    assert_eq!(periods(&world, 15), [(ago(30), NumberEnd::Open, false)]);
+}
+
+#[test]
+fn a_note_is_kept_only_for_a_record_that_is_late() {
+    let mut world = ready();
+    store_for(&mut world, 2, Some(1), time(40, 0));
+    let named = id(time(30, 0));
+    keep(
+        &mut world,
+        ending(2, 30, EndingKind::EarlierRecord(named, tag(2))),
+    );
+    report_all(&mut world, vec![ending(2, 10, EndingKind::Record(named))]);
+    let unknown = TraceKind::EndingOfRecord(named, Doubt::Unmatched);
+    assert_eq!(traces(&world), [(2, ago(10), unknown)]);
+}
+
+/// An honest edge has made the copy, from an event that the stolen edge may have stored under subject 2.
+#[test]
+fn a_theft_takes_back_the_copies_that_other_edges_made_while_it_lasted() {
+    let at = event_time(time(20, 0));
+    for (event, is_waiting) in [
+        (Successor::ending(at, true), false),
+        (Successor::ending(at, true), true),
+        (Successor::confirmation(at, true), false),
+    ] {
+        let mut world = ready();
+        store_for(&mut world, 1, Some(1), time(30, 0));
+        let copy = back(1, 1, event);
+        if is_waiting {
+            keep(&mut world, copy);
+            assert_eq!(confirm(&mut world), 0);
+        } else {
+            report_all(&mut world, vec![copy]);
+        }
+        world.wait(60);
+        let (thief, operators) = ((Sender::Edge, "edge-2"), ["olga", "omar"]);
+        let mut earlier = world.clone();
+        declare(&mut earlier, &operators, thief, world.now);
+        assert_eq!(periods(&earlier, 15), [], "{event:?} precedes the theft");
+
+        declare(&mut world, &operators, thief, START);
+        let doubtful = (ago(30), NumberEnd::NotBefore(ago(20)), true);
+        assert_eq!(periods(&world, 15), [doubtful], "{event:?}");
+        world.wait(3_600);
+        report_all(&mut world, vec![copy]);
+        assert_eq!(periods(&world, 15), [], "{event:?} is sent again");
+    }
 }

@@ -71,14 +71,14 @@ fn two_operators_take_back_the_endings_since_a_theft() {
         declare(&mut world, &["omar"], stolen, START);
         assert_eq!(selected(&world, 6, 5), [0; 0]);
         declare(&mut world, &["omar"], stolen, since);
-        // Three declarations are logged, and then the theft's notice.
+        // Three declarations are logged, and then the theft's marker.
         let logged = query::leaves(&world.store, leaves, 10).unwrap();
-        let notices: Vec<_> = logged
+        let markers: Vec<_> = logged
             .iter()
-            .map(|leaf| leaf.content.theft_notice())
+            .map(|leaf| leaf.content.theft_marker())
             .collect();
-        let notice = query::thefts(&world.store).unwrap()[0].notice();
-        assert_eq!(notices, [None, None, None, Some(notice)]);
+        let marker = query::thefts(&world.store).unwrap()[0].marker();
+        assert_eq!(markers, [None, None, None, Some(marker)]);
         assert_eq!(selected(&world, 6, 5), [20], "{stolen:?}");
         assert_eq!(selected(&world, 1, 0), [0; 0], "the earlier ending stays");
 
@@ -149,7 +149,7 @@ fn a_number_that_a_thief_may_have_replaced_has_no_stated_end() {
 
 #[test]
 fn a_number_that_may_be_forged_ends_none_in_another_jurisdiction() {
-    let successor = |world: &mut World| {
+    let next_event = |world: &mut World| {
         let at = EventTime::new(ago(20), Rank::NONE);
         let kind = EndingKind::ConfirmedElsewhere(NumberTag([1, 0, 0, 1]));
         let body = CommandBody::ReportEndings {
@@ -164,14 +164,14 @@ fn a_number_that_may_be_forged_ends_none_in_another_jurisdiction() {
     };
     let mut world = ready();
     store(&mut world, Some(2), ago(10).start());
-    assert_eq!(successor(&mut world), Some(ago(10)));
+    assert_eq!(next_event(&mut world), Some(ago(10)));
     declare(&mut world, &["olga", "omar"], STOLEN[0], START);
-    assert_eq!(successor(&mut world), None);
+    assert_eq!(next_event(&mut world), None);
 
     // A number that is stored after the edges have learnt of the theft counts again.
     world.wait(120);
     store(&mut world, Some(3), ago(5).start());
-    assert_eq!(successor(&mut world), Some(ago(5)));
+    assert_eq!(next_event(&mut world), Some(ago(5)));
 }
 
 #[test]

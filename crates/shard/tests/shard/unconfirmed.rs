@@ -291,12 +291,11 @@ fn a_number_that_is_too_old_to_store_ends_one_that_arrives_later() {
     let refusal =
         |number, days| ending(EndingKind::ConfirmedElsewhere(tag(number)), days).for_other_case();
     // The account had number 1, then the refused number, and then number 1 again. Nothing is kept
-    // about a subject without a record, and the latest refusal is kept beyond a subject's limit.
+    // about a subject without a record.
     for (refused, has_record, others, from) in [
         (2, true, 0, 250),
         (1, true, 0, 400),
         (2, false, 0, 400),
-        (2, true, 31, 250),
         (2, true, 40, 250),
     ] {
         let mut world = start.clone();
@@ -312,6 +311,20 @@ fn a_number_that_is_too_old_to_store_ends_one_that_arrives_later() {
             "{refused} {has_record} {others}"
         );
     }
+}
+
+#[test]
+fn a_held_number_ends_at_the_first_of_many_refusals() {
+    let mut world = numbers_in_use::ready();
+    store(&mut world, Some(1), time(100, 0));
+    let refusal = |days| ending(EndingKind::ConfirmedElsewhere(tag(2)), days).for_other_case();
+    keep(&mut world, (300..340).map(refusal).collect());
+    store(&mut world, Some(3), time(400, 0));
+    hold(&mut world, 390, 380);
+    assert_eq!(
+        spans(&world, 390, 380),
+        [(ago(400), NumberEnd::At(ago(339)))]
+    );
 }
 
 #[test]

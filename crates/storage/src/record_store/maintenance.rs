@@ -320,7 +320,13 @@ impl Inner {
                 Ok(())
             },
             |_| {},
-        )
+        )?;
+        // A state that is kept for repairs can hold on to the replaced segments for minutes.
+        let kept: BTreeSet<_> = runs::all_segments(&job.new).map(Arc::as_ptr).collect();
+        runs::all_segments(&job.old)
+            .filter(|segment| !kept.contains(&Arc::as_ptr(segment)))
+            .for_each(|segment| segment.drop_filter());
+        Ok(())
     }
 
     #[cfg(test)]

@@ -156,7 +156,6 @@ impl Catalogue {
 
     pub(crate) fn count_checkpoint(&mut self) {
         self.checkpoints += 1;
-        self.segments().for_each(|segment| segment.age_filter());
     }
 
     pub(crate) fn segments(&self) -> impl Iterator<Item = &Arc<Segment>> {

@@ -35,8 +35,6 @@ pub(super) const HEADER_BYTES: usize = 16;
 /// A filter is loaded after one lookup for this many of its bytes. Until then, reading pages is
 /// cheaper.
 const FILTER_BYTES_PER_LOOKUP: u32 = 8192;
-/// The number of checkpoints without a lookup after which a filter leaves memory.
-const FILTER_IDLE_CHECKPOINTS: u32 = 120;
 
 /// The catalogue's entry for one version of a segment. Changing its fields changes the format.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -72,10 +70,8 @@ pub(crate) struct Segment {
     pub(super) claim: Arc<Claim>,
     opened: Arc<Slot>,
     filter: RwLock<Option<Filter>>,
-    /// The number of lookups while the filter was not in memory.
-    unfiltered: AtomicU32,
-    /// The number of checkpoints since the last lookup.
-    idle: AtomicU32,
+    /// The number of lookups since [`Segment::drop_filter_if_idle`] was last called.
+    lookups: AtomicU32,
     must_zero: AtomicBool,
     /// Whether the file may be longer than this version, because of an unfinished erasure.
     pub(super) must_trim: AtomicBool,
@@ -97,8 +93,7 @@ impl Segment {
             claim,
             opened: Arc::new(Mutex::new(None)),
             filter: RwLock::new(None),
-            unfiltered: AtomicU32::new(0),
-            idle: AtomicU32::new(0),
+            lookups: AtomicU32::new(0),
             must_zero: AtomicBool::new(description.must_zero),
             must_trim: AtomicBool::new(false),
             suspicion: Suspicion::default(),
@@ -207,13 +202,13 @@ impl Segment {
         let listed = *segments;
         let filters = listed.map(|segment| {
             let segment = segment.filter(|segment| segment.description.filter.is_some())?;
-            segment.idle.store(0, Ordering::Relaxed);
             segment.filter.try_read().ok()
         });
         for (segment, guard) in segments.iter_mut().zip(&filters) {
             let filter = guard.as_deref().and_then(Option::as_ref);
-            if filter.is_some_and(|filter| !filter.may_have(hash)) {
-                *segment = None;
+            let lacks_hash = filter.is_some_and(|filter| !filter.may_have(hash));
+            if let Some(excluded) = segment.take_if(|_| lacks_hash) {
+                excluded.lookups.fetch_add(1, Ordering::Relaxed);
             }
         }
     }
@@ -241,12 +236,11 @@ impl Segment {
         let Some(extent) = self.description.filter else {
             return Ok(None);
         };
-        self.idle.store(0, Ordering::Relaxed);
+        let earlier = self.lookups.fetch_add(lookups, Ordering::Relaxed);
         if let Some(filter) = &*self.filter.read().unwrap_or_else(PoisonError::into_inner) {
             return Ok(Some(question(filter)));
         }
-        let earlier = self.unfiltered.fetch_add(lookups, Ordering::Relaxed);
-        if earlier.saturating_add(lookups) <= extent.length / FILTER_BYTES_PER_LOOKUP {
+        if !self.is_filter_worthwhile(earlier.saturating_add(lookups)) {
             return Ok(None);
         }
         let opened = self.open()?;
@@ -262,16 +256,32 @@ impl Segment {
 
     fn set_filter(&self, filter: Option<Filter>) {
         *self.filter.write().unwrap_or_else(PoisonError::into_inner) = filter;
-        self.unfiltered.store(0, Ordering::Relaxed);
     }
 
-    /// Counts a checkpoint, and frees the filter if it has not been used for long.
-    pub(super) fn age_filter(&self) {
-        if self.description.filter.is_some()
-            && self.idle.fetch_add(1, Ordering::Relaxed) == FILTER_IDLE_CHECKPOINTS
-        {
+    /// Returns whether loading the filter is cheaper than reading a page for each of these lookups.
+    fn is_filter_worthwhile(&self, lookups: u32) -> bool {
+        let filter = self.description.filter;
+        filter.is_some_and(|extent| lookups > extent.length / FILTER_BYTES_PER_LOOKUP)
+    }
+
+    /// Returns the memory that the filter takes now.
+    pub(crate) fn filter_bytes(&self) -> usize {
+        let filter = self.filter.read().unwrap_or_else(PoisonError::into_inner);
+        let extent = self.description.filter.filter(|_| filter.is_some());
+        extent.map_or(0, |extent| extent.length as usize)
+    }
+
+    /// Frees the filter, unless the lookups since the last call would justify loading it again.
+    pub(crate) fn drop_filter_if_idle(&self) {
+        if !self.is_filter_worthwhile(self.lookups.swap(0, Ordering::Relaxed)) {
             self.set_filter(None);
         }
+    }
+
+    /// Frees the filter of a segment that only older views still have.
+    pub(crate) fn drop_filter(&self) {
+        self.lookups.store(0, Ordering::Relaxed);
+        self.set_filter(None);
     }
 
     /// Fails if the file is missing or too short.

@@ -17,8 +17,9 @@ use crate::disk::DiskFile;
 use crate::filter::{Filter, KeyHash};
 use crate::merge::{RowVersion, Source};
 
-/// The number of bytes that are collected before they are written.
-const WRITE_BYTES: usize = 256 << 10;
+/// The number of bytes that are collected before they are written. With one more page they fit into
+/// 128 KiB, which the processor's cache holds.
+const WRITE_BYTES: usize = 120 << 10;
 /// The number of leading bytes that related keys have in common. For records, this is the number of
 /// their session.
 const FAMILY_BYTES: usize = 4;
@@ -76,8 +77,10 @@ impl SegmentWriter {
         let file = target.folder.disk.create(&path);
         let file = file.map_err(io_error("creating", &path))?;
         let has_filter = target.layout.access(target.table) == Some(Access::Lookups);
+        let mut buffer = Vec::with_capacity(2 * target.layout.page_bytes());
+        buffer.extend(file_header(target.layout.owner));
         Ok(Self {
-            buffer: file_header(target.layout.owner),
+            buffer,
             hashes: has_filter.then(Vec::new),
             ..Self::new(target, claim, file)
         })

@@ -119,7 +119,27 @@ pub(super) fn decode_header(bytes: &[u8]) -> Option<Header> {
     })
 }
 
-/// Encodes a record and appends it to `out`. The caller must have checked the payload's length.
+/// Encodes the header that precedes a record's payload. The caller must have checked the payload's
+/// length.
+pub(super) fn record_header(
+    group: GroupId,
+    kind: Kind,
+    index: u64,
+    payload: &[u8],
+) -> [u8; RECORD_HEADER_BYTES] {
+    let length = u32::try_from(payload.len()).expect("payloads are at most MAXIMUM_PAYLOAD_BYTES");
+    let mut header = [0; RECORD_HEADER_BYTES];
+    header[..4].copy_from_slice(&length.to_le_bytes());
+    header[8..12].copy_from_slice(&group.0.to_le_bytes());
+    header[12] = kind as u8;
+    header[13..].copy_from_slice(&index.to_le_bytes());
+    let crc = crc32c::crc32c_append(checksum(&header), payload);
+    header[4..8].copy_from_slice(&crc.to_le_bytes());
+    header
+}
+
+/// Encodes a record and appends it to `out`.
+#[cfg(test)]
 pub(super) fn encode_record(
     out: &mut Vec<u8>,
     group: GroupId,
@@ -127,16 +147,8 @@ pub(super) fn encode_record(
     index: u64,
     payload: &[u8],
 ) {
-    let length = u32::try_from(payload.len()).expect("payloads are at most MAXIMUM_PAYLOAD_BYTES");
-    let start = out.len();
-    out.extend_from_slice(&length.to_le_bytes());
-    out.extend_from_slice(&[0; 4]);
-    out.extend_from_slice(&group.0.to_le_bytes());
-    out.push(kind as u8);
-    out.extend_from_slice(&index.to_le_bytes());
+    out.extend(record_header(group, kind, index, payload));
     out.extend_from_slice(payload);
-    let crc = checksum(&out[start..]);
-    out[start + 4..start + 8].copy_from_slice(&crc.to_le_bytes());
 }
 
 /// Decodes the record at the start of `bytes`, or returns `None` if it is incomplete or invalid.

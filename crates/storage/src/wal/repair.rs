@@ -15,6 +15,8 @@ pub const SET_ASIDE: &str = ".damaged";
 /// The name of an empty file that release 1.1.0 kept while it renamed the segments. The remaining
 /// ones could otherwise pass for a whole log after a crash.
 pub(super) const SETTING_ASIDE: &str = "unfinished.damaged";
+/// The number of bytes that a scrub holds in memory, unless a record is longer.
+const SCRUB_BYTES: u64 = 1 << 20;
 
 impl WalError {
     /// Returns whether the log has lost bytes that were written to it.
@@ -55,24 +57,39 @@ impl Wal {
             Ordering::Equal => synced_bytes,
             Ordering::Greater => HEADER_BYTES as u64,
         };
-        let mut bytes = vec![0; end as usize];
         file.drop_cached_pages();
-        file.read_at(0, &mut bytes).map_err(failed)?;
-        let damaged = |offset: usize, reason| WalError::Damaged {
+        let read = |offset: u64, length: u64| {
+            let mut bytes = vec![0; length.min(end - offset) as usize];
+            file.read_at(offset, &mut bytes).map_err(failed)?;
+            Ok::<_, WalError>(bytes)
+        };
+        let damaged = |offset, reason| WalError::Damaged {
             file: path.clone(),
-            offset: offset as u64,
+            offset,
             reason,
         };
-        format::decode_header(&bytes).ok_or_else(|| damaged(0, Damage::Header))?;
-        let mut offset = HEADER_BYTES;
-        while offset < bytes.len() {
-            let record = format::decode_record(&bytes[offset..]);
-            offset += record
-                .ok_or_else(|| damaged(offset, Damage::Record))?
-                .length();
+        let mut offset = HEADER_BYTES as u64;
+        format::decode_header(&read(0, offset)?).ok_or_else(|| damaged(0, Damage::Header))?;
+        let mut length = SCRUB_BYTES;
+        while offset < end {
+            match sound_record_bytes(&read(offset, length)?) {
+                // The first record may be longer than what was read.
+                0 if length < end - offset => length *= 2,
+                0 => return Err(damaged(offset, Damage::Record)),
+                sound => (offset, length) = (offset + sound as u64, SCRUB_BYTES),
+            }
         }
         Ok(end)
     }
+}
+
+/// Returns the length of the complete and sound records at the start of `bytes`.
+fn sound_record_bytes(bytes: &[u8]) -> usize {
+    let mut length = 0;
+    while let Some(record) = format::decode_record(&bytes[length..]) {
+        length += record.length();
+    }
+    length
 }
 
 /// Returns the paths of the files that say that the log was damaged. The log's owner removes them.
@@ -86,4 +103,37 @@ pub fn set_aside_files(disk: &dyn Disk, options: &WalOptions) -> io::Result<Vec<
         .filter(|name| name.ends_with(SET_ASIDE))
         .map(|name| format!("{directory}/{name}"))
         .collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_types::{GroupId, NodeId};
+
+    use super::*;
+    use crate::{LogRecord, SimulatedDisk};
+
+    #[test]
+    fn a_scrub_verifies_records_that_are_longer_than_one_read() {
+        let disk = SimulatedDisk::new(1);
+        let wal = Wal::open(disk.shared(), WalOptions::new(NodeId(1))).expect("opens");
+        let lengths = [700_000, 700_000, 2_500_000, 10];
+        let records = (0..).zip(lengths).map(|(index, length)| LogRecord {
+            index,
+            payload: vec![7; length].into(),
+        });
+        let (sender, written) = std::sync::mpsc::channel();
+        let on_done = Box::new(move |result| sender.send(result).expect("awaited"));
+        wal.group(GroupId(1)).append(records.collect(), on_done);
+        written.recv().expect("answered").expect("written");
+        let end = wal.scrub(1).expect("sound");
+        assert!(end > 3_900_000);
+        for offset in [3, 1_100_000, 3_800_000, end - 1] {
+            disk.flip_bit(&segment_path("wal", 1), offset, 0);
+            assert!(
+                wal.scrub(1).is_err_and(|error| error.is_damage()),
+                "{offset}"
+            );
+            disk.flip_bit(&segment_path("wal", 1), offset, 0);
+        }
+    }
 }

@@ -1,5 +1,5 @@
 //! The write-ahead log's writer thread. It drains the queue, writes once, syncs once, and then
-//! notifies the callers.
+//! notifies the callers. Payloads are written straight from the callers' buffers.
 //!
 //! It also deletes segments that are no longer needed, copies the live records of old segments
 //! forward, and rewrites all segments when a group is removed. It stops at the first disk failure,
@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use bailiwick_types::GroupId;
 use bytes::Bytes;
@@ -16,7 +16,7 @@ use bytes::Bytes;
 use super::durable::{DurableRecords, Location};
 use super::end_mark::EndMark;
 use super::error::{Damage, WalError};
-use super::format::{self, HEADER_BYTES, Kind};
+use super::format::{self, HEADER_BYTES, Kind, RECORD_HEADER_BYTES};
 use super::recovery::{RecoveredLog, Segment, end_of};
 use super::shared::{Command, PendingRecord, SharedState};
 use super::{WalOptions, segment_path};
@@ -30,7 +30,15 @@ pub(super) const BATCH_BYTES: usize = 4 << 20;
 const MOVE_BYTES: u64 = 4 << 20;
 /// The largest batch after which space is reserved. Reserving writes every byte twice, which costs a
 /// larger batch more than its faster sync saves.
-const SMALL_BATCH_BYTES: usize = 32 << 10;
+const SMALL_BATCH_BYTES: u64 = 32 << 10;
+/// How long a busy log waits for further calls before it writes a batch. The groups of one call of
+/// records append within this time, and a sync costs as much processor time as a small entry.
+const GATHER_TIME: Duration = Duration::from_micros(150);
+/// The size in bytes from which a batch does not wait for further calls.
+const GATHER_BYTES: usize = 256 << 10;
+
+/// The source of the zeros with which space is reserved.
+static ZEROS: [u8; 16 << 10] = [0; 16 << 10];
 
 /// The writer's state.
 pub(super) struct Writer {
@@ -42,8 +50,6 @@ pub(super) struct Writer {
     end_mark: Arc<EndMark>,
     /// The number of zeros after the last batch of the newest segment.
     reserved: u64,
-    /// The buffer in which batches are encoded, reused to avoid allocations.
-    buffer: Vec<u8>,
     moved_records: u64,
     deleted_segments: u64,
 }
@@ -64,7 +70,6 @@ impl Writer {
             last_batch: recovered.last_batch,
             end_mark,
             reserved: 0,
-            buffer: Vec::new(),
             moved_records: 0,
             deleted_segments: 0,
         }
@@ -96,7 +101,9 @@ impl Writer {
     pub(super) fn run(mut self, shared: &SharedState) {
         let guard = PanicGuard(shared);
         let mut idle = true;
-        while let Some(batch) = shared.next_batch(BATCH_BYTES, idle) {
+        let mut gatherer = Gatherer::default();
+        while let Some(mut batch) = shared.next_batch(BATCH_BYTES, idle) {
+            gatherer.extend(&mut batch, shared, || std::thread::sleep(GATHER_TIME));
             let maintained = self.commit(shared, batch).and_then(|written| {
                 written
                     .into_iter()
@@ -146,46 +153,41 @@ impl Writer {
 
     /// Writes `records` with one write and one sync, and then marks them as durable.
     fn write(&mut self, shared: &SharedState, records: &[PendingRecord]) -> Result<(), WalError> {
-        let mut lengths = Vec::with_capacity(records.len());
-        let mut bytes = std::mem::take(&mut self.buffer);
-        bytes.clear();
-        format::encode_record(
-            &mut bytes,
-            GroupId(0),
-            Kind::Batch,
-            self.last_batch + 1,
-            &[],
-        );
-        let mark = bytes.len();
-        for record in records {
-            let before = bytes.len();
-            let group = record.group;
-            let kind = record.kind;
-            let index = record.index;
-            format::encode_record(&mut bytes, group, kind, index, &record.payload);
-            lengths.push(bytes.len() - before);
+        let mark = format::record_header(GroupId(0), Kind::Batch, self.last_batch + 1, &[]);
+        let headers: Vec<_> = records
+            .iter()
+            .map(|record| {
+                format::record_header(record.group, record.kind, record.index, &record.payload)
+            })
+            .collect();
+        let mut pieces: Vec<&[u8]> = Vec::with_capacity(1 + 2 * records.len());
+        pieces.push(&mark);
+        for (header, record) in headers.iter().zip(records) {
+            pieces.extend([&header[..], &record.payload[..]]);
         }
-        let current = self.current_with_room(shared, bytes.len() as u64)?;
+        let batch_bytes: u64 = pieces.iter().map(|piece| piece.len() as u64).sum();
+        let current = self.current_with_room(shared, batch_bytes)?;
         let path = segment_path(&self.options.directory, current);
         let segment = self
             .segments
             .get_mut(&current)
             .expect("the current segment is open");
         let start = segment.length;
-        let batch_bytes = bytes.len() as u64;
-        if batch_bytes > self.reserved && bytes.len() <= SMALL_BATCH_BYTES {
+        if batch_bytes > self.reserved && batch_bytes <= SMALL_BATCH_BYTES {
             let room = self
                 .options
                 .segment_bytes
                 .saturating_sub(start + batch_bytes);
             self.reserved = self.options.reserve_bytes.min(room);
-            bytes.resize(bytes.len() + self.reserved as usize, 0);
+            let zeros = self.reserved as usize;
+            pieces.extend(std::iter::repeat_n(&ZEROS[..], zeros / ZEROS.len()));
+            pieces.push(&ZEROS[..zeros % ZEROS.len()]);
         } else {
             self.reserved = self.reserved.saturating_sub(batch_bytes);
         }
         let io = |error| WalError::io("writing to", &path, error);
         shared.lock().writing_since = Some(Instant::now());
-        segment.file.write_at(start, &bytes).map_err(io)?;
+        segment.file.write_pieces_at(start, &pieces).map_err(io)?;
         let before = Instant::now();
         segment
             .file
@@ -196,9 +198,10 @@ impl Writer {
         self.last_batch += 1;
         self.end_mark.advance((current, segment.length))?;
 
-        let mut offset = start + mark as u64;
+        let mut offset = start + mark.len() as u64;
         let mut state = shared.lock();
-        for (record, length) in records.iter().zip(lengths) {
+        for record in records {
+            let length = RECORD_HEADER_BYTES + record.payload.len();
             let location = Location {
                 segment: current,
                 offset,
@@ -219,10 +222,6 @@ impl Writer {
         state.statistics.records += records.len() as u64;
         state.statistics.bytes += batch_bytes;
         drop(state);
-        // Do not keep the buffer of an unusually large batch.
-        if bytes.capacity() <= 2 * BATCH_BYTES {
-            self.buffer = bytes;
-        }
         self.publish_sizes(shared);
         Ok(())
     }
@@ -453,6 +452,29 @@ impl Writer {
     }
 }
 
+/// Lets calls that follow each other closely share a sync. It waits only after a batch that had
+/// several calls, so a lone caller is not delayed.
+#[derive(Default)]
+struct Gatherer {
+    is_busy: bool,
+}
+
+impl Gatherer {
+    /// Adds the calls that are queued during `pause` to a batch, if the log is busy.
+    fn extend(&mut self, batch: &mut Vec<Command>, shared: &SharedState, pause: impl FnOnce()) {
+        if batch.is_empty() {
+            return;
+        }
+        let bytes: usize = batch.iter().map(Command::encoded_bytes).sum();
+        if self.is_busy && bytes < GATHER_BYTES {
+            pause();
+            batch.extend(shared.next_batch(BATCH_BYTES, false).unwrap_or_default());
+        }
+        let calls = batch.iter().filter(|command| command.on_done.is_some());
+        self.is_busy = calls.count() > 1;
+    }
+}
+
 /// Closes the log if the writer thread panics, so that callers do not wait forever.
 struct PanicGuard<'a>(&'a SharedState);
 
@@ -460,5 +482,38 @@ impl Drop for PanicGuard<'_> {
     fn drop(&mut self) {
         self.0
             .fail_permanently(&WalError::WriterStopped, Vec::new());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_busy_log_waits_for_further_calls() {
+        let shared = SharedState::new(&DurableRecords::default(), 0, BTreeMap::new());
+        let call = |bytes: usize| {
+            let vote = PendingRecord::new(GroupId(1), Kind::Vote, 0, vec![0; bytes].into());
+            shared.submit(GroupId(1), Box::new(drop), |_| Ok(vec![vote]));
+        };
+        let mut gatherer = Gatherer::default();
+        // Returns the number of calls in a batch, and whether the writer waited for them.
+        let mut next_batch = |queued: &[usize], late: &[usize]| {
+            queued.iter().copied().for_each(call);
+            let mut batch = shared.next_batch(BATCH_BYTES, false).expect("open");
+            let mut has_waited = false;
+            gatherer.extend(&mut batch, &shared, || {
+                has_waited = true;
+                late.iter().copied().for_each(call);
+            });
+            (batch.len(), has_waited)
+        };
+        assert_eq!(next_batch(&[9], &[]), (1, false));
+        assert_eq!(next_batch(&[9, 9], &[]), (2, false));
+        assert_eq!(next_batch(&[], &[]), (0, false));
+        assert_eq!(next_batch(&[9], &[9, 9]), (3, true));
+        assert_eq!(next_batch(&[9, GATHER_BYTES], &[]), (2, false));
+        assert_eq!(next_batch(&[9], &[]), (1, true));
+        assert_eq!(next_batch(&[9], &[]), (1, false));
     }
 }

@@ -141,6 +141,29 @@ fn a_record_takes_under_250_bytes_and_a_new_id_hardly_a_read() {
 }
 
 #[test]
+fn only_the_filters_that_are_in_use_stay_in_memory() {
+    let disk = SimulatedDisk::new(0);
+    let store = with_files(&disk, 256 << 10);
+    add(&store, 0..1600);
+    let look_up = |table, key: &[u8]| {
+        let rows = store.read().scan_prefix(table, key, 9);
+        assert_eq!(rows.expect("scan").len(), 1);
+    };
+    look_up(IDS, &scattered_id(5));
+    look_up(SUBJECTS, &subject(5));
+    store.drop_idle_filters();
+    assert_eq!(store.filter_bytes(), 2 * 3200);
+
+    let absent = store.read().get(IDS, &scattered_id(5000));
+    assert_eq!(absent.expect("get"), None);
+    store.drop_idle_filters();
+    assert_eq!(store.filter_bytes(), 3200, "only the ids were asked");
+    store.drop_idle_filters();
+    assert_eq!(store.filter_bytes(), 0);
+    look_up(SUBJECTS, &subject(5));
+}
+
+#[test]
 fn ids_that_are_looked_up_together_find_their_newest_rows() {
     let disk = SimulatedDisk::new(0);
     let store = with_files(&disk, 16 << 10);

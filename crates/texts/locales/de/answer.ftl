@@ -21,6 +21,7 @@ annex-service-gave-times-phone = Die Zeiten einer Nummer hat unser Dienst angege
 annex-value-after-possible-error = Der Wert nach ± ist die mögliche Abweichung der Uhr, wie unser Dienst sie angegeben hat.
 annex-phone-number = Telefonnummer
 annex-from-utc = Von (UTC)
+annex-or-earlier = { $minute } oder früher
 annex-last-confirmed-utc = Zuletzt bestätigt (UTC)
 annex-until-utc = Bis (UTC)
 annex-last-confirmation = letzte Bestätigung:
@@ -186,9 +187,11 @@ date-month-december = Dezember
 ## doubt: States a reported end of a phone number that the provider does not rely on, and why.
 
 doubt-mark-unconfirmed = Ende gemeldet für { $minute } (unbestätigt)
+doubt-mark-unmatched = Ende gemeldet für { $minute } (betrifft möglicherweise eine andere Nummer)
 doubt-mark-other = Ende gemeldet für { $minute } (möglicherweise gefälscht)
 doubt-ended-latest = ; Ende spätestens { $minute }
 doubt-reservation-unconfirmed = Unser Dienst hat gemeldet, dass dieses Konto am { $minute } UTC eine Telefonnummer aufgegeben hat. Die Bestätigung dieser Meldung steht aus, weil ungewöhnlich viele solche Meldungen eingegangen sind. Möglicherweise hatte das Konto die Nummer seitdem nicht mehr.
+doubt-reservation-unmatched = Unser Dienst hat gemeldet, dass dieses Konto am { $minute } UTC eine Telefonnummer aufgegeben hat. Welche Nummer diese Meldung betrifft, können wir nicht feststellen. Möglicherweise hatte das Konto die Nummer seitdem nicht mehr.
 doubt-reservation-other = Uns wurde gemeldet, dass dieses Konto am { $minute } UTC eine Telefonnummer aufgegeben oder ersetzt hat. Die Meldung kann gefälscht sein, weil Unbefugte bei ihrem Eingang möglicherweise solche Meldungen senden konnten. Ob das Konto die Nummer seitdem hatte, wissen wir nicht.
 
 ## elsewhere: A later confirmation of a phone number in another jurisdiction.
@@ -200,8 +203,10 @@ elsewhere-proves-only-the-minute = Eine spätere Bestätigung zeigt nur, dass da
 elsewhere-may-have-lost-number = Das Konto hat am { $minute } erneut eine Nummer bestätigt. Möglicherweise hatte es die Nummer aus Ihrer Anordnung danach nicht mehr.
 elsewhere-stored-late = Die spätere Bestätigung ist auf einen Zeitpunkt vor dem Zeitraum datiert, wurde aber nach Erlass der Anordnung gespeichert. Wir haben das Konto deshalb nicht ausgeschlossen.
 elsewhere-not-asked = Wir konnten nicht in jedem anderen Rechtsraum nachfragen, ob das Konto erneut eine Nummer bestätigt hat.
+elsewhere-period-not-checked = Wir konnten nicht alle Meldungen zu diesem Konto prüfen. Möglicherweise hat es diese Nummer früher als angegeben erhalten oder aufgegeben.
 elsewhere-holder-not-checked = Dass unsere Suche zu einem Konto geführt hat, beweist nicht, dass es diese Nummer im Zeitraum hatte, denn wir konnten nicht prüfen, ob es in einem anderen Rechtsraum eine Nummer bestätigt hatte.
 elsewhere-may-be-interrupted = Vor dem { $minute } hatte das Konto diese Nummer möglicherweise nicht ohne Unterbrechung, denn unsere Daten zeigen dazwischen eine weitere Bestätigung.
+elsewhere-may-start-earlier = Möglicherweise hatte das Konto diese Nummer schon vor dem { $minute } UTC. Es hatte zuvor eine Nummer bestätigt, aber unsere Daten zeigen nicht, ob es dieselbe bis dahin behalten hat.
 elsewhere-former-holder = Ein Konto hatte { $number } bestätigt, hat aber am { $minute }, vor dem Zeitraum Ihrer Anordnung, erneut eine Nummer bestätigt. Wir können deshalb nicht sagen, dass es diese Nummer in dem Zeitraum hatte, und nennen es nicht.
 
 ## failed_rule: Explanations and remedies that several rules share.
@@ -371,7 +376,7 @@ order-results-for = Ergebnisse zu { $account }:
 order-results-above = Die Ergebnisse zu { $account } stehen oben.
 order-number = Telefonnummer:
 order-confirmed = Bestätigt am { $first }
-order-confirmed-again = Zuerst bestätigt am { $first }; in dieser Antwort zuletzt am { $last }
+order-confirmed-again = Bestätigt am { $first }; in dieser Antwort zuletzt am { $last }
 order-until = zugeordnet bis { $end }
 order-end = Ende { $end }
 order-no-number = Eine Telefonnummer haben wir nicht gefunden.
@@ -394,9 +399,13 @@ order-none-in-annex = Im Rechtsraum { $place } sind für den durchsuchten Zeitra
 order-no-data = Im Rechtsraum { $place } sind keine solchen Daten gespeichert ({ $kinds }; { $period } UTC).
 order-nobody = In den Daten im Rechtsraum { $place } ist ihr für den betreffenden Zeitraum kein Konto zugeordnet.
 order-other-ports = Konten, die diese Adresse benutzt haben: { $count }. Keine ihrer Anmeldungen hat einen in Ihrer Anordnung genannten Port. Wir nennen deshalb niemanden.
-order-ambiguous = Passende Konten: { $count }. Ihre Anordnung lässt offen, welches gemeint ist; wir nennen deshalb niemanden. Bitte geben Sie die Zeit auf die Sekunde genau und bei einer Adresse den Quellport an.
+order-ambiguous = Passende Konten: { $count }. Ihre Anordnung lässt offen, welches gemeint ist; wir nennen deshalb niemanden.
 order-successive-holders = Passende Konten: { $count }. Sie hatten diese Nummer nacheinander. Nach unseren Regeln darf eine Nummer nicht für so viele Personen stehen; wir nennen deshalb niemanden. Bitte teilen Sie uns mit, welche Zeit Ihre Anordnung betrifft.
-order-other-matches = Passende Konten: { $count }. Wir haben nicht alle genannt, und Ihre Anordnung kann ein anderes betreffen. Bitte geben Sie in diesem Fall die Zeit auf die Sekunde genau und bei einer Adresse den Quellport an.
+order-match-count = Passende Konten: { $count }.
+order-other-matches = Wir haben nicht alle passenden Konten genannt, und Ihre Anordnung kann ein anderes betreffen.
+order-ask-for-time = Bitte teilen Sie uns mit, welche Zeit Ihre Anordnung betrifft.
+order-ask-for-port = Bitte geben Sie die Zeit auf die Sekunde genau und den Quellport an.
+order-period-searched = Nach dieser Adresse haben wir im Zeitraum { $period } UTC gesucht.
 order-incomplete = Die Daten im Rechtsraum { $place } konnten wir nur teilweise oder gar nicht durchsuchen; dabei hat sich niemand ergeben. Wir können nicht erklären, dass uns keine solchen Daten vorliegen.
 order-rest-not-searched = Wir haben nur nach einem Teil der verlangten Datenarten oder des verlangten Zeitraums gesucht, nicht nach dem Rest.
 order-not-searched = Nach den Daten dieser Kennung haben wir nicht gesucht. Das besagt nicht, ob solche Daten gespeichert sind.

@@ -31,6 +31,10 @@ annex-service-gave-times-phone = Our service gave the times of a phone number. I
 annex-value-after-possible-error = The value after ± is the possible error of the clock, as our service gave it.
 annex-phone-number = Phone number
 annex-from-utc = From (UTC)
+
+# Values: $minute
+annex-or-earlier = { $minute } or earlier
+
 annex-last-confirmed-utc = Last confirmed (UTC)
 annex-until-utc = Until (UTC)
 annex-last-confirmation = last confirmation:
@@ -217,6 +221,9 @@ date-month-december = December
 doubt-mark-unconfirmed = end reported for { $minute } (unconfirmed)
 
 # Values: $minute
+doubt-mark-unmatched = end reported for { $minute } (may concern another number)
+
+# Values: $minute
 doubt-mark-other = end reported for { $minute } (may be forged)
 
 # Values: $minute
@@ -224,6 +231,9 @@ doubt-ended-latest = ; ended by { $minute } at the latest
 
 # Values: $minute
 doubt-reservation-unconfirmed = Our service reported that this account gave up a phone number at { $minute } UTC. That report is waiting for confirmation, because unusually many such reports arrived. The account may not have had the number since then.
+
+# Values: $minute
+doubt-reservation-unmatched = Our service reported that this account gave up a phone number at { $minute } UTC. We cannot establish which number that report concerns. The account may not have had the number since then.
 
 # Values: $minute
 doubt-reservation-other = We received a report that this account gave up or replaced a phone number at { $minute } UTC. It may be forged, because an unauthorised person may have been able to send such reports when it arrived. The account may or may not have had the number since then.
@@ -248,11 +258,16 @@ elsewhere-stored-late = The later confirmation is dated before the period, but w
 
 elsewhere-not-asked = We could not ask every other jurisdiction whether the account confirmed a number again.
 
+elsewhere-period-not-checked = We could not check all reports about this account. It may have got this number, or given it up, earlier than stated.
+
 # The reservation about an account that a number led to, and whose id no opened record shows.
 elsewhere-holder-not-checked = That our search led to an account does not prove that it had this number during the period, because we could not check whether it had confirmed a number in another jurisdiction.
 
 # Values: $minute
 elsewhere-may-be-interrupted = Before { $minute }, the account may not have had this number without a break, because our records show another confirmation in between.
+
+# Values: $minute
+elsewhere-may-start-earlier = The account may already have had this number before { $minute } UTC. It had confirmed a number earlier, but our records do not show whether it kept the same one until then.
 
 # Values: $number, $minute
 elsewhere-former-holder = An account had confirmed { $number }, but it confirmed a number again on { $minute }, before the period of your order. We therefore cannot say that it had this number during the period, and do not name it.
@@ -507,7 +522,7 @@ order-number = Phone number:
 order-confirmed = Confirmed { $first }
 
 # Values: $first, $last
-order-confirmed-again = First confirmed { $first }; last confirmed in this answer { $last }
+order-confirmed-again = Confirmed { $first }; last confirmed in this answer { $last }
 
 # Values: $end
 order-until = held until { $end }
@@ -562,13 +577,20 @@ order-nobody = The records that we keep in { $place } link no account to it for 
 order-other-ports = Accounts that used this address: { $count }. None of their logins has a port that your order names, so we name nobody.
 
 # Values: $count (number)
-order-ambiguous = Accounts that match: { $count }. Your order does not single one out, so we name nobody. Please give the time to the second and, for an address, the source port.
+order-ambiguous = Accounts that match: { $count }. Your order does not single one out, so we name nobody.
 
 # Values: $count (number)
 order-successive-holders = Accounts that match: { $count }. They had this number one after another. Our rules do not let one number stand for so many people, so we name nobody. Please tell us which time your order concerns.
 
 # Values: $count (number)
-order-other-matches = Accounts that match: { $count }. We have not named all of them, and your order may concern another one. If so, please give the time to the second and, for an address, the source port.
+order-match-count = Accounts that match: { $count }.
+
+order-other-matches = We have not named every account that matches, and your order may concern another one.
+order-ask-for-time = Please tell us which time your order concerns.
+order-ask-for-port = Please give the time to the second and the source port.
+
+# Values: $period
+order-period-searched = We searched for this address in the period { $period } UTC.
 
 # Values: $place
 order-incomplete = We could search only some or none of the records in { $place }, and they lead to nobody. We cannot say that we hold no such data.

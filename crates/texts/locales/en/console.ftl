@@ -939,7 +939,7 @@ desk-search-hint = The order names somebody by a phone number or an IP address. 
 # Values: $places
 desk-may-be-lost = After a system failure, such records may have been lost in { $places }. An account that seems to have none may have had some, and a phone number may have passed to another account. The answer to the authority says so.
 
-# The notice that a search found no subject, which is followed by a command.
+# The banner that says that a search found no subject, which is followed by a command.
 desk-nobody-found = The search has found nobody. This command writes the letter to the authority, and names any records that could not be searched:
 
 # The label of the choice among several people who used the same number or address. The hint names
@@ -1646,7 +1646,7 @@ queue-more = More cases
 queue-none = No cases are open.
 queue-none-own = Nothing is waiting for you.
 
-# The notice that the listed jurisdictions do not answer.
+# The banner that says that the listed jurisdictions do not answer.
 # Values: $jurisdictions
 queue-missing = No answer from { $jurisdictions } at the moment: cases there are missing from this list.
 

@@ -21,6 +21,7 @@ annex-service-gave-times-phone = Les dates d'un numéro proviennent de notre ser
 annex-value-after-possible-error = La valeur qui suit ± est l'erreur possible de l'horloge, telle que notre service l'a indiquée.
 annex-phone-number = Numéro
 annex-from-utc = Depuis (UTC)
+annex-or-earlier = { $minute } ou avant
 annex-last-confirmed-utc = Dernière confirmation (UTC)
 annex-until-utc = Jusqu'au (UTC)
 annex-last-confirmation = dernière confirmation :
@@ -190,9 +191,11 @@ date-month-december = décembre
 ## doubt: States a reported end of a phone number that the provider does not rely on, and why.
 
 doubt-mark-unconfirmed = fin signalée pour le { $minute } (non confirmée)
+doubt-mark-unmatched = fin signalée pour le { $minute } (concerne peut-être un autre numéro)
 doubt-mark-other = fin signalée pour le { $minute } (peut-être falsifiée)
 doubt-ended-latest = {" "}; fin au plus tard le { $minute }
 doubt-reservation-unconfirmed = Notre service a signalé que ce compte a abandonné un numéro de téléphone le { $minute } UTC. Ce signalement est en attente de confirmation, car nous en avons reçu un nombre inhabituel. Il se peut que le compte n'ait plus eu ce numéro depuis lors.
+doubt-reservation-unmatched = Notre service a signalé que ce compte a abandonné un numéro de téléphone le { $minute } UTC. Nous ne pouvons pas établir quel numéro ce signalement concerne. Il se peut que le compte n'ait plus eu ce numéro depuis lors.
 doubt-reservation-other = Nous avons reçu un signalement selon lequel ce compte a abandonné ou remplacé un numéro de téléphone le { $minute } UTC. Il est peut-être falsifié, car une personne non autorisée a pu être en mesure d'envoyer de tels signalements au moment de sa réception. Nous ne savons pas si le compte a eu ce numéro depuis lors.
 
 ## elsewhere: A later confirmation of a phone number in another jurisdiction.
@@ -204,8 +207,10 @@ elsewhere-proves-only-the-minute = Une confirmation ultérieure montre seulement
 elsewhere-may-have-lost-number = Le compte a de nouveau confirmé un numéro le { $minute }. Il se peut qu'il n'ait plus eu ensuite le numéro indiqué dans votre injonction.
 elsewhere-stored-late = La confirmation ultérieure est datée d'avant la période, mais a été stockée après l'émission de l'injonction. Nous n'avons donc pas écarté ce compte.
 elsewhere-not-asked = Nous n'avons pas pu demander dans tous les autres ressorts si le compte a de nouveau confirmé un numéro.
+elsewhere-period-not-checked = Nous n'avons pas pu vérifier tous les signalements concernant ce compte. Il se peut qu'il ait obtenu ou abandonné ce numéro plus tôt qu'indiqué.
 elsewhere-holder-not-checked = Que notre recherche ait mené à un compte ne prouve pas qu'il avait ce numéro pendant la période, car nous n'avons pas pu vérifier s'il avait confirmé un numéro dans une autre juridiction.
 elsewhere-may-be-interrupted = Avant le { $minute }, il se peut que le compte n'ait pas eu ce numéro sans interruption, car nos données font état d'une autre confirmation entre-temps.
+elsewhere-may-start-earlier = Il se peut que le compte ait déjà eu ce numéro avant le { $minute } UTC. Il avait confirmé un numéro auparavant, mais nos données n'indiquent pas s'il a conservé le même jusque-là.
 elsewhere-former-holder = Un compte avait confirmé le { $number }, mais il a de nouveau confirmé un numéro le { $minute }, avant la période visée par votre injonction. Nous ne pouvons donc pas affirmer qu'il avait ce numéro pendant cette période, et ne le désignons pas.
 
 ## failed_rule: Explanations and remedies that several rules share.
@@ -375,7 +380,7 @@ order-results-for = Résultats pour { $account } :
 order-results-above = Les résultats pour { $account } figurent ci-dessus.
 order-number = Numéro de téléphone :
 order-confirmed = Confirmé le { $first }
-order-confirmed-again = Première confirmation le { $first } ; dernière dans cette réponse le { $last }
+order-confirmed-again = Confirmé le { $first } ; dernière confirmation dans cette réponse le { $last }
 order-until = fin : { $end }
 order-end = terme { $end }
 order-no-number = Nous n'avons trouvé aucun numéro de téléphone.
@@ -398,9 +403,13 @@ order-none-in-annex = Nous ne conservons pas de telles données dans le ressort 
 order-no-data = Nous ne conservons pas de telles données dans le ressort { $place } ({ $kinds } ; { $period } UTC).
 order-nobody = Pour la période concernée, les données que nous conservons dans le ressort { $place } n'y rattachent aucun compte.
 order-other-ports = Comptes ayant utilisé cette adresse : { $count }. Aucune de leurs connexions n'a un port indiqué dans votre injonction. Nous ne désignons donc personne.
-order-ambiguous = Comptes correspondants : { $count }. Votre injonction ne permet pas d'en isoler un, et nous ne désignons donc personne. Veuillez indiquer l'heure à la seconde près et, pour une adresse, le port source.
+order-ambiguous = Comptes correspondants : { $count }. Votre injonction ne permet pas d'en isoler un, et nous ne désignons donc personne.
 order-successive-holders = Comptes correspondants : { $count }. Ils ont eu ce numéro l'un après l'autre. Nos règles ne permettent pas qu'un numéro désigne autant de personnes, et nous ne désignons donc personne. Veuillez préciser le moment visé par votre injonction.
-order-other-matches = Comptes correspondants : { $count }. Nous ne les avons pas tous désignés, et votre injonction peut en viser un autre. Dans ce cas, veuillez indiquer l'heure à la seconde près et, pour une adresse, le port source.
+order-match-count = Comptes correspondants : { $count }.
+order-other-matches = Nous n'avons pas désigné tous les comptes correspondants, et votre injonction peut en viser un autre.
+order-ask-for-time = Veuillez préciser le moment visé par votre injonction.
+order-ask-for-port = Veuillez indiquer l'heure à la seconde près et le port source.
+order-period-searched = Nous avons recherché cette adresse sur la période { $period } UTC.
 order-incomplete = Nous n'avons pu examiner qu'une partie des données du ressort { $place }, voire aucune, et elles ne désignent personne. Nous ne pouvons pas affirmer que nous ne détenons pas ces données.
 order-rest-not-searched = Nous n'avons recherché qu'une partie des types de données ou de la période indiqués dans votre injonction, et non le reste.
 order-not-searched = Nous n'avons pas recherché les données de cet identifiant. Cela n'indique pas si nous en détenons.

@@ -3,6 +3,7 @@
 use bailiwick_envelope::MacTag;
 use bailiwick_envelope::header::VerifiedHeader;
 use bailiwick_types::{Role, SlotMask};
+use zeroize::Zeroizing;
 
 use super::*;
 use crate::opening::SelectedRecord;

@@ -9,7 +9,6 @@ use bailiwick_shard::directory::{ClusterView, GroupEntry, JurisdictionEntry, Jur
 use bailiwick_types::{Digest, GroupId, NodeId, Region, Timestamp};
 
 use super::catalog::Catalog;
-use super::increment::Increment;
 use super::name::ObjectName;
 use super::objects::Uploader;
 use super::tests::{base, increment, shard};
@@ -56,12 +55,7 @@ async fn write(section: BackupSection, time: u64, code: &str, allowed: &[&str]) 
         root: Digest([0; 32]),
         checkpoint: None,
     };
-    let pieces = Increment {
-        header,
-        entries: Vec::new(),
-    }
-    .into_pieces()
-    .expect("encoded");
+    let pieces = super::increment::encode(&header, std::iter::empty()).expect("encoded");
     let uploader = Uploader::open(section).expect("opened");
     uploader.upload(name, 0, pieces).await.expect("stored");
     name

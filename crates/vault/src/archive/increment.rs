@@ -18,17 +18,28 @@ pub(super) struct Increment {
     pub(super) entries: Vec<Bytes>,
 }
 
-impl Increment {
-    /// Returns the encoding in pieces, without copying the entries.
-    pub(super) fn into_pieces(self) -> io::Result<impl Iterator<Item = io::Result<Bytes>>> {
-        let header = Bytes::from(serde_json::to_vec(&self.header)?);
-        // The length fits, because a command has at most 8 MiB.
-        let length = |field: &Bytes| Bytes::from((field.len() as u32).to_be_bytes().to_vec());
-        Ok(std::iter::once(header)
-            .chain(self.entries)
-            .flat_map(move |field| [Ok(length(&field)), Ok(field)]))
-    }
+/// Returns an increment's encoding in pieces. The entries are read only as needed, and are not copied.
+pub(super) fn encode<E: Iterator<Item = io::Result<Bytes>>>(
+    header: &SnapshotHeader,
+    entries: E,
+) -> io::Result<impl Iterator<Item = io::Result<Bytes>> + use<E>> {
+    let header = Bytes::from(serde_json::to_vec(header)?);
+    // The length fits, because a command has at most 8 MiB.
+    let length = |field: &Bytes| Bytes::copy_from_slice(&(field.len() as u32).to_be_bytes());
+    Ok(std::iter::once(Ok(header))
+        .chain(entries)
+        .flat_map(move |field| {
+            field
+                .as_ref()
+                .ok()
+                .map(length)
+                .map(Ok)
+                .into_iter()
+                .chain([field])
+        }))
+}
 
+impl Increment {
     pub(super) fn decode(mut bytes: Bytes) -> Option<Self> {
         let mut fields = Vec::new();
         while !bytes.is_empty() {

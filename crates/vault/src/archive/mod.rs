@@ -48,6 +48,9 @@ pub use retrieval::{Retrieval, Scope, Source};
 
 /// The folder in which a restore works, inside the vault's data folder.
 pub const WORK_FOLDER: &str = "restore.work";
+/// The size of the entries of all groups that the write-ahead log keeps for the backup. It also bounds
+/// the time for which an erasure holds up the log, because that copies all entries.
+pub(crate) const WAITING_BYTES: usize = 256 << 20;
 /// The time between two checks for due work.
 const TICK: Duration = Duration::from_secs(1);
 /// The time by which a backup may be behind before it needs an operator.

@@ -10,24 +10,35 @@
 use std::io::{self, Write};
 use std::sync::Arc;
 
-use bailiwick_service::backup_key::{BackupKey, PartPlace, WriterKey};
+use bailiwick_service::backup_key::{BackupKey, PART_HEAD_BYTES, PartPlace, WriterKey};
 use bailiwick_service::config::BackupSection;
 use bailiwick_types::Region;
 use bytes::Bytes;
+use tokio::sync::Semaphore;
 
 use super::name::{ObjectName, part_name};
 use super::receipt::{RECEIPT_CONTENT, Receipt, digest};
 use super::target::Target;
 
-/// A part ends once it has this many bytes. The last piece adds at most one command of 8 MiB, so a
+/// A part of a base ends once it has this many bytes. The last piece adds at most one command of 8 MiB, so a
 /// part stays below a target's limit of 17 MiB.
 pub(super) const PART_BYTES: usize = 8 << 20;
+/// The same for an increment. Several groups write theirs at the same time.
+pub(super) const INCREMENT_PART_BYTES: usize = 4 << 20;
+/// The memory for the parts of all increments that are being written.
+const INCREMENT_MEMORY_BYTES: usize = 2 * INCREMENT_PART_BYTES;
+/// The room in a part's buffer for the piece that ends it, which is usually at most a full block.
+const LAST_PIECE_BYTES: usize = 1280 << 10;
+/// The room in a part's buffer for an object's header and framing.
+const FRAMING_BYTES: usize = 64 << 10;
 
 /// A target, with the key and the settings for writing to it.
 pub(super) struct Uploader {
     pub(super) section: BackupSection,
     pub(super) target: Target,
     pub(super) key: Arc<WriterKey>,
+    /// The free bytes of [`INCREMENT_MEMORY_BYTES`].
+    pub(super) increment_memory: Semaphore,
 }
 
 impl Uploader {
@@ -37,6 +48,7 @@ impl Uploader {
             key: Arc::new(WriterKey::read(&section.key)?),
             target: Target::open(&section)?,
             section,
+            increment_memory: Semaphore::new(INCREMENT_MEMORY_BYTES),
         })
     }
 
@@ -60,7 +72,15 @@ impl Uploader {
     ) -> anyhow::Result<()> {
         let object = name.text(&self.key);
         let mut stored = Vec::new();
-        let result = self.put_parts(&object, bytes, pieces, &mut stored).await;
+        // A vault writes only one base at a time.
+        let (part_bytes, reserved) = match name.after {
+            Some(_) => (INCREMENT_PART_BYTES, bytes.min(INCREMENT_PART_BYTES as u64)),
+            None => (PART_BYTES, 0),
+        };
+        let _memory = self.increment_memory.acquire_many(reserved as u32).await?;
+        let result = self
+            .put_parts(&object, bytes, part_bytes, pieces, &mut stored)
+            .await;
         if result.is_err() && self.section.folder.is_some() {
             for part in &stored {
                 // A part that stays here expires with the other files.
@@ -74,6 +94,7 @@ impl Uploader {
         &self,
         object: &str,
         mut bytes: u64,
+        part_bytes: usize,
         mut pieces: impl Iterator<Item = io::Result<Bytes>> + Send + 'static,
         stored: &mut Vec<String>,
     ) -> anyhow::Result<()> {
@@ -81,8 +102,12 @@ impl Uploader {
         loop {
             self.target.check_room(bytes).await?;
             let (key, name, number) = (self.key.clone(), object.to_owned(), sizes.len() as u32);
+            let capacity =
+                FRAMING_BYTES + bytes.min((part_bytes + LAST_PIECE_BYTES) as u64) as usize;
             let sealing = tokio::task::spawn_blocking(move || {
-                let (part, is_last) = seal_next(&key, &name, number, &mut pieces)?;
+                let buffer = Vec::with_capacity(capacity);
+                let (part, is_last) =
+                    seal_next(&key, &name, number, part_bytes, buffer, &mut pieces)?;
                 anyhow::Ok((digest(&part), part, is_last, pieces))
             });
             let (part_digest, part, is_last);
@@ -105,27 +130,32 @@ impl Uploader {
     }
 }
 
-/// Seals the next part of an object, and returns it with whether it is the last.
+/// Seals the next part of an object in the empty `buffer`, and returns it with whether it is the last.
 fn seal_next(
     key: &WriterKey,
     object: &str,
     number: u32,
+    part_bytes: usize,
+    mut buffer: Vec<u8>,
     pieces: &mut dyn Iterator<Item = io::Result<Bytes>>,
 ) -> anyhow::Result<(Bytes, bool)> {
-    let mut data = Vec::new();
-    while data.len() < PART_BYTES
+    buffer.extend_from_slice(&number.to_be_bytes());
+    let start = buffer.len();
+    buffer.resize(start + PART_HEAD_BYTES, 0);
+    let end = buffer.len() + part_bytes;
+    while buffer.len() < end
         && let Some(piece) = pieces.next()
     {
-        data.extend_from_slice(&piece?);
+        buffer.extend_from_slice(&piece?);
     }
-    let is_last = data.len() < PART_BYTES;
+    let is_last = buffer.len() < end;
     let place = PartPlace {
         object,
         number,
         is_last,
     };
-    let part = [&number.to_be_bytes()[..], &key.seal(place, &data)?].concat();
-    Ok((part.into(), is_last))
+    key.seal_in_place(place, &mut buffer, start)?;
+    Ok((buffer.into(), is_last))
 }
 
 /// Decrypts an object into `output`. Returns `false` if a part is missing or damaged, in which case

@@ -120,6 +120,11 @@ impl Progress {
         change(lock(&self.groups).entry(group).or_default());
     }
 
+    /// Returns the number of groups that this vault hosts or has hosted since its start.
+    pub(super) fn group_count(&self) -> usize {
+        lock(&self.groups).len()
+    }
+
     pub(super) fn of(&self, group: GroupId) -> GroupBackup {
         lock(&self.groups).get(&group).cloned().unwrap_or_default()
     }

@@ -1,8 +1,8 @@
 //! Writes the increments and bases of the groups that this vault leads.
 //!
 //! Each group's increments have their own task, and continue while a base is being written. No write
-//! to a group ever waits for its backup: if the target is too slow, the oldest kept entries are
-//! dropped, and the group starts a new chain.
+//! to a group ever waits for its backup: if the target is too slow, the write-ahead log stops keeping
+//! the entries, and the group starts a new chain.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -12,19 +12,19 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_api::Refusal;
-use bailiwick_consensus::{Agreement, GroupStatus};
+use bailiwick_consensus::{Agreement, GroupStatus, LogEntries};
 use bailiwick_service::config::BackupSection;
 use bailiwick_service::{clock, files};
 use bailiwick_types::{GroupId, NodeId, Region};
 use tokio::task::{AbortHandle, JoinSet};
 
 use super::chain::{Chain, continuable};
-use super::increment::Increment;
+use super::increment;
 use super::inspection::Depth;
 use super::name::{ObjectName, Route, folder_of};
-use super::objects::{PART_BYTES, Uploader};
+use super::objects::{INCREMENT_PART_BYTES, Uploader};
 use super::progress::{Attempts, GroupBackup, shard_of};
-use super::{DAY_SECONDS, MAX_LEAD_SECONDS, TICK, WORK_FOLDER};
+use super::{DAY_SECONDS, MAX_LEAD_SECONDS, TICK, WAITING_BYTES, WORK_FOLDER};
 use crate::Vault;
 use crate::backup::SnapshotHeader;
 use crate::backup::verify::verify_rows;
@@ -37,12 +37,6 @@ const MAX_DOUBLINGS: u32 = 7;
 /// The time until a change of the directory is written. It is short, because a restore ignores the
 /// backup of a group that the directory does not list.
 const DIRECTORY_SECONDS: u64 = 3;
-/// How long a follower keeps an entry. A leader writes its entries after at most two minutes.
-const FOLLOWER_AGE: Duration = Duration::from_secs(5 * 60);
-/// How long a leader keeps an entry while its target fails.
-const LEADER_AGE: Duration = Duration::from_secs(3600);
-/// A group that keeps fewer bytes than this needs no share of the buffer.
-const QUIET_BYTES: usize = 64 << 10;
 
 impl Vault {
     /// Keeps the backups up to date for as long as the vault runs.
@@ -132,29 +126,6 @@ impl Vault {
         });
     }
 
-    /// Divides the buffer among the groups, and returns the amount of kept entries at which an
-    /// increment is due early. Followers share one half, and leaders may use all that is left.
-    fn share_buffer(&self, section: &BackupSection) -> usize {
-        let budget = usize::from(section.buffer_mib) << 20;
-        let statuses = self.host.group_status();
-        let kept: Vec<(GroupId, usize)> = statuses
-            .iter()
-            .map(|status| (status.id, self.host.kept_entry_bytes(status.id)))
-            .collect();
-        let total: usize = kept.iter().map(|(_, bytes)| bytes).sum();
-        let busy = kept.iter().filter(|(_, bytes)| *bytes >= QUIET_BYTES);
-        let share = budget / 2 / busy.count().max(1);
-        for (group, bytes) in kept {
-            if self.host.is_leader(group) {
-                let limit = budget.saturating_sub(total - bytes).max(share);
-                self.host.keep_entries(group, limit, LEADER_AGE);
-            } else {
-                self.host.keep_entries(group, share, FOLLOWER_AGE);
-            }
-        }
-        (share / 4).min(PART_BYTES / 2)
-    }
-
     async fn write_increments(self: &Arc<Self>, uploader: &Arc<Uploader>) {
         let every = uploader.section.every_seconds;
         let mut tasks = JoinSet::new();
@@ -162,7 +133,9 @@ impl Vault {
         loop {
             while tasks.try_join_next().is_some() {}
             running.retain(|_, task| !task.is_finished());
-            let early_bytes = self.share_buffer(&uploader.section);
+            // All groups together stay far below the log's limit, however many there are.
+            let share = WAITING_BYTES / 4 / self.backups.group_count().max(1);
+            let early_bytes = share.min(INCREMENT_PART_BYTES);
             let now = clock::now().seconds();
             for group in self.note_leaders() {
                 let id = group.id;
@@ -210,10 +183,8 @@ impl Vault {
         let others = comparison.map(|found| found.others).unwrap_or_default();
         let known = known.filter(|chain| !chain.is_suspect(&others));
         let continued = known.and_then(|chain| {
-            let entries = self
-                .host
-                .kept_entries(group.id, chain.index, header.index)?;
-            Some((chain, entries))
+            let entries = self.host.log_entries(group.id, chain.index, header.index)?;
+            Some((chain, Some(entries)))
         });
         let (mut chain, entries) = continued.unwrap_or_else(|| {
             let chain = Chain {
@@ -224,12 +195,12 @@ impl Vault {
                 base_time: None,
                 is_inherited: false,
             };
-            (chain, Vec::new())
+            (chain, None)
         });
         let name = ObjectName::new(&header, chain.id, Some(chain.index))?;
-        let bytes = entries.iter().map(|entry| entry.len() as u64).sum();
-        let pieces = Increment { header, entries }.into_pieces()?;
-        uploader.upload(name, bytes, pieces).await?;
+        let bytes = entries.as_ref().map_or(0, LogEntries::unread_bytes);
+        let pieces = increment::encode(&header, entries.into_iter().flatten())?;
+        uploader.upload(name, bytes as u64, pieces).await?;
         self.host.release_entries(group.id, name.index);
         let lifetime = u64::from(uploader.section.keep_days) * DAY_SECONDS;
         self.backups.update(group.id, |backup| {
@@ -281,20 +252,22 @@ impl Vault {
         let folder = folder_of(header.cluster, header.shard());
         let listed = uploader.target.list(&folder).await?;
         let (key, id) = (uploader.key.clone(), group.id);
+        let (host, term) = (self.host.clone(), header.term);
+        let members: Vec<NodeId> = group.members.iter().map(|member| member.node).collect();
         let finding = tokio::task::spawn_blocking(move || {
             let objects: Vec<_> = listed
                 .iter()
                 .filter_map(|text| ObjectName::parse(text, &key))
                 .filter(|object| object.group == id && object.time <= latest)
                 .collect();
-            Route::furthest(&objects, &BTreeMap::new())
+            let route = Route::furthest(&objects, &BTreeMap::new());
+            let has_applied = |end: ObjectName| host.keeps_entries_after(id, end.term, end.index);
+            let chain = route
+                .as_ref()
+                .and_then(|route| continuable(route, &members, has_applied, term));
+            (route, chain)
         });
-        let route = finding.await?;
-        let members: Vec<NodeId> = group.members.iter().map(|member| member.node).collect();
-        let has_applied = |end: ObjectName| self.host.keeps_entries_after(id, end.term, end.index);
-        let chain = route
-            .as_ref()
-            .and_then(|route| continuable(route, &members, has_applied, header.term));
+        let (route, chain) = finding.await?;
         self.backups.update(id, |backup| {
             backup.reach = route.map_or(0, |route| route.end().time);
             // Another leader may have replaced the damaged objects. If not, they are found again.

@@ -179,10 +179,10 @@ pub struct PlannedLoss {
 }
 
 impl PlannedLoss {
-    /// Reads the record store without replaying the Raft log. The end of that log may come from a
+    /// Reads the state after the committed entries. The end of the Raft log may come from a
     /// deposed leader, and be later than writes that the others committed instead.
     fn read(node: &OfflineNode, entry: &directory::GroupEntry) -> Result<Self, OfflineError> {
-        node.read(entry.id, |rows| {
+        node.read_committed(entry.id, &GroupKind::Shard(entry.shard), |rows| {
             Ok(Self {
                 shard: entry.shard,
                 from: query::shard_info(rows)?.map_or(Timestamp(0), |info| info.last_stamp),

@@ -5,8 +5,7 @@
 
 use std::ops::Range;
 
-use bailiwick_api::confirmations::LookUpConfirmations;
-use bailiwick_api::evidence::Evidence;
+use bailiwick_api::confirmations::{ConfirmationPage, LookUpConfirmations, TRACES_PER_SUBJECT};
 use bailiwick_api::numbers::{
     DoubtfulEnding, NumberLink, NumberSpan, ReadNumberLinks, ReadNumberSpans, ReadPartDoubts,
     StoredEnd,
@@ -162,10 +161,18 @@ impl Reading for LinesWithRecords {
 }
 
 impl Reading for LookUpConfirmations {
-    type Output = Evidence;
+    type Output = ConfirmationPage;
 
     fn read(&self, store: &dyn ReadStore) -> Result<Self::Output, StoreError> {
-        query::confirmations(store, self.shard, &self.subjects, self.after)
+        let evidence = query::confirmations(store, self.shard, &self.subjects, self.after)?;
+        let mut traces = Vec::new();
+        if self.wants_traces {
+            let all = query::number_traces(store, &self.subjects)?;
+            for of_subject in all.chunk_by(|a, b| a.subject == b.subject) {
+                traces.extend(of_subject.iter().take(TRACES_PER_SUBJECT + 1).copied());
+            }
+        }
+        Ok(ConfirmationPage::new(evidence, traces))
     }
 }
 

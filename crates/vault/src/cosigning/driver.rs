@@ -129,7 +129,10 @@ impl Vault {
         shard: ShardId,
         group: GroupId,
     ) {
-        let Some(mut applied) = self.host.watch_applied(group) else {
+        let (Some(mut applied), Some(mut applied_other)) = (
+            self.host.watch_applied(group),
+            self.host.watch_applied_except_blocks(group),
+        ) else {
             return;
         };
         let mut before: Option<LogState> = None;
@@ -137,6 +140,7 @@ impl Vault {
         let mut failed_at: Option<Instant> = None;
         loop {
             applied.borrow_and_update();
+            applied_other.borrow_and_update();
             let log = match self.host.read_local(group) {
                 Ok(store) => read_inline(|| read_log_state(&store, before.as_ref())),
                 Err(_) => Ok(None),
@@ -198,8 +202,14 @@ impl Vault {
                     pause = pause.min(within)
                 }
             }
+            // Blocks give approvers no work, so a stream of them is looked at only now and then.
+            let blocks = async {
+                tokio::time::sleep(BUSY_PERIOD).await;
+                applied.changed().await
+            };
             tokio::select! {
-                changed = applied.changed() => if changed.is_err() { return },
+                changed = applied_other.changed() => if changed.is_err() { return },
+                changed = blocks => if changed.is_err() { return },
                 () = cosigning.driver.notified() => {}
                 () = tokio::time::sleep(pause) => {}
             }

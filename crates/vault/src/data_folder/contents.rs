@@ -54,6 +54,12 @@ impl Contents {
                 *self.blocks.entry((file, group, sid)).or_default() += 1;
                 return;
             }
+            CommandOwner::Blocks(sessions) => {
+                for sid in sessions {
+                    *self.blocks.entry((file.clone(), group, sid)).or_default() += 1;
+                }
+                return;
+            }
             CommandOwner::Malformed => {
                 *self.malformed.entry((file, group)).or_default() += 1;
                 return;

@@ -41,16 +41,16 @@ impl Vault {
             }
             self.propose_repeatable(call, home, CommandBody::Grow { count, first_at }, proof)
                 .await?;
-            self.notices().forget(home.jurisdiction);
+            self.keep_lists().forget(home.jurisdiction);
             tracing::info!(by = %call.peer, jurisdiction = %home.jurisdiction, count, "an operator added partitions");
         }
-        // Partitions get no notices before the jurisdiction has a policy.
+        // Partitions get no list of records to keep before the jurisdiction has a policy.
         let policy = self
             .query(home, |store| query::settled_policy(store))
             .await?;
         let mut is_told = true;
         for partition in 1..count {
-            is_told &= self.notices().confirm(ShardId { partition, ..home });
+            is_told &= self.keep_lists().confirm(ShardId { partition, ..home });
         }
         Ok(is_told || policy.is_none())
     }

@@ -7,8 +7,8 @@
 //! directory allows.
 
 mod growth;
+pub(super) mod keep_lists;
 mod mirror;
-pub(super) mod notices;
 mod proofs;
 mod retention;
 mod selection;

@@ -18,8 +18,8 @@ use bailiwick_storage::StoreView;
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{Digest, Identity, KeyId, ShardId, Timestamp};
 
+use super::keep_lists::KeepLists;
 use super::mirror::mirror_command;
-use super::notices::RetentionNotices;
 use crate::{Vault, lock};
 
 /// The number of holds or requests in one message to a partition. The scope of each has at most 256
@@ -41,7 +41,7 @@ struct PendingDecision<'a> {
 impl Drop for PendingDecision<'_> {
     fn drop(&mut self) {
         self.vault
-            .notices()
+            .keep_lists()
             .end_decision(self.home, &self.unreached);
     }
 }
@@ -78,7 +78,10 @@ impl Vault {
             return Ok(());
         }
         let mut waiting: Vec<u16> = (0..layout.count())
-            .filter(|&partition| self.notices().begin(ShardId { partition, ..home }, &policy))
+            .filter(|&partition| {
+                self.keep_lists()
+                    .begin(ShardId { partition, ..home }, &policy)
+            })
             .collect();
         if waiting.is_empty() {
             return Ok(());
@@ -113,17 +116,17 @@ impl Vault {
             let shard = ShardId { partition, ..home };
             let what = Mirror::Delete { leaves, policy };
             // A hold that the partition has not heard of may have been approved in the meantime.
-            let is_whole = waiting.contains(&partition) && !self.notices().has_missed(shard);
+            let is_whole = waiting.contains(&partition) && !self.keep_lists().has_missed(shard);
             let is_told = is_whole && self.try_notify(shard, what).await;
-            self.notices().end(shard, policy, is_told);
+            self.keep_lists().end(shard, policy, is_told);
         }
         Ok(())
     }
 
     /// Locks the record of which partitions this vault, as a home group's leader, has told which
     /// records to keep.
-    pub(crate) fn notices(&self) -> MutexGuard<'_, RetentionNotices> {
-        lock(&self.notices)
+    pub(crate) fn keep_lists(&self) -> MutexGuard<'_, KeepLists> {
+        lock(&self.keep_lists)
     }
 
     /// Asks the home group's leader whether this partition has been told about every hold. It may
@@ -157,7 +160,7 @@ impl Vault {
         // Confirm leadership with a quorum, because a deposed leader would not know of newer holds.
         self.linearizable_view(ShardId::home(shard.jurisdiction))
             .await?;
-        let is_notified = self.notices().confirm(shard);
+        let is_notified = self.keep_lists().confirm(shard);
         is_notified.then_some(Accepted).ok_or(Refusal::Unavailable)
     }
 
@@ -261,7 +264,7 @@ impl Vault {
         decide: impl Future<Output = Result<HoldView, Refusal>>,
     ) -> Result<HoldView, Refusal> {
         self.check_knows_partitions(home).await?;
-        self.notices().begin_decision(home.jurisdiction);
+        self.keep_lists().begin_decision(home.jurisdiction);
         let mut pending = PendingDecision {
             vault: self,
             home,
@@ -302,7 +305,7 @@ impl Vault {
         if !pending.unreached.is_empty() {
             tracing::warn!(%home, hold = %hold.id, "a hold has not reached every partition yet");
             // The hold is in force. It reaches the remaining partitions when the call is repeated,
-            // or with this leader's next notice.
+            // or with this leader's next list of records to keep.
             return Err(Refusal::Unknown);
         }
         Ok(hold)

@@ -31,7 +31,7 @@ impl Vault {
                 }
                 cosigning.reset();
                 if shard.partition == 0 {
-                    self.notices().forget(shard.jurisdiction);
+                    self.keep_lists().forget(shard.jurisdiction);
                 }
                 continue;
             }

@@ -1,7 +1,9 @@
 //! Stores the blocks of sealed records that edges send. The reply lists the records that were
-//! duplicates.
+//! duplicates. The operations for a single block serve edges of earlier releases, and all edges
+//! until every vault has been upgraded.
 
 use bailiwick_api::Refusal;
+use bailiwick_api::blocks::{AppendBlocks, BlockResult};
 use bailiwick_api::session::{
     AppendBlock, AppendRecords, AppendSearchable, BlockStored, ReadRetention, ReadSearchSupport,
     RecordsStored, SearchSupport,
@@ -9,14 +11,47 @@ use bailiwick_api::session::{
 use bailiwick_client::calls;
 use bailiwick_envelope::block::SealedBlock;
 use bailiwick_envelope::proposal::RetentionTerms;
-use bailiwick_shard::{CommandBody, Feature, Outcome, query};
+use bailiwick_shard::{CommandBody, Feature, ListedBlock, Outcome, query};
 use bailiwick_types::ShardId;
+use bailiwick_types::limits::ENTRY_BLOCKS;
 
 use crate::Vault;
-use crate::proposals::{CallContext, unexpected_outcome};
+use crate::proposals::{CallContext, shard_rejection, unexpected_outcome};
 use crate::queries::read_inline;
 
 impl Vault {
+    /// Stores a list of blocks as one Raft entry. `message` points into the call's payload.
+    pub(crate) async fn append_blocks(
+        &self,
+        call: &CallContext<'_>,
+        message: AppendBlocks<&[u8]>,
+    ) -> Result<Vec<BlockResult>, Refusal> {
+        self.versions
+            .serve(Feature::BlockLists.version(), calls::APPEND_BLOCKS)?;
+        if !(1..=ENTRY_BLOCKS).contains(&message.blocks.len()) {
+            let reason = format!("a call must have 1 to {ENTRY_BLOCKS} blocks");
+            return Err(Refusal::Malformed(reason));
+        }
+        let listed = message.blocks.iter().map(|block| ListedBlock {
+            wire: call.payload.slice_ref(block.wire),
+            contents: call.payload.slice_ref(block.contents),
+            numbers: call.payload.slice_ref(block.numbers),
+            ranks: call.payload.slice_ref(block.ranks),
+        });
+        let body = CommandBody::AppendBlocks(listed.collect());
+        match self.propose(call, message.shard, body).await? {
+            Outcome::BlocksStored(results) => Ok(results
+                .into_iter()
+                .zip(&message.blocks)
+                .map(|(result, block)| match result {
+                    Ok(stored) => Ok(self.count_stored(block.wire, stored)),
+                    Err(rejection) => Err(shard_rejection(&rejection)),
+                })
+                .collect()),
+            outcome => Err(unexpected_outcome(&outcome)),
+        }
+    }
+
     pub(crate) async fn append_block(
         &self,
         call: &CallContext<'_>,
@@ -144,18 +179,21 @@ impl Vault {
         block: &[u8],
         body: CommandBody,
     ) -> Result<RecordsStored, Refusal> {
-        let count = SealedBlock::count_of(block);
         match self.propose(call, shard, body).await? {
-            Outcome::BlockStored(stored) => {
-                let new = usize::from(count).saturating_sub(stored.duplicates.len());
-                self.metrics.stored(new as u64);
-                let (duplicates, conflicts) = stored.split();
-                Ok(RecordsStored {
-                    duplicates,
-                    conflicts,
-                })
-            }
+            Outcome::BlockStored(stored) => Ok(self.count_stored(block, stored)),
             outcome => Err(unexpected_outcome(&outcome)),
+        }
+    }
+
+    /// Adds a block's new records to the metrics, and returns the reply for it.
+    fn count_stored(&self, block: &[u8], stored: bailiwick_shard::BlockStored) -> RecordsStored {
+        let count = SealedBlock::count_of(block);
+        let new = usize::from(count).saturating_sub(stored.duplicates.len());
+        self.metrics.stored(new as u64);
+        let (duplicates, conflicts) = stored.split();
+        RecordsStored {
+            duplicates,
+            conflicts,
         }
     }
 }

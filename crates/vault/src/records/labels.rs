@@ -7,8 +7,7 @@
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
-use bailiwick_api::confirmations::LookUpConfirmations;
-use bailiwick_api::evidence::Evidence;
+use bailiwick_api::confirmations::{ConfirmationPage, LookUpConfirmations};
 use bailiwick_api::request::{
     FoundAccounts, LabelList, ListLabels, LogLookup, LogLookups, LookUp, LookUpAccounts,
 };
@@ -111,7 +110,7 @@ impl Vault {
         &self,
         peer: &Identity,
         message: LookUpConfirmations,
-    ) -> Result<Evidence, Refusal> {
+    ) -> Result<ConfirmationPage, Refusal> {
         self.versions.serve(
             Feature::CombinedLookups.version(),
             calls::LOOK_UP_CONFIRMATIONS,

@@ -6,3 +6,4 @@ mod endings;
 mod labels;
 mod numbers;
 mod sessions;
+pub(crate) mod shared_calls;

@@ -2,8 +2,8 @@
 //! its store's file without them.
 //!
 //! The bytes must be gone within 15 minutes. At worst, a deletion just misses one round. That round and
-//! the next each wait five minutes for a member that is down, which leaves four minutes for the two
-//! rewrites.
+//! the next each wait five minutes for a member that is down or a backup that fails, which leaves four
+//! minutes for the two rewrites.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -95,9 +95,9 @@ impl Vault {
             }
             state.asks_after = Instant::now() + ERASURE_RETRY;
         }
-        let has_new_notice = due.may_delete_until != state.allowed_before;
+        let has_new_keep_list = due.may_delete_until != state.allowed_before;
         let may_delete =
-            (due.sweep || due.purge) && self.knows_all_holds(shard, has_new_notice).await;
+            (due.sweep || due.purge) && self.knows_all_holds(shard, has_new_keep_list).await;
         let steps = [
             (due.index && indexes).then_some(CommandBody::IndexPeriods),
             due.forget.then_some(CommandBody::Forget),
@@ -113,7 +113,9 @@ impl Vault {
             more = true;
         }
         if due.sweep && may_delete {
-            more |= self.sweep(shard, has_new_notice, &mut state.pace).await?;
+            more |= self
+                .sweep(shard, has_new_keep_list, &mut state.pace)
+                .await?;
         } else {
             state.pace = Pace::default();
         }
@@ -138,7 +140,7 @@ impl Vault {
     async fn sweep(
         &self,
         shard: ShardId,
-        has_new_notice: bool,
+        has_new_keep_list: bool,
         pace: &mut Pace,
     ) -> Result<bool, Refusal> {
         let until = Instant::now() + ROUND;
@@ -170,7 +172,7 @@ impl Vault {
             if !rest.is_zero() {
                 tokio::time::sleep(rest).await;
             }
-            if until <= Instant::now() || !self.knows_all_holds(shard, has_new_notice).await {
+            if until <= Instant::now() || !self.knows_all_holds(shard, has_new_keep_list).await {
                 return Ok(true);
             }
         }
@@ -179,12 +181,12 @@ impl Vault {
     /// Returns whether a group knows of all holds, and so may delete due records. A home group that
     /// runs an earlier version cannot confirm that. It is then enough that the home group has sent
     /// its list of records to keep since this vault became leader.
-    async fn knows_all_holds(&self, shard: ShardId, has_new_notice: bool) -> bool {
+    async fn knows_all_holds(&self, shard: ShardId, has_new_keep_list: bool) -> bool {
         shard.partition == 0
             || self
                 .confirm_notified(shard)
                 .await
-                .is_ok_and(|is_confirmed| is_confirmed || has_new_notice)
+                .is_ok_and(|is_confirmed| is_confirmed || has_new_keep_list)
     }
 
     /// Proposes a command that does one batch of maintenance, such as deleting due records, and

@@ -196,8 +196,8 @@ impl Story<'_> {
             ensure!(mail.sent_so_far(text)?.is_empty(), "{text}");
         }
         mail.sent(&["To: clerks@"]).await?;
-        let notices = mail.sent_so_far("To: clerks@")?.concat();
-        ensure!(!notices.contains(&first.reference) && !notices.contains(ADDRESS));
+        let announcements = mail.sent_so_far("To: clerks@")?.concat();
+        ensure!(!announcements.contains(&first.reference) && !announcements.contains(ADDRESS));
         self.wait_for(&format!("{console}/cases?q={number}"), REQUEST)
             .await
     }

@@ -212,7 +212,7 @@ fn every_file_has_the_first_and_the_last_confirmation_of_a_number() {
     let times = (&*listed.at, listed.last_confirmed_at());
     assert_eq!(times, ("2026-07-12T10:00:30Z", "2026-12-18T10:00:30Z"));
     assert_says(&answer.csv, &[",last_confirmed_at,", times.0, times.1]);
-    let both = "First confirmed 2026-07-12 10:00:30; last confirmed in this answer 2026-12-18";
+    let both = "Confirmed 2026-07-12 10:00:30; last confirmed in this answer 2026-12-18";
     assert_says(&answer.pages[0], &[both]);
     let again = printed("confirmed", &cover, Language::English, &answer.records);
     assert_eq!(again.csv, answer.csv);
@@ -394,6 +394,11 @@ fn a_doubtful_end_stands_beside_the_result_with_its_reason() {
             "is waiting for confirmation",
         ),
         ("theft", "(may be forged)", "It may be forged, because"),
+        (
+            "unmatched",
+            "(may concern another number)",
+            "We cannot establish which number",
+        ),
     ] {
         let end = "2026-09-01T08:15:00Z";
         let doubt =
@@ -407,6 +412,36 @@ fn a_doubtful_end_stands_beside_the_result_with_its_reason() {
         assert!(answer.csv.contains(",doubtful_end,doubtful_because\n"));
         assert!(answer.csv.ends_with(&format!(",{end},{reason}\n")));
         assert_eq!(answer.records[0].doubt, records[0].doubt);
+    }
+}
+
+#[test]
+fn an_uncertain_period_is_marked_only_where_it_applies() {
+    let cover = cover(&["ada"], &[Category::Phone]);
+    for (field, words) in [
+        (
+            "may_start_earlier",
+            &[
+                "may already have had this number before 2026-07-12 10:00 UTC",
+                "or earlier",
+            ][..],
+        ),
+        (
+            "period_not_checked",
+            &["We could not check all reports about this account."],
+        ),
+    ] {
+        for applies in [true, false] {
+            let records = [record("ada", NUMBER, "07-12", json!({ field: applies }))];
+            let answer = printed(field, &cover, Language::English, &records);
+            if applies {
+                assert_says(&answer.pages[0], &words[..1]);
+                assert_says(&answer.pages.concat(), words);
+            }
+            assert_eq!(answer.pages[0].contains("Note 2"), applies, "{field}");
+            assert_eq!(answer.csv.contains(field), applies);
+            assert_eq!(answer.records[0].elsewhere, records[0].elsewhere);
+        }
     }
 }
 

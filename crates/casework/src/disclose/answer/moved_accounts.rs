@@ -39,11 +39,17 @@ impl Answer {
             .map(|record| record.account.clone())
             .collect();
         let mut results = self.confirmations.clone();
-        let is_open = |name: &&String| !results.get(*name).is_some_and(|known| known.is_complete);
+        let is_open = |name: &&String| {
+            let known = results.get(*name);
+            known.is_none_or(|known| !known.is_complete || known.split.is_unknown)
+        };
         let open: Vec<&String> = concerned.iter().filter(is_open).collect();
         for (name, found) in self.look_up(profile, cluster, view, &open).await {
-            if found.is_complete || !results.get(&name).is_some_and(Confirmations::has_any) {
-                results.insert(name, found);
+            match results.get_mut(&name) {
+                Some(known) => known.update(found),
+                None => {
+                    results.insert(name, found);
+                }
             }
         }
         let ordered = self.cover.ordered.map(|period| (period.from, period.to));
@@ -106,7 +112,13 @@ impl Answer {
         };
         let mut accounts: Vec<String> = names.iter().map(|name| (*name).clone()).collect();
         accounts.retain(|name| is_alone || has_id(name));
-        let found = lookup.find(here, &accounts).await;
+        // A recipient without the pseudonym key knows of later keys only from the request.
+        let has_aliases = !self.aliases.is_empty() || self.has_unmatched_aliases;
+        // A failed look-up must be marked, or it would replace the traces that intake has found.
+        let needs_traces = |id: &str| {
+            has_aliases || lookup.may_be_split(here, id) || self.confirmations.contains_key(id)
+        };
+        let found = lookup.find(here, &accounts, needs_traces).await;
         accounts.into_iter().zip(found).collect()
     }
 

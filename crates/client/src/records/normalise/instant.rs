@@ -167,11 +167,9 @@ fn since_epoch(text: &str) -> Option<Timestamp> {
         .filter(|_| digits(whole) && digits(fraction))?;
     match whole.len() {
         10 => {
-            let micros = format!("{fraction:0<6}");
-            Some(
-                Timestamp::from_seconds(number)
-                    .plus(Duration::from_micros(micros.get(..6)?.parse().ok()?)),
-            )
+            let places = fraction.bytes().chain([b'0'; 6]).take(6);
+            let micros = places.fold(0, |micros, digit| micros * 10 + u64::from(digit - b'0'));
+            Some(Timestamp::from_seconds(number).plus(Duration::from_micros(micros)))
         }
         13 => Some(Timestamp(number * 1000)),
         _ => None,

@@ -20,8 +20,6 @@ use super::{Code, fault};
 /// The maximum size of one record's JSON in bytes. It allows for a 128-byte account id with every
 /// byte escaped as six characters, and for the other fields.
 pub const RECORD_BYTES: usize = 1024;
-/// The size of a short record's JSON, for estimating the number of records in a body.
-const SHORT_RECORD_BYTES: usize = 128;
 
 type ParsedRecord = Result<BackendRecord, FieldError>;
 
@@ -51,45 +49,7 @@ fn refuse_former_custody(parsed: ParsedRecord) -> Result<RecordInput, FieldError
 /// # Errors
 /// As [`parse_batch`].
 pub fn parse_backend_batch(body: &[u8]) -> Result<Vec<ParsedRecord>, FieldError> {
-    match well_formed_batch(body) {
-        Some(records) => Ok(records),
-        None => Ok(batch(body)?.into_iter().map(record).collect()),
-    }
-}
-
-/// Parses the usual body, in which every record has exactly the API's types, in a single pass.
-/// Returns `None` for any other body, which [`batch`] then splits in order to report each fault.
-fn well_formed_batch(body: &[u8]) -> Option<Vec<ParsedRecord>> {
-    if body.len() > BODY_BYTES {
-        return None;
-    }
-    let mut rest = skip_space(std::str::from_utf8(body).ok()?);
-    for token in ["{", "\"records\"", ":", "["] {
-        rest = after(rest, token)?;
-    }
-    let mut records = Vec::with_capacity((body.len() / SHORT_RECORD_BYTES).min(BATCH_RECORDS));
-    while records.len() < BATCH_RECORDS {
-        let mut values = serde_json::Deserializer::from_str(rest).into_iter::<BackendRecord>();
-        records.push(Ok(values.next()?.ok()?));
-        if values.byte_offset() > RECORD_BYTES {
-            return None;
-        }
-        rest = skip_space(&rest[values.byte_offset()..]);
-        match after(rest, ",") {
-            Some(next) => rest = next,
-            None => return after(after(rest, "]")?, "}")?.is_empty().then_some(records),
-        }
-    }
-    None
-}
-
-/// Returns the text after `token` and the white space that follows it.
-fn after<'a>(text: &'a str, token: &str) -> Option<&'a str> {
-    text.strip_prefix(token).map(skip_space)
-}
-
-fn skip_space(text: &str) -> &str {
-    text.trim_start_matches([' ', '\t', '\n', '\r'])
+    Ok(batch(body)?.into_iter().map(record).collect())
 }
 
 /// Parses a body of `POST /v1/endings` whose endings name no number and no record.
@@ -160,13 +120,6 @@ pub fn parse_record(body: &[u8]) -> Result<RecordInput, FieldError> {
 /// # Errors
 /// [`FieldError`] names the field at fault.
 pub fn parse_backend_record(body: &[u8]) -> ParsedRecord {
-    // The usual record has exactly the API's types, and needs only one pass.
-    if body.len() <= RECORD_BYTES
-        && let Ok(text) = std::str::from_utf8(body)
-        && let Ok(record) = serde_json::from_str(text)
-    {
-        return Ok(record);
-    }
     record(envelope(body)?)
 }
 
@@ -242,50 +195,5 @@ impl<'de: 'a, 'a> Deserialize<'de> for Records<'a> {
             }
         }
         deserializer.deserialize_seq(RecordsVisitor)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const RECORD: &str = r#"{"account":"4711","phone":{"number":"+33612345678","confirmed_at":"2026-11-24T07:00:00Z"}}"#;
-
-    fn body(records: &[&str]) -> String {
-        format!("{{\"records\":[{}]}}", records.join(","))
-    }
-
-    #[test]
-    fn the_single_pass_accepts_usual_bodies_and_changes_no_result() {
-        let padded = |length: usize| {
-            let space = " ".repeat(length - RECORD.len());
-            RECORD.replacen('{', &format!("{{{space}"), 1)
-        };
-        let single = body(&[RECORD]);
-        for (body, is_usual) in [
-            (single.clone(), true),
-            (body(&[RECORD; BATCH_RECORDS]), true),
-            (
-                format!(" {{\r\n\t\"records\" : [ {RECORD} ,\n{RECORD} ] }}\n"),
-                true,
-            ),
-            (body(&[&padded(RECORD_BYTES)]), true),
-            (body(&[&padded(RECORD_BYTES + 1)]), false),
-            (body(&[RECORD; BATCH_RECORDS + 1]), false),
-            (body(&[]), false),
-            (body(&[RECORD, ""]), false),
-            (body(&[RECORD, "{}", RECORD]), false),
-            (body(&[&RECORD.repeat(2)]), false),
-            (format!("{single}{single}"), false),
-            (format!("\u{a0}{single}"), false),
-            (single.replace("]}", "],\"more\":1}"), false),
-            (single.replace("]}", "]"), false),
-        ] {
-            let general = batch(body.as_bytes())
-                .map(|records| records.into_iter().map(record).collect::<Vec<_>>());
-            assert_eq!(parse_backend_batch(body.as_bytes()), general, "{body}");
-            let fast = well_formed_batch(body.as_bytes());
-            assert_eq!(fast.is_some(), is_usual, "{body}");
-        }
     }
 }

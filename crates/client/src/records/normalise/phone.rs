@@ -146,7 +146,8 @@ fn digits_of(text: &str) -> Result<String, (Code, &'static str)> {
     if let Some(fault) = foreign(number) {
         return Err(fault);
     }
-    let digits: String = number.chars().filter(char::is_ascii_digit).collect();
+    let mut digits = String::with_capacity(number.len());
+    digits.extend(number.chars().filter(char::is_ascii_digit));
     if digits.len() < MIN_DIGITS {
         return Err((
             Code::ShortCode,

@@ -1,6 +1,8 @@
 //! Opens a session. The edge gives each approver of the current key certificate an encrypted part
 //! of the session's keys, and the approvers confirm that they can decrypt their parts.
 
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bailiwick_api::cluster::Accepted;
@@ -9,14 +11,19 @@ use bailiwick_envelope::schedule::WEEK;
 use bailiwick_threshold::{
     Sealer, SessionError, SessionParameters, open_searchable_session, open_session,
 };
-use bailiwick_types::limits::SESSION_BLOCKS;
-use bailiwick_types::{CertificateId, Jurisdiction, Name, RejectionCode, Timestamp};
+use bailiwick_types::limits::{SESSION_BLOCKS, SESSION_LIFETIME_CEILING};
+use bailiwick_types::{CertificateId, Jurisdiction, Name, RejectionCode, ShardId, Timestamp};
+use tokio::task::{JoinError, JoinHandle};
 
-use super::LaneState;
+use super::{SealingError, SealingIdentity};
 use crate::calls;
 use crate::certificates::{CertificatesError, LiveCertificate, current_certificate};
-use crate::cluster::CallFailure;
+use crate::cluster::{CallFailure, Cluster};
 use crate::lock;
+use crate::records::high_water::TakenPeriod;
+use crate::records::log_time::LogTime;
+use crate::records::token_support::TokenSupport;
+use crate::records::unconfirmed::UnconfirmedBlocks;
 
 /// How long to wait for a session to be confirmed. The shard marks it as failed after 60 seconds.
 const CONFIRMATION_TIMEOUT: Duration = Duration::from_secs(65);
@@ -25,6 +32,12 @@ const CERTIFICATE_AGE: Duration = Duration::from_secs(60);
 /// The pause before opening another session when the shard's clock and the edge's are in different
 /// key periods. Synchronised clocks differ by less than this.
 const PERIOD_PAUSE: Duration = Duration::from_millis(500);
+/// How long a session may take to open before the edge reports that it is not ready. When an
+/// approver is down, the shard waits ten seconds for it.
+const NOT_READY_AFTER: Duration = Duration::from_secs(12);
+/// The maximum number of sessions that one block waits for. The session that was opened in advance
+/// may have expired, and the next attempt may fall between two key periods.
+const OPEN_ATTEMPTS: u32 = 3;
 
 /// A confirmed session.
 pub(super) struct Session {
@@ -62,13 +75,13 @@ impl OpenError {
         matches!(self, Self::Call(failure) if failure.rejection_code() == Some(code))
     }
 
-    pub(super) fn is_frozen(&self) -> bool {
+    fn is_frozen(&self) -> bool {
         self.is_rejected_as(&RejectionCode::Frozen)
     }
 
     /// Returns how long to wait before trying again, if the session failed because the edge and the
     /// shard disagree about the time or the key period. Returns `None` for any other failure.
-    pub(super) fn period_pause(&self) -> Option<Duration> {
+    fn period_pause(&self) -> Option<Duration> {
         match self {
             // The key period ended between reading the certificate and opening the session.
             Self::Session(SessionError::OutsidePeriod | SessionError::OlderPeriod) => {
@@ -100,11 +113,118 @@ impl From<&OpenError> for FailedOpening {
     }
 }
 
+/// The state that a lane shares with the tasks that open its sessions, and with health checks.
+pub(super) struct LaneState {
+    pub(super) cluster: Cluster,
+    pub(super) shard: ShardId,
+    identity: Arc<SealingIdentity>,
+    live: tokio::sync::Mutex<Option<(LiveCertificate, tokio::time::Instant)>>,
+    /// The id of the most recently read key certificate. Sessions under any other certificate are
+    /// no longer used.
+    live_id: Mutex<Option<CertificateId>>,
+    pub(super) tokens: TokenSupport,
+    /// Whether an account id has needed the long padding. From then on all ids get it, so that a
+    /// record's length does not show whose id is long.
+    pub(super) has_long_accounts: AtomicBool,
+    pub(super) ready: AtomicBool,
+    pub(super) frozen: Arc<AtomicBool>,
+    /// Whether the sessions belong to lasting periods.
+    pub(super) is_lasting: bool,
+    /// The reason that the latest attempt to open a session failed, if it did.
+    pub(super) failed: Mutex<Option<FailedOpening>>,
+    pub(super) unconfirmed: Arc<UnconfirmedBlocks>,
+    pub(super) log_time: LogTime,
+    taken_period: TakenPeriod,
+}
+
 impl LaneState {
+    /// Creates the states of a shard's ordinary and lasting lane.
+    pub(super) fn for_shard(
+        cluster: &Cluster,
+        shard: ShardId,
+        identity: &Arc<SealingIdentity>,
+    ) -> [Arc<Self>; 2] {
+        let unconfirmed = UnconfirmedBlocks::start(cluster.clone(), shard, &identity.trust);
+        let frozen = Arc::<AtomicBool>::default();
+        [false, true].map(|is_lasting| {
+            Arc::new(Self {
+                cluster: cluster.clone(),
+                shard,
+                identity: identity.clone(),
+                live: tokio::sync::Mutex::new(None),
+                live_id: Mutex::new(None),
+                tokens: TokenSupport::new(cluster, shard, &identity.trust),
+                has_long_accounts: AtomicBool::new(false),
+                ready: AtomicBool::new(false),
+                frozen: frozen.clone(),
+                is_lasting,
+                failed: Mutex::new(None),
+                unconfirmed: unconfirmed.clone(),
+                log_time: LogTime::default(),
+                taken_period: TakenPeriod::default(),
+            })
+        })
+    }
+
+    /// Returns the lifetime of a session. Vaults keep the sessions of lasting periods for decades,
+    /// so these are six times as long, which makes an hour by default.
+    pub(super) fn session_lifetime(&self) -> Duration {
+        let configured = self.identity.session_lifetime;
+        if self.is_lasting {
+            (configured * 6).min(SESSION_LIFETIME_CEILING)
+        } else {
+            configured
+        }
+    }
+
+    /// Opens a session in the background, and notes the result for health checks.
+    pub(super) fn start_opening(self: &Arc<Self>) -> JoinHandle<Result<Session, OpenError>> {
+        let state = self.clone();
+        tokio::spawn(async move {
+            let opened = state.open().await;
+            let frozen = opened.as_ref().is_err_and(OpenError::is_frozen);
+            *lock(&state.failed) = opened.as_ref().err().map(FailedOpening::from);
+            state.frozen.store(frozen, Ordering::Relaxed);
+            state.ready.store(opened.is_ok(), Ordering::Relaxed);
+            opened
+        })
+    }
+
+    /// Returns the session that was opened `ahead` if it is usable, or else a new one.
+    pub(super) async fn next_session(
+        self: Arc<Self>,
+        mut ahead: Option<JoinHandle<Result<Session, OpenError>>>,
+    ) -> Result<Session, SealingError> {
+        let mut reason = String::new();
+        for _ in 0..OPEN_ATTEMPTS {
+            let was_ahead = ahead.is_some();
+            let next = ahead.take().unwrap_or_else(|| self.start_opening());
+            match wait_for_session(next, &self.ready, NOT_READY_AFTER).await {
+                Ok(Ok(session)) if !session.sealer.is_exhausted(self.log_time.now()) => {
+                    return Ok(session);
+                }
+                Ok(Ok(_)) => "the session expired before it was used".clone_into(&mut reason),
+                // This session was requested in advance, so the reason that it failed to start may
+                // no longer apply.
+                Ok(Err(error)) if was_ahead => reason = error.to_string(),
+                Ok(Err(error)) if error.is_frozen() => return Err(SealingError::Frozen),
+                Ok(Err(error)) => {
+                    reason = error.to_string();
+                    let Some(pause) = error.period_pause() else {
+                        break;
+                    };
+                    tokio::time::sleep(pause).await;
+                }
+                Err(_) => return Err(SealingError::Stopped),
+            }
+        }
+        Err(SealingError::NoSession(reason))
+    }
+
     /// Opens a session, and waits until the approvers have decrypted their parts and a second voter
     /// confirms it. This ensures that no record is sealed under a session whose keys could not be
     /// recovered.
-    pub(super) async fn open(&self) -> Result<Session, OpenError> {
+    async fn open(&self) -> Result<Session, OpenError> {
         let live = match self.live().await {
             Err(CertificatesError::NoPeriod(of)) if self.is_lasting => {
                 return Err(OpenError::NoLastingKeys(of));
@@ -220,9 +340,14 @@ impl LaneState {
         self.read_into(&mut cached).await
     }
 
-    /// Reads the current key certificate, bypassing the cache.
-    pub(super) async fn read_live(&self) -> Result<LiveCertificate, CertificatesError> {
-        self.read_into(&mut *self.live.lock().await).await
+    /// Reads the current key certificate again. The lasting lane does so only once it has needed one.
+    pub(super) async fn refresh_certificate(&self) {
+        if self.is_lasting && lock(&self.live_id).is_none() {
+            return;
+        }
+        if let Err(error) = self.read_into(&mut *self.live.lock().await).await {
+            tracing::debug!(shard = %self.shard, %error, "cannot read the key certificates");
+        }
     }
 
     async fn read_into(
@@ -247,5 +372,45 @@ impl LaneState {
     /// Returns whether a session uses the most recently read key certificate.
     pub(super) fn is_live(&self, session: &Session) -> bool {
         *lock(&self.live_id) == Some(session.certificate)
+    }
+}
+
+/// Waits for a new session to start, and marks the edge as not ready if that takes longer than
+/// `patience`. Records sent in the meantime are not stored, and a session may take a minute to
+/// fail.
+async fn wait_for_session<T, E>(
+    mut next: JoinHandle<Result<T, E>>,
+    ready: &AtomicBool,
+    patience: Duration,
+) -> Result<Result<T, E>, JoinError> {
+    if let Ok(opened) = tokio::time::timeout(patience, &mut next).await {
+        return opened;
+    }
+    ready.store(false, Ordering::Relaxed);
+    let opened = next.await;
+    ready.store(matches!(&opened, Ok(Ok(_))), Ordering::Relaxed);
+    opened
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::sync::oneshot;
+
+    use super::*;
+
+    /// If approvers lack their keys, each session fails only after a minute. No record is stored
+    /// during that time.
+    #[tokio::test]
+    async fn an_edge_whose_session_does_not_open_is_not_ready() {
+        let ready = AtomicBool::new(true);
+        let (open, opening) = oneshot::channel::<Result<(), ()>>();
+        let next = tokio::spawn(async { opening.await.unwrap_or(Err(())) });
+        let waiting = wait_for_session(next, &ready, Duration::from_millis(10));
+        tokio::pin!(waiting);
+        let moment = tokio::time::timeout(Duration::from_millis(100), &mut waiting);
+        assert!(moment.await.is_err() && !ready.load(Ordering::Relaxed));
+        open.send(Ok(())).expect("somebody waits");
+        assert!(matches!(waiting.await, Ok(Ok(()))));
+        assert!(ready.load(Ordering::Relaxed));
     }
 }

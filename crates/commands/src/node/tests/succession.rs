@@ -68,7 +68,7 @@ fn machines_accept_each_other_throughout_a_planned_succession() {
     assert!(why("org renew --dir @next").contains("has not taken over"));
     assert!(why("org consent @next/p.succession --code AAAAA --dir @p").contains("has the code"));
     run("org consent @next/p.succession --yes --dir @p");
-    assert!(why("org renew --dir @p").contains("has named the successor"));
+    assert!(why("org renew --dir @p").contains("has handed over to the key"));
     assert!(why("org succeed @p/p.consent --dir @next").contains("the other organisation"));
     run("org consent @next/p.succession --yes --dir @c");
     for step in ["@p/p.consent @c/c.consent", "--switch", "--finish"] {
@@ -171,7 +171,7 @@ fn each_machine_follows_a_recovery_after_its_own_wait_whatever_a_thief_has_signe
 
     run("org succeed @c1/organisation.bundle --dir @next");
 
-    // A thief of the old key objects, and gets the provider's consent to a successor of its own.
+    // A thief of the old key objects, and gets the provider's consent to a new key of its own.
     run("org renew --dir @c");
     machines[0].offer(&root.join("c/c.bundle")).unwrap();
     run("org succeed @c/c.bundle --dir @thief");

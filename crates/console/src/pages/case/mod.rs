@@ -8,7 +8,7 @@ pub(super) mod findings;
 mod form;
 pub(super) mod head;
 pub(super) mod links;
-mod mail_notice;
+mod mail_banner;
 pub(super) mod timeline;
 
 use askama::Template;
@@ -30,7 +30,7 @@ use crate::words::{self, case, cases, codes};
 use facts::{Bar, Fact, Section, Value};
 use findings::{ListedRequest, Policy};
 use head::Head;
-use mail_notice::MailNotice;
+use mail_banner::MailBanner;
 use timeline::{Event, timeline};
 
 pub(super) use form::{Answers, Form, OpenInput, form};
@@ -40,7 +40,7 @@ pub(super) use form::{Answers, Form, OpenInput, form};
 struct CasePage {
     shell: Shell,
     head: Head,
-    mail_notice: MailNotice,
+    mail_banner: MailBanner,
     /// A problem with the order, under its heading.
     warning: Option<(&'static str, Explanation)>,
     /// The facts that the reviewer must see before answering.
@@ -84,7 +84,7 @@ pub(crate) async fn show(visit: Visit, CasePath(of): CasePath) -> Result<Respons
     } = visit.read(&of).await?;
     let events = timeline(&visit, &of, &file).await;
     let mut shown = case_page(&visit, &of, &file, &links, events, None);
-    shown.mail_notice = MailNotice::new(visit.language, mail);
+    shown.mail_banner = MailBanner::new(visit.language, mail);
     shown
         .facts
         .extend(addresses::facts(visit.language, &file, &matches));
@@ -115,7 +115,7 @@ pub(super) async fn incomplete(
 ) -> Response {
     let events = timeline(visit, of, file).await;
     let shown = page(&CasePage {
-        mail_notice: MailNotice::new(visit.language, mail),
+        mail_banner: MailBanner::new(visit.language, mail),
         ..case_page(visit, of, file, links, events, Some(open))
     });
     (StatusCode::UNPROCESSABLE_ENTITY, shown).into_response()
@@ -155,7 +155,7 @@ fn case_page(
     CasePage {
         shell: Shell::for_visit(visit, language.of(case::TITLE)),
         head: Head::new(visit, file, None),
-        mail_notice: MailNotice::default(),
+        mail_banner: MailBanner::default(),
         warning: warning(language, file),
         facts: foremost,
         sections,

@@ -115,8 +115,8 @@ fn problem(text: impl Into<String>) -> Problem {
     }
 }
 
-/// Builds the notice that an order is rejected.
-fn refusal_notice(explained: Explanation) -> Problem {
+/// Builds the banner which says that an order is rejected.
+fn refusal_banner(explained: Explanation) -> Problem {
     Problem {
         detail: explained.detail,
         ..problem(explained.text)
@@ -385,7 +385,7 @@ async fn people(
 ) -> Result<Vec<SearchResults>, PageError> {
     let people = match found::people(visit, draft).await {
         Err(PageError::Refused { status, error }) if status == INVALID_ORDER_STATUS => {
-            problems.push(refusal_notice(errors::explain(visit.language, &error)));
+            problems.push(refusal_banner(errors::explain(visit.language, &error)));
             return Ok(Vec::new());
         }
         people => people?,
@@ -438,12 +438,12 @@ fn problems(
     evidence: &Evidence,
 ) -> Vec<Problem> {
     if let Evidence::Refused(reason) = evidence {
-        return vec![refusal_notice(reason.clone())];
+        return vec![refusal_banner(reason.clone())];
     }
     let missing = draft.missing(stand);
     match &stand.order {
         Some(Ok((order, _))) => problems_of(visit, draft, order, evidence),
-        Some(Err(refusal)) => vec![refusal_notice(errors::explain_refusal(
+        Some(Err(refusal)) => vec![refusal_banner(errors::explain_refusal(
             visit.language,
             refusal,
         ))],

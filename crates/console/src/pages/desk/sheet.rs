@@ -26,7 +26,7 @@ pub(super) struct Sheet {
     back: Option<Link>,
     pub(super) heading: String,
     /// The heading and text that confirm what the user has just done.
-    pub(super) notice: Option<[&'static str; 2]>,
+    pub(super) banner: Option<[&'static str; 2]>,
     /// The heading of the error summary.
     problem: &'static str,
     errors: Vec<Link>,
@@ -149,7 +149,7 @@ impl Sheet {
             shell: Shell::for_visit(visit, visit.say(title)),
             back: None,
             heading: visit.say(title).to_owned(),
-            notice: None,
+            banner: None,
             problem: visit.say(forms::PROBLEM),
             errors: Vec::new(),
             parts: Vec::new(),

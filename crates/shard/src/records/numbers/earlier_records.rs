@@ -1,5 +1,5 @@
 //! Relates a subject's history to the phone records that the account has under earlier pseudonym keys
-//! (docs/explanation/cryptography.md section 20).
+//! or in the other letter case (docs/explanation/cryptography.md section 20).
 //!
 //! ```text
 //! earlier key   A                        arrives last, and ends at the second A with a lower bound
@@ -16,16 +16,15 @@ use bailiwick_types::{RecordId, SubjectPseudonym};
 
 use super::history::{Confirmation, History};
 use super::reports::{self, Cause, LAST_MINUTE, Report};
-use super::{NumberPeriod, has_numbers, successors, unconfirmed};
+use super::{NumberPeriod, has_numbers, next_event, unconfirmed};
 use crate::administration::thefts;
 use crate::machine::Machine;
 
-/// The most notes that are kept for one subject. They are not charged, so without a limit an edge could
-/// make every read of the subject's history slow.
-const NOTES_PER_SUBJECT: usize = 256;
-
-/// Stores the note of a record whose number has `tag`, unless the subject has no numbers. Returns the
+/// Stores the note of a record whose number has `tag`, unless the subject has no later event. Returns the
 /// first unconfirmed ending of that number, which the record's own pseudonym must get too.
+///
+/// # Security
+/// Notes need no limit, because an edge could as well store that many records for the subject.
 pub(super) fn note(
     machine: &mut Machine<'_>,
     periods: &[NumberPeriod],
@@ -37,13 +36,16 @@ pub(super) fn note(
     }
     let at = note.at;
     let history = History::read(machine.reader(), periods, subject, LAST_MINUTE)?;
-    // A repeated note keeps its sender and its time of arrival.
+    let next = history.since(at.minute).first().map(Confirmation::time);
     let mut known = reports::read(machine.reader(), subject, LAST_MINUTE)?;
-    known.retain(|other| matches!(other.cause, Cause::EarlierRecord(..)));
-    if known.len() < NOTES_PER_SUBJECT && !known.iter().any(|other| other.cause == note.cause) {
+    known.extend(unconfirmed::read(machine.reader(), subject, LAST_MINUTE)?);
+    let is_later_ending = |row: &Report| row.is_backends_ending() && at.minute <= row.at.minute;
+    let is_late = next.is_some() || known.iter().any(is_later_ending);
+    // A repeated note keeps its sender and its time of arrival.
+    if is_late && known.iter().all(|other| other.cause != note.cause) {
         reports::store(machine, &history, subject, note)?;
     }
-    let next = history.since(at.minute).first().map(Confirmation::time);
+    // This read follows the note, which gives its tag to the endings that name the record.
     let mut waiting = unconfirmed::read(machine.reader(), subject, LAST_MINUTE)?;
     waiting.retain(|ending| {
         ending.is_backends_ending()
@@ -53,7 +55,7 @@ pub(super) fn note(
     if waiting.is_empty() {
         return Ok(None);
     }
-    let may_compare = successors::may_compare(machine)?;
+    let may_compare = next_event::may_compare(machine)?;
     let concerns = |ending: &Report| {
         ending.cause == Cause::AnyNumber || (may_compare && ending.cause.ends(tag) == Some(true))
     };

@@ -2,7 +2,7 @@
 //! ends the number, or if the record of the number that replaced it is deleted. The `reports` module
 //! has all other endings.
 //!
-//! The second case arises because a hold may keep an old number longer than its successor. Without
+//! The second case arises because a hold may keep an old number longer than the next one. Without
 //! a recorded end, the old number would be the account's latest again, and an order about a later
 //! time would select it.
 

@@ -12,9 +12,10 @@ mod earlier_records;
 pub(crate) mod endings;
 pub(crate) mod expiring;
 mod history;
+mod next_event;
 pub(crate) mod reports;
 pub(crate) mod spans;
-mod successors;
+pub(crate) mod traces;
 pub(crate) mod unconfirmed;
 
 use bailiwick_envelope::block::BorrowedBlock;

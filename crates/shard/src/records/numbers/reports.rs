@@ -13,6 +13,7 @@
 
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use bailiwick_envelope::ending::{Ending, EndingKind, EndingReceipt};
 use bailiwick_envelope::numbers::{EndingOutcome, NumberTag};
@@ -27,9 +28,10 @@ use serde::{Deserialize, Serialize};
 use super::checks::Place;
 use super::history::History;
 use super::{
-    NumberPeriod, checks, earlier_records, endings, number_periods, successors, unconfirmed,
+    NumberPeriod, checks, earlier_records, endings, next_event, number_periods, unconfirmed,
 };
 use crate::administration::thefts;
+use crate::compat::{Feature, has_feature};
 use crate::daily_budget::spend_budget;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -43,9 +45,9 @@ use crate::state::tables::{ENDINGS, NUMBER_REPORTS, sessions};
 /// The most endings that are kept for one subject and instant. Only the first is charged, so without
 /// a limit a backend could fill the store for free. An account has only one number to end.
 const ENDINGS_PER_INSTANT: usize = 8;
-/// The most refused numbers that are kept for one subject although they end no stored number. They are
-/// not charged, so without a limit a backend could fill the store for free.
-const REFUSALS_PER_SUBJECT: usize = 32;
+/// How long after the declaration of a theft an edge may still store a copy of the thief's event. The
+/// partitions take the declaration one after another, and the copy's call can be repeated.
+const COPIES_ARRIVE_WITHIN: Duration = Duration::from_secs(3 * 60);
 /// A minute that is later than that of every record.
 pub(super) const LAST_MINUTE: Minute = Minute(u32::MAX);
 
@@ -85,6 +87,9 @@ pub(super) enum Cause {
     /// The account confirmed a number whose record the retention has deleted. The edge and the time of
     /// arrival are those of the record's session.
     DeletedRecord,
+    /// The ending of this time may concern a number that another pseudonym confirmed in this minute,
+    /// but that pseudonym was not told. That ends nothing.
+    PassedOver(Minute),
 }
 
 impl Cause {
@@ -96,7 +101,7 @@ impl Cause {
             }
             Self::Number(named) | Self::Record(_, Some(named)) => named.is_same_number(tag),
             Self::Refused(other) => other.is_same_number(tag).map(|is_same| !is_same),
-            Self::Record(_, None) | Self::EarlierRecord(..) => Some(false),
+            Self::Record(_, None) | Self::EarlierRecord(..) | Self::PassedOver(_) => Some(false),
         }
     }
 
@@ -110,6 +115,7 @@ impl Cause {
             Self::Refused(tag) => [&[6][..], &tag.0].concat(),
             Self::EarlierRecord(id, _) => [&[7][..], &id.0].concat(),
             Self::DeletedRecord => vec![8],
+            Self::PassedOver(minute) => [&[9][..], &minute.0.to_be_bytes()].concat(),
         }
     }
 }
@@ -135,22 +141,19 @@ impl Report {
                 | Cause::Refused(_)
                 | Cause::EarlierRecord(..)
                 | Cause::DeletedRecord
+                | Cause::PassedOver(_)
         );
         !is_derived && !self.is_copy
     }
 
-    /// Returns whether a stolen service has sent this ending.
-    pub(super) fn is_void(&self, declared: &[DeclaredTheft]) -> bool {
-        if self.cause == Cause::DeletedRecord {
-            // A session does not say which backend has sent a record.
-            let until = self
-                .stored_at
-                .plus(SESSION_LIFETIME_CEILING + SESSION_GRACE);
-            return declared
-                .iter()
-                .any(|theft| theft.may_have_stored(&self.edge, self.stored_at, until));
+    /// Returns whether an edge may have made this row from the vaults' reply about another pseudonym.
+    /// It then names that edge, and not the sender of the event.
+    fn may_be_second_hand(&self) -> bool {
+        match self.cause {
+            Cause::Number(_) => self.is_copy,
+            Cause::Elsewhere(_) => !self.is_copy,
+            _ => false,
         }
-        thefts::is_void(declared, &self.edge, self.backend.as_ref(), self.stored_at)
     }
 
     pub(super) fn key(&self, subject: &SubjectPseudonym) -> Vec<u8> {
@@ -161,6 +164,40 @@ impl Report {
             self.at.rank.as_bytes(),
         ]
         .concat()
+    }
+}
+
+/// The declared thefts, which take back the endings that a thief may have sent.
+pub(super) struct Thieves {
+    declared: Vec<DeclaredTheft>,
+    /// Whether a theft also takes back the second-hand rows that arrived while it lasted.
+    covers_copies: bool,
+}
+
+impl Thieves {
+    pub(super) fn read(store: &dyn ReadStore) -> Result<Self, StoreError> {
+        let declared = thefts::declared(store)?;
+        let covers_copies = !declared.is_empty() && has_feature(store, Feature::DoubtfulRecords)?;
+        Ok(Self {
+            declared,
+            covers_copies,
+        })
+    }
+
+    /// Returns whether a stolen service may have sent this ending, or the event that it repeats.
+    pub(super) fn may_have_sent(&self, report: &Report) -> bool {
+        let (edge, arrived) = (&report.edge, report.stored_at);
+        let mut declared = self.declared.iter();
+        if report.cause == Cause::DeletedRecord {
+            // A session does not say which backend has sent a record.
+            let until = arrived.plus(SESSION_LIFETIME_CEILING + SESSION_GRACE);
+            return declared.any(|theft| theft.may_have_stored(edge, arrived, until));
+        }
+        let has_lasted = |known: &DeclaredTheft| {
+            (known.theft.since..=known.declared_at.plus(COPIES_ARRIVE_WITHIN)).contains(&arrived)
+        };
+        thefts::is_void(&self.declared, edge, report.backend.as_ref(), arrived)
+            || (self.covers_copies && report.may_be_second_hand() && declared.any(has_lasted))
     }
 }
 
@@ -187,8 +224,8 @@ pub(super) fn without_void(
     mut reports: Vec<Report>,
 ) -> Result<Vec<Report>, StoreError> {
     if !reports.is_empty() {
-        let declared = thefts::declared(store)?;
-        reports.retain(|report| !report.is_void(&declared));
+        let thieves = Thieves::read(store)?;
+        reports.retain(|report| !thieves.may_have_sent(report));
     }
     Ok(reports)
 }
@@ -254,7 +291,7 @@ pub(crate) fn record(
     let periods = number_periods(machine.reader())?;
     let mut receipts = Vec::with_capacity(endings.len());
     for ending in endings {
-        let mut successor = None;
+        let mut next = None;
         let is_erased = tombstones::covers(
             tombstones::read(machine.reader(), &ending.subject)?,
             ending.at,
@@ -269,7 +306,7 @@ pub(crate) fn record(
                 // This jurisdiction has refused the number, so there is no record that needs an end.
                 let is_refused = is_erased && ending.is_other_case;
                 if !is_refused {
-                    successor = successors::find(machine, &history, ending, tag)?;
+                    next = next_event::find(machine, &history, ending, tag)?;
                 } else if may_repeat(&history, ending.at, tag) {
                     receipts.push(EndingReceipt::new(EndingOutcome::Ended, None));
                     continue;
@@ -292,7 +329,7 @@ pub(crate) fn record(
             store_if_effective(machine, &periods, &ending.subject, report)?;
             EndingOutcome::Ended
         };
-        receipts.push(EndingReceipt::new(outcome, successor));
+        receipts.push(EndingReceipt::new(outcome, next));
     }
     Ok(Outcome::EndingsRecorded(receipts))
 }
@@ -367,7 +404,7 @@ pub(super) fn confirm(
     report: Report,
     charge: Charge,
 ) -> Result<bool, StoreError> {
-    let is_void = report.is_void(&thefts::declared(machine.reader())?);
+    let is_void = Thieves::read(machine.reader())?.may_have_sent(&report);
     if report.is_backends_ending() && !is_void {
         let outcome = record_backends_ending(machine, periods, subject, report, charge)?;
         return Ok(outcome != EndingOutcome::OverBudget);
@@ -482,7 +519,8 @@ fn record_late_number(
 ///
 /// # Security
 /// A row that ends no stored number is free, because it can only end a record that arrives later, as a
-/// stored number could.
+/// stored number could. Such rows need no limit either: a backend could have the same numbers stored by
+/// sending each alone, and their deletion would leave a row for each too.
 fn record_old_number(
     machine: &mut Machine<'_>,
     periods: &[NumberPeriod],
@@ -498,30 +536,11 @@ fn record_old_number(
     if !accepts_earlier || history.since(Minute(0)).is_empty() {
         return Ok(());
     }
-    let mut known = read(machine.reader(), subject, LAST_MINUTE)?;
-    let refusals = known
-        .iter()
-        .filter(|other| matches!(other.cause, Cause::Refused(_)));
+    let known = read(machine.reader(), subject, report.at.minute)?;
     // A repeated report keeps its sender and its time of arrival.
     let is_repeat = |other: &Report| (other.at, other.cause) == (report.at, report.cause);
     if known.iter().any(is_repeat) {
         return Ok(());
-    }
-    // At the limit, the latest refusal takes the last place. An earlier number then still ends before
-    // the retention's start, because the edge refuses a number only if another one follows it.
-    if refusals.clone().count() >= REFUSALS_PER_SUBJECT {
-        let replaced = latest(refusals).filter(|last| report.at.is_after(last.at));
-        let Some(replaced) = replaced.cloned() else {
-            return Ok(());
-        };
-        known.retain(|other| (other.at, other.cause) != (replaced.at, replaced.cause));
-        let records = History::read_records(machine.reader(), periods, subject, LAST_MINUTE)?;
-        let mut without = History::of(machine.reader(), records, &known)?;
-        if !without.apply(machine.reader(), &replaced)? {
-            machine
-                .store
-                .delete(NUMBER_REPORTS, &replaced.key(subject))?;
-        }
     }
     store(machine, &history, subject, report)
 }

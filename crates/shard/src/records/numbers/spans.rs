@@ -16,7 +16,8 @@ use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
 use super::checks::Place;
 use super::doubtful_records::SortedRecords;
 use super::history::{EndedBy, History, NumberRecord};
-use super::{NumberPeriod, earlier_records, number_periods, reports, unconfirmed};
+use super::reports::{self, Thieves};
+use super::{NumberPeriod, earlier_records, number_periods, unconfirmed};
 use crate::administration::thefts;
 use crate::compat::{Feature, has_feature};
 use crate::records::sessions;
@@ -176,14 +177,14 @@ fn stated_spans(
 ) -> Result<BTreeMap<Place, StatedSpan>, StoreError> {
     let mut history = History::read(store, periods, subject, last)?;
     if span_use == SpanUse::Answer && has_feature(store, Feature::UnconfirmedEndings)? {
-        let declared = thefts::declared(store)?;
+        let thieves = Thieves::read(store)?;
         for report in reports::read_all(store, subject, last)? {
-            if report.is_void(&declared) {
+            if thieves.may_have_sent(&report) {
                 history.apply_doubtful(store, &report, Doubt::Theft)?;
             }
         }
         for report in unconfirmed::read_all(store, subject, last)? {
-            let doubt = if report.is_void(&declared) {
+            let doubt = if thieves.may_have_sent(&report) {
                 Doubt::Theft
             } else {
                 Doubt::Unconfirmed

@@ -15,9 +15,8 @@ use bailiwick_types::{Minute, Name, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::number_periods;
-use super::reports::{self, Charge, Report};
+use super::reports::{self, Charge, Report, Thieves};
 use crate::administration::changes::CONFIRM_WITHIN;
-use crate::administration::thefts;
 use crate::daily_budget::{day_number, today};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -104,7 +103,7 @@ pub(super) fn add(
 ) -> Result<(), StoreError> {
     let key = report.key(subject);
     if let Some(known) = rows::read::<Report>(machine.reader(), UNCONFIRMED_REPORTS, &key)? {
-        if !known.is_void(&thefts::declared(machine.reader())?) {
+        if !Thieves::read(machine.reader())?.may_have_sent(&known) {
             return Ok(());
         }
         remove(machine, subject, &known)?;

@@ -1,10 +1,11 @@
 //! Keeps objects as files below a folder, which may be on a network disk that stops answering.
 
+use std::collections::BTreeSet;
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use anyhow::Context;
@@ -13,6 +14,7 @@ use bytes::Bytes;
 use tokio::sync::{Semaphore, oneshot};
 
 use super::request::{Entry, OBJECT_BYTES};
+use crate::lock;
 use crate::snapshots::space;
 
 /// The time limit of one call.
@@ -24,6 +26,8 @@ const THREADS: usize = 4;
 pub(super) struct Folder {
     root: PathBuf,
     threads: Arc<Semaphore>,
+    /// The subfolders whose own names this process has made durable.
+    durable: Arc<Mutex<BTreeSet<PathBuf>>>,
 }
 
 impl Folder {
@@ -31,6 +35,7 @@ impl Folder {
         Self {
             root,
             threads: Arc::new(Semaphore::new(THREADS)),
+            durable: Arc::default(),
         }
     }
 
@@ -50,14 +55,25 @@ impl Folder {
 
     pub(super) async fn put(&self, name: &str, bytes: Bytes) -> anyhow::Result<()> {
         let path = self.root.join(name);
+        let durable = Arc::clone(&self.durable);
         self.run(move |root| {
+            let parent = path.parent().unwrap_or(root);
+            if !parent.try_exists()? {
+                lock(&durable).remove(parent);
+            }
             if !path.try_exists()? {
                 create_file(&path, &bytes)?;
             }
+            if lock(&durable).contains(parent) {
+                return files::sync_folder(parent);
+            }
             // The folders between the root and the file may be new too.
-            (path.ancestors().skip(1))
+            parent
+                .ancestors()
                 .take_while(|folder| folder.starts_with(root))
-                .try_for_each(files::sync_folder)
+                .try_for_each(files::sync_folder)?;
+            lock(&durable).insert(parent.to_owned());
+            Ok(())
         })
         .await
     }

@@ -381,7 +381,7 @@ impl Admin<'_> {
 
     /// Builds the directory entry for a replacement node that has not joined yet. Its address
     /// defaults to that of the old node.
-    async fn successor(
+    async fn choose_replacement(
         &self,
         view: &ClusterView,
         old: &VaultNode,
@@ -458,7 +458,7 @@ impl Admin<'_> {
         let joined = view.nodes.iter().find(|node| node.name == options.new);
         let entry = match joined {
             Some(joined) => joined.clone(),
-            None => self.successor(&view, &old, options).await?,
+            None => self.choose_replacement(&view, &old, options).await?,
         };
         let groups = groups_on(&view, old.id);
         let consequences = [

@@ -212,7 +212,7 @@ pub(super) async fn erase(
         sheet.note(visit.say(w::SECRET));
     }
     if failed.is_empty() {
-        sheet.notice = Some([visit.say(w::DONE), visit.say(w::DONE_HINT)]);
+        sheet.banner = Some([visit.say(w::DONE), visit.say(w::DONE_HINT)]);
         sheet.subheading(visit.say(w::LETTER));
         sheet.add(Part::Letter(letter(
             &erasure,

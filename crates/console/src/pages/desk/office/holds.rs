@@ -14,7 +14,7 @@ use serde::Deserialize;
 
 use super::reminders::ends_soon;
 use super::sheet::{Button, Form, FormInput, Link, NO_HINT, Part, Row, Sheet, link};
-use super::signing::{self, NoticeQuery, SignableItem, decode_canonical, redirect_with_notice};
+use super::signing::{self, BannerQuery, SignableItem, decode_canonical, redirect_with_banner};
 use crate::Serves;
 use crate::page_error::PageError;
 use crate::pages::case::facts::{Fact, fact, instant};
@@ -209,11 +209,11 @@ fn facts(visit: &Visit, case: &HoldCase, until: Timestamp) -> Vec<Fact> {
 pub(super) async fn show(
     visit: Visit,
     PathParameters(of): PathParameters<OfHold>,
-    Query(done): Query<NoticeQuery>,
+    Query(done): Query<BannerQuery>,
 ) -> Result<Response, PageError> {
     let case = read(&visit, &of).await?;
     let mut sheet = hold_page(&visit, &case, &FormInput::default())?;
-    sheet.notice = done.notice(&visit);
+    sheet.banner = done.banner(&visit);
     Ok(sheet.show())
 }
 
@@ -449,7 +449,7 @@ pub(super) async fn link_request(
         return Ok(hold_page(&visit, &read(&visit, &of).await?, &typed)?.show());
     };
     post_link(&visit, &of, request).await?;
-    Ok(redirect_with_notice(
+    Ok(redirect_with_banner(
         &visit,
         &visit.path,
         [w::LINKED, NO_HINT],
@@ -463,7 +463,7 @@ pub(super) async fn cancel(
 ) -> Result<Response, PageError> {
     let path = format!("/v1/holds/{}/{}/cancellation", of.jurisdiction, of.hold);
     let _: HoldDetail = visit.post(&path, &Nothing {}).await?;
-    Ok(redirect_with_notice(
+    Ok(redirect_with_banner(
         &visit,
         &visit.path,
         [w::CANCELLED, NO_HINT],

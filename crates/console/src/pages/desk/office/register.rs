@@ -15,7 +15,7 @@ use bailiwick_types::{Jurisdiction, Name};
 use serde::Deserialize;
 
 use super::sheet::{Form, FormInput, NO_HINT, Part, Row, Sheet, attachment, link};
-use super::signing::{self, NoticeQuery, SignableItem, decode_canonical};
+use super::signing::{self, BannerQuery, SignableItem, decode_canonical};
 use crate::moments;
 use crate::page_error::PageError;
 use crate::pages::case::facts::{Fact, Value, fact, instant};
@@ -419,13 +419,13 @@ fn add_download(visit: &Visit, sheet: &mut Sheet, register: &Register, name: &Na
 pub(super) async fn show(
     visit: Visit,
     PathParameters(of): PathParameters<OfAuthority>,
-    Query(done): Query<NoticeQuery>,
+    Query(done): Query<BannerQuery>,
 ) -> Result<Response, PageError> {
     let register = Register::read(&visit, of.jurisdiction, Some(&of.authority)).await?;
     let (entry, record) = register.record(&of.authority).ok_or(PageError::NotFound)?;
     let mut sheet = Sheet::below(&visit, w::AUTHORITY, "/authorities");
     sheet.heading = visit.console.authority(&entry.name);
-    sheet.notice = done.notice(&visit);
+    sheet.banner = done.banner(&visit);
     let mut facts = entry_facts(&visit, entry);
     facts.extend(
         record
@@ -453,7 +453,7 @@ pub(super) async fn show(
 pub(super) async fn show_change(
     visit: Visit,
     PathParameters(of): PathParameters<OfChange>,
-    Query(done): Query<NoticeQuery>,
+    Query(done): Query<BannerQuery>,
 ) -> Result<Response, PageError> {
     let register = Register::of_change(&visit, &of).await?;
     let proposal = register.proposal(&of)?;
@@ -464,7 +464,7 @@ pub(super) async fn show_change(
         visit.say(w::A_CHANGE),
         visit.console.authority(&proposal.entry.name)
     );
-    sheet.notice = done.notice(&visit);
+    sheet.banner = done.banner(&visit);
     let is_confirmed = detail.confirmed_by.is_some();
     sheet.add(Part::State {
         colour: if is_confirmed { "yes" } else { "open" },
@@ -512,7 +512,7 @@ pub(super) async fn review(
     let register = Register::of_change(&visit, &of).await?;
     let proposal = register.proposal(&of)?;
     if proposal.detail.proposed_by == visit.person {
-        return Ok(signing::redirect_with_notice(
+        return Ok(signing::redirect_with_banner(
             &visit,
             &visit.path,
             [w::OWN_PROPOSAL, NO_HINT],

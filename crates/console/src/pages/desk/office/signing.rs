@@ -27,7 +27,7 @@ use crate::words::office::{forms, holds, register};
 pub(crate) struct OfficeTickets {
     to_sign: Tickets<PendingSignature>,
     /// The confirmations to show after a redirect. A link from elsewhere cannot make one appear.
-    notices: Tickets<[Text; 2]>,
+    banners: Tickets<[Text; 2]>,
 }
 
 /// Something that a user can sign on these pages.
@@ -114,7 +114,7 @@ pub(super) async fn decide(
             );
             let signed = hex::encode(decision.by_passkey(assertion).to_bytes());
             let _: HoldCase = send(&visit, &path, &SignedObject { signed }).await?;
-            Ok(redirect_with_notice(
+            Ok(redirect_with_banner(
                 &visit,
                 &visit.path,
                 [holds::DECIDED, holds::DECIDED_HINT],
@@ -129,7 +129,7 @@ pub(super) async fn decide(
             let taken: ChangeTaken =
                 send(&visit, &format!("/v1/changes/{jurisdiction}"), &proposed).await?;
             let next = format!("/changes/{jurisdiction}/{}", taken.change);
-            Ok(redirect_with_notice(
+            Ok(redirect_with_banner(
                 &visit,
                 &next,
                 [register::PROPOSED, register::PROPOSED_HINT],
@@ -143,7 +143,7 @@ pub(super) async fn decide(
             let signed = hex::encode(consent.clone().by_passkey(assertion).to_bytes());
             let _: ChangeTaken = send(&visit, &path, &SignedObject { signed }).await?;
             let next = page_after(&visit, &consent, &authority).await;
-            Ok(redirect_with_notice(
+            Ok(redirect_with_banner(
                 &visit,
                 &next,
                 [register::IS_CONFIRMED, NO_HINT],
@@ -153,23 +153,23 @@ pub(super) async fn decide(
     }
 }
 
-/// Redirects to `path`, which shows `notice` once.
-pub(super) fn redirect_with_notice(visit: &Visit, path: &str, notice: [Text; 2]) -> Response {
-    let ticket = visit.console.office.notices.keep(notice);
+/// Redirects to `path`, which shows `banner` once.
+pub(super) fn redirect_with_banner(visit: &Visit, path: &str, banner: [Text; 2]) -> Response {
+    let ticket = visit.console.office.banners.keep(banner);
     Redirect::to(&format!("{}?done={ticket}", visit.console.address(path))).into_response()
 }
 
-/// The query parameter that [`redirect_with_notice`] adds.
+/// The query parameter that [`redirect_with_banner`] adds.
 #[derive(Deserialize)]
-pub(super) struct NoticeQuery {
+pub(super) struct BannerQuery {
     #[serde(default)]
     done: String,
 }
 
-impl NoticeQuery {
-    pub(super) fn notice(&self, visit: &Visit) -> Option<[&'static str; 2]> {
-        let notice = visit.console.office.notices.take(&self.done)?;
-        Some(notice.map(|text| visit.say(text)))
+impl BannerQuery {
+    pub(super) fn banner(&self, visit: &Visit) -> Option<[&'static str; 2]> {
+        let banner = visit.console.office.banners.take(&self.done)?;
+        Some(banner.map(|text| visit.say(text)))
     }
 }
 

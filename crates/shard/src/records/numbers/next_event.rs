@@ -12,7 +12,7 @@ use bailiwick_types::store::StoreError;
 
 use super::history::History;
 use super::reports::{self, Cause, LAST_MINUTE};
-use super::unconfirmed;
+use super::{traces, unconfirmed};
 use crate::administration::thefts;
 use crate::daily_budget::spend_budget;
 use crate::machine::Machine;
@@ -31,8 +31,8 @@ pub(super) fn may_compare(machine: &mut Machine<'_>) -> Result<bool, StoreError>
 /// Returns the first confirmation or ending that ends the number with `tag`, which the subject has
 /// `confirmed` elsewhere. Once the day's comparisons are used up, the result depends only on minutes.
 ///
-/// Records that a thief may have sent are skipped. The edge stores the result as an ending in another
-/// group, where no declaration of a theft would take it back.
+/// Records that a declared thief may have sent are skipped, because the edge stores the result as an
+/// ending in its own name.
 pub(super) fn find(
     machine: &mut Machine<'_>,
     history: &History,
@@ -63,10 +63,8 @@ pub(super) fn find(
         let is_dropped = matches!(ending.cause, Cause::Refused(_) | Cause::DeletedRecord);
         (is_dropped || ending.is_backends_ending()) && at.minute <= ending.at.minute
     });
-    if records.is_empty() && endings.is_empty() {
-        return Ok(None);
-    }
-    let may_compare = may_compare(machine)?;
+    let has_events = !records.is_empty() || !endings.is_empty();
+    let may_compare = has_events && may_compare(machine)?;
     let is_later = |time: EventTime| at.minute < time.minute || (may_compare && time.is_after(at));
     let is_same = |other: NumberTag| other.is_same_number(tag).filter(|_| may_compare);
     let replacement = records
@@ -89,8 +87,11 @@ pub(super) fn find(
             (concerns != Some(false)).then(|| Successor::ending(ending.at, concerns.is_some()))
         });
     // A doubtful ending leaves the number in force, so any other event is preferred to it.
-    Ok(endings.chain(replacement).min_by_key(|event| {
+    let next = endings.chain(replacement).min_by_key(|event| {
         let is_doubtful = event.is_ending && !event.is_certain;
         (is_doubtful, event.minute, event.is_inside_minute)
-    }))
+    });
+    let replied = next.map(|event| event.minute);
+    traces::mark_passed_over(machine, confirmed, may_compare.then_some(tag), replied)?;
+    Ok(next)
 }

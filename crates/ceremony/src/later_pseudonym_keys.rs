@@ -1,4 +1,4 @@
-//! Gives pseudonym keys successors (docs/explanation/cryptography.md section 20). A roster lists them in order, and
+//! Adds later pseudonym keys (docs/explanation/cryptography.md section 20). A roster lists them in order, and
 //! never drops or changes one, because records may be stored under each.
 
 use std::time::Duration;
@@ -12,7 +12,7 @@ use crate::organisation::Organisation;
 use crate::roster::{PseudonymSuccessor, Roster};
 
 impl Roster {
-    /// Iterates over the successors of one jurisdiction's key, oldest first.
+    /// Iterates over one jurisdiction's later keys, oldest first.
     pub fn pseudonym_successors_of(
         &self,
         jurisdiction: Jurisdiction,
@@ -20,24 +20,24 @@ impl Roster {
         (self.pseudonym_successors.iter()).filter(move |key| key.jurisdiction == jurisdiction)
     }
 
-    /// Returns the digests of all pseudonym keys, including the successors.
+    /// Returns the digests of all pseudonym keys, including the later ones.
     pub(crate) fn pseudonym_digests(&self) -> Vec<Digest> {
-        let successors = self.pseudonym_successors.iter().map(|key| key.digest);
+        let later = self.pseudonym_successors.iter().map(|key| key.digest);
         let first = self.pseudonym_keys.values().copied();
-        first.chain(successors).collect()
+        first.chain(later).collect()
     }
 
-    /// Returns a jurisdiction whose successors in `earlier` this roster does not begin with.
-    pub(crate) fn first_forgotten_successor(&self, earlier: &Self) -> Option<Jurisdiction> {
+    /// Returns a jurisdiction whose later keys in `earlier` this roster does not begin with.
+    pub(crate) fn first_forgotten_key(&self, earlier: &Self) -> Option<Jurisdiction> {
         self.pseudonym_keys.keys().copied().find(|jurisdiction| {
             let mut own = self.pseudonym_successors_of(*jurisdiction);
             (earlier.pseudonym_successors_of(*jurisdiction)).any(|key| own.next() != Some(key))
         })
     }
 
-    pub(crate) fn check_pseudonym_successors(&self) -> Result<(), CeremonyError> {
-        for successor in &self.pseudonym_successors {
-            let jurisdiction = successor.jurisdiction;
+    pub(crate) fn check_later_pseudonym_keys(&self) -> Result<(), CeremonyError> {
+        for key in &self.pseudonym_successors {
+            let jurisdiction = key.jurisdiction;
             let starts: Vec<Minute> = (self.pseudonym_successors_of(jurisdiction))
                 .map(|key| key.not_before)
                 .collect();
@@ -55,8 +55,8 @@ impl Roster {
 }
 
 impl Organisation {
-    /// Gives the pseudonym key of every jurisdiction a successor, and returns its earliest start. That
-    /// is after `delay` and the earlier successors. Removed jurisdictions get one too, because they may
+    /// Gives every jurisdiction a new pseudonym key, and returns its earliest start. That
+    /// is after `delay` and the starts of the earlier keys. Removed jurisdictions get one too, because they may
     /// return.
     ///
     /// # Errors

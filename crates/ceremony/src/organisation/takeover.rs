@@ -1,4 +1,4 @@
-//! The successor's side: it rebuilds the organisation from its last bundle, with new keys, and then
+//! The new administrator's side: it rebuilds the organisation from its last bundle, with new keys, and then
 //! changes over to its own certificate authority.
 //!
 //! ```text
@@ -50,9 +50,9 @@ impl Changeover {
 }
 
 impl Organisation {
-    /// Creates the successor of the organisation that signed `bundle`, and returns it with the file of
+    /// Recreates the organisation that signed `bundle` with new keys, and returns it with the file of
     /// its request. `last_roster` is the old key's last roster, if that is newer than the bundle. The
-    /// successor can sign nothing until it has [taken over](Self::take_over).
+    /// new key can sign nothing until it has [taken over](Self::take_over).
     ///
     /// # Errors
     /// Fails if `last_roster` has another key, or a roster breaks a rule.
@@ -72,18 +72,18 @@ impl Organisation {
         );
         let issuer = Some(old.authority.clone());
         let (name, domain) = (old.organisation.clone(), old.trust_domain.clone());
-        let mut successor = Self::create(name, old.committee, domain, issuer, now, rng)?;
+        let mut incoming = Self::create(name, old.committee, domain, issuer, now, rng)?;
         let terms = Terms {
             from: old.key,
-            to: successor.roster().key,
+            to: incoming.roster().key,
             version: old.version,
         };
         let request = SuccessionRequest {
             last_roster,
-            encryption: successor.roster().encryption.clone(),
+            encryption: incoming.roster().encryption.clone(),
             terms,
         };
-        let state = &mut successor.state;
+        let state = &mut incoming.state;
         state.sealed_keys = None;
         state.last_node = old.last_node();
         state.peer = Some(bundle.peer.clone());
@@ -100,11 +100,11 @@ impl Organisation {
         });
         // An organisation with an issuer of its own has no certificates in its bundle, and keeps that issuer.
         if !bundle.certificates.is_empty() {
-            successor.create_next_authority(bundle, now, rng)?;
+            incoming.create_next_authority(bundle, now, rng)?;
         }
-        successor.roster().check()?;
-        let text = Document::Succession.sign(&request, &successor.keys.signing)?;
-        Ok((successor, text))
+        incoming.roster().check()?;
+        let text = Document::Succession.sign(&request, &incoming.keys.signing)?;
+        Ok((incoming, text))
     }
 
     fn create_next_authority(
@@ -133,7 +133,7 @@ impl Organisation {
         Ok(())
     }
 
-    /// Puts the successor in office. With `new_record_key`, the provider draws a new record key if no
+    /// Puts the new key in office. With `new_record_key`, the provider draws a new record key if no
     /// consent has the old one.
     ///
     /// # Errors
@@ -181,9 +181,9 @@ impl Organisation {
         let roster = &mut self.state.roster;
         // The key of a removed jurisdiction is gone if the other organisation never received it.
         (roster.pseudonym_keys).retain(|_, digest| keys.key(digest).is_ok());
-        for successor in &roster.pseudonym_successors {
-            if keys.key(&successor.digest).is_err() {
-                roster.pseudonym_keys.remove(&successor.jurisdiction);
+        for key in &roster.pseudonym_successors {
+            if keys.key(&key.digest).is_err() {
+                roster.pseudonym_keys.remove(&key.jurisdiction);
             }
         }
         (roster.pseudonym_successors)
@@ -281,7 +281,7 @@ impl Organisation {
         })
     }
 
-    /// Checks that this is not a successor that still waits for its consents.
+    /// Checks that this is not a new key that still waits for its consents.
     pub(crate) fn check_in_office(&self) -> Result<(), CeremonyError> {
         require!(
             self.awaited_terms().is_none(),

@@ -1,10 +1,10 @@
-//! The successors of a pseudonym key (docs/explanation/cryptography.md section 20).
+//! The later pseudonym keys of a jurisdiction (docs/explanation/cryptography.md section 20).
 //!
 //! ```text
-//! alias = AES-256(HMAC-SHA256(successor, "alias"), first pseudonym)
+//! alias = AES-256(HMAC-SHA256(key, "alias"), first pseudonym)
 //! ```
 //! An account's pseudonym under the first key stays its name in orders, holds and searches. Its
-//! pseudonym under a successor, an *alias*, is a permutation of that name. A holder of the keys can
+//! pseudonym under a later key, an *alias*, is a permutation of that name. A holder of the keys can
 //! therefore convert in both directions without the account id, which a search does not reveal.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,14 +20,14 @@ use zeroize::Zeroizing;
 use crate::prf::Prf;
 use crate::pseudonym::PseudonymKey;
 
-/// One successor. Both keys are zeroed on drop.
-pub(crate) struct Successor {
+/// One later key. Both secrets are zeroed on drop.
+pub(crate) struct LaterKey {
     public: KeySuccessor,
     key: Prf,
     cipher: Aes256,
 }
 
-impl Successor {
+impl LaterKey {
     fn alias(&self, first: SubjectPseudonym) -> SubjectPseudonym {
         let mut block = Array::from(first.0);
         self.cipher.encrypt_block(&mut block);
@@ -36,14 +36,14 @@ impl Successor {
 }
 
 impl PseudonymKey {
-    /// Adds the next successor, which starts no earlier than `not_before`.
+    /// Adds the next key, which starts no earlier than `not_before`.
     #[must_use]
     pub fn with_successor(mut self, secret: &[u8; 32], not_before: Minute) -> Self {
         let key = Prf::new(secret);
         let mut fingerprint = [0; 16];
         fingerprint.copy_from_slice(&key.mac_concatenated(&[b"fingerprint"])[..16]);
         let cipher_key = Zeroizing::new(key.mac_concatenated(&[b"alias"]));
-        self.successors.push(Successor {
+        self.later_keys.push(LaterKey {
             public: KeySuccessor::new(self.count().saturating_add(1), not_before, fingerprint),
             cipher: Aes256::new((&*cipher_key).into()),
             key,
@@ -53,12 +53,12 @@ impl PseudonymKey {
 
     /// Returns the number of keys, including the first.
     pub fn count(&self) -> u16 {
-        self.successors.last().map_or(1, |last| last.public.number)
+        self.later_keys.last().map_or(1, |last| last.public.number)
     }
 
-    /// Iterates over the public facts about the successors.
+    /// Iterates over the public facts about the later keys.
     pub fn successors(&self) -> impl Iterator<Item = KeySuccessor> {
-        self.successors.iter().map(|successor| successor.public)
+        self.later_keys.iter().map(|key| key.public)
     }
 
     /// Iterates over a subject's pseudonyms under all keys, in the order of their numbers.
@@ -66,14 +66,14 @@ impl PseudonymKey {
         &self,
         first: SubjectPseudonym,
     ) -> impl Iterator<Item = SubjectPseudonym> {
-        let aliases = self.successors.iter().map(move |key| key.alias(first));
+        let aliases = self.later_keys.iter().map(move |key| key.alias(first));
         std::iter::once(first).chain(aliases)
     }
 
     /// Returns a subject's pseudonym under the key `number`. That is the first one unless `number`
-    /// is a successor's.
+    /// is a later key's.
     pub fn pseudonym_under(&self, number: u16, first: SubjectPseudonym) -> SubjectPseudonym {
-        self.successor(number).map_or(first, |key| key.alias(first))
+        self.later_key(number).map_or(first, |key| key.alias(first))
     }
 
     /// Returns the first pseudonym of a label's subject, or `None` if the label's key is missing.
@@ -86,18 +86,18 @@ impl PseudonymKey {
             return Some(subject);
         }
         let mut block = Array::from(subject.0);
-        self.successor(version)?.cipher.decrypt_block(&mut block);
+        self.later_key(version)?.cipher.decrypt_block(&mut block);
         Some(SubjectPseudonym(block.into()))
     }
 
     /// Returns the text that stands for an account in the ids and tags of records under the key
-    /// `number`. A thief of the edges' record key cannot compute it without that successor.
+    /// `number`. A thief of the edges' record key cannot compute it without that key.
     pub fn private_name(&self, number: u16, account: &str) -> Zeroizing<String> {
-        Zeroizing::new(match self.successor(number) {
+        Zeroizing::new(match self.later_key(number) {
             None => account.to_owned(),
-            Some(successor) => {
+            Some(later) => {
                 let parts = [b"name ", account.as_bytes()];
-                Digest(successor.key.mac_concatenated(&parts)).to_string()
+                Digest(later.key.mac_concatenated(&parts)).to_string()
             }
         })
     }
@@ -166,8 +166,8 @@ impl PseudonymKey {
         copy
     }
 
-    fn successor(&self, number: u16) -> Option<&Successor> {
-        self.successors.get(usize::from(number.checked_sub(2)?))
+    fn later_key(&self, number: u16) -> Option<&LaterKey> {
+        self.later_keys.get(usize::from(number.checked_sub(2)?))
     }
 }
 

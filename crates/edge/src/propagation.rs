@@ -7,8 +7,8 @@
 //!   -> tell that place of the confirmation, which ends its earlier number
 //!   -> if that place has a later event, end the new number at that time
 //! ```
-//! A backend's ending travels in the same way. A place under a later key also gets the record's id, and
-//! returns the unconfirmed ending that has overtaken the record, if there is one.
+//! A backend's ending travels in the same way. A place under a later key or in the other letter case also
+//! gets the record's id, and returns the unconfirmed ending that has overtaken the record, if there is one.
 //!
 //! A number is refused if it is too old, or arrives after its account's deletion. It still ends the
 //! account's earlier number, which a hold or the law may keep.
@@ -56,14 +56,14 @@ pub(super) struct Confirmation {
     tag: NumberTag,
     /// The number's tag under the spelling of the account that `other` stands for.
     other_tag: NumberTag,
-    /// The record's id, if `other` is the same spelling under a later key.
+    /// The record's id, if `other` is under a later key or in the other letter case.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     record: Option<RecordId>,
 }
 
 /// A stored event that one other place must hear of.
 #[derive(Clone, Serialize, Deserialize)]
-pub(super) enum Notice {
+pub(super) enum PlaceUpdate {
     Confirmation(Confirmation),
     /// The copy of a backend's ending.
     Ending(AddressedEnding),
@@ -75,7 +75,7 @@ pub(super) enum Notice {
     Kept(AddressedEnding),
 }
 
-impl Notice {
+impl PlaceUpdate {
     fn destination(&self) -> Place {
         match self {
             Self::Confirmation(confirmation) => confirmation.other,
@@ -86,7 +86,7 @@ impl Notice {
     }
 }
 
-impl BackendEvent for Notice {
+impl BackendEvent for PlaceUpdate {
     fn jurisdiction(&self) -> Jurisdiction {
         self.destination().0
     }
@@ -124,9 +124,22 @@ impl Edge {
         };
         let key = &served.pseudonym_key;
         let other_cases = Zeroizing::new(other_cases(&record.account));
+        // Most accounts have only the place that stores the number, whose values are known.
+        if key.count() == 1 && other_cases.is_empty() && tag != NumberTag::NONE {
+            let place = (record.custody, stored_as);
+            return vec![Confirmation {
+                backend: None,
+                stored_in: place,
+                other: place,
+                at: phone.confirmed_at,
+                tag,
+                other_tag: tag,
+                record: None,
+            }];
+        }
         let mut confirmations = Vec::new();
+        let mut gets_note = false;
         for account in std::iter::once(&*record.account).chain(other_cases.iter()) {
-            let mut is_later_key = false;
             for (number, subject) in (1..).zip(key.all_pseudonyms(pseudonym(key, account))) {
                 let name = key.private_name(number, account);
                 confirmations.push(Confirmation {
@@ -136,9 +149,9 @@ impl Edge {
                     at: phone.confirmed_at,
                     tag,
                     other_tag: self.record_key.tag_of_number(&name, &phone.digits),
-                    record: is_later_key.then_some(record.id),
+                    record: gets_note.then_some(record.id),
                 });
-                is_later_key |= subject == stored_as;
+                gets_note |= subject == stored_as;
             }
         }
         confirmations
@@ -153,15 +166,15 @@ impl Edge {
         results: &[RecordResult],
         too_old: &[NormalisedRecord],
     ) {
-        let mut notices = Vec::new();
+        let mut updates = Vec::new();
         for record in too_old {
             // The number is stored under no pseudonym, so only the other half of a confirmation is used.
             let nowhere = SubjectPseudonym([0; 16]);
             for mut confirmation in self.confirmations_for_places(record, nowhere, NumberTag::NONE)
             {
                 confirmation.backend = Some(backend.clone());
-                let ending = self.forward(&Notice::Confirmation(confirmation));
-                notices.push(TimedEvent::now(Notice::Kept(ending)));
+                let ending = self.forward(&PlaceUpdate::Confirmation(confirmation));
+                updates.push(TimedEvent::now(PlaceUpdate::Kept(ending)));
             }
         }
         for (index, mut confirmation) in confirmations {
@@ -175,41 +188,45 @@ impl Edge {
             );
             let code = result.error.as_ref().map(|error| error.code.as_str());
             if is_stored && !is_own {
-                notices.push(TimedEvent::now(Notice::Confirmation(confirmation)));
+                updates.push(TimedEvent::now(PlaceUpdate::Confirmation(confirmation)));
             } else if code == Some(FieldErrorCode::ERASED) {
-                let ending = self.forward(&Notice::Confirmation(confirmation));
-                notices.push(TimedEvent::now(Notice::Refused(ending)));
+                let ending = self.forward(&PlaceUpdate::Confirmation(confirmation));
+                updates.push(TimedEvent::now(PlaceUpdate::Refused(ending)));
             }
         }
-        self.notify(notices).await;
+        self.propagate(updates).await;
     }
 
-    /// Delivers notices, now or through the outbox.
-    pub(super) async fn notify(self: &Arc<Self>, notices: Vec<TimedEvent<Notice>>) {
-        let mut by_jurisdiction = BTreeMap::<Jurisdiction, Vec<TimedEvent<Notice>>>::new();
-        for notice in notices {
-            let (jurisdiction, _) = notice.event.destination();
+    /// Delivers updates, now or through the outbox.
+    pub(super) async fn propagate(self: &Arc<Self>, updates: Vec<TimedEvent<PlaceUpdate>>) {
+        let mut by_jurisdiction = BTreeMap::<Jurisdiction, Vec<TimedEvent<PlaceUpdate>>>::new();
+        for update in updates {
+            let (jurisdiction, _) = update.event.destination();
             by_jurisdiction
                 .entry(jurisdiction)
                 .or_default()
-                .push(notice);
+                .push(update);
         }
         // Each is a task, so that it finishes even if the backend closes its connection.
         let tasks: Vec<_> = by_jurisdiction
             .into_iter()
-            .map(|(other, notices)| tokio::spawn(self.clone().notify_one(other, notices)))
+            .map(|(other, updates)| tokio::spawn(self.clone().propagate_to(other, updates)))
             .collect();
         join_all(tasks).await;
     }
 
-    async fn notify_one(self: Arc<Self>, other: Jurisdiction, notices: Vec<TimedEvent<Notice>>) {
+    async fn propagate_to(
+        self: Arc<Self>,
+        other: Jurisdiction,
+        updates: Vec<TimedEvent<PlaceUpdate>>,
+    ) {
         if !self.leaders.without_leader().contains(&other) {
-            let attempt = tokio::time::timeout(PATIENCE, self.reconcile(&notices));
+            let attempt = tokio::time::timeout(PATIENCE, self.reconcile(&updates));
             if matches!(attempt.await, Ok(Ok(()))) {
                 return;
             }
         }
-        if let Err(error) = self.defer(other, notices).await {
+        if let Err(error) = self.defer(other, updates).await {
             tracing::error!(
                 jurisdiction = %other, %error,
                 "new phone numbers and endings will not end the accounts' numbers under other pseudonyms: send them again later"
@@ -244,56 +261,63 @@ impl Edge {
         Ok(known)
     }
 
-    /// Returns the notices whose subject may have a phone record or an ending at their destination.
+    /// Returns the updates whose subject may have a phone record or an ending at their destination.
     /// The vaults get nothing but the pseudonym for all others.
-    async fn with_numbers<'a>(&self, notices: &'a [Notice]) -> anyhow::Result<Vec<&'a Notice>> {
-        let places: Vec<Place> = notices.iter().map(Notice::destination).collect();
+    async fn with_numbers<'a>(
+        &self,
+        updates: &'a [PlaceUpdate],
+    ) -> anyhow::Result<Vec<&'a PlaceUpdate>> {
+        let places: Vec<Place> = updates.iter().map(PlaceUpdate::destination).collect();
         let known = self.ask_about(Topic::Endable, &places).await?;
-        Ok((notices.iter().zip(known))
-            .filter_map(|(notice, is_known)| is_known.then_some(notice))
+        Ok((updates.iter().zip(known))
+            .filter_map(|(update, is_known)| is_known.then_some(update))
             .collect())
     }
 
-    /// Ends the numbers that each notice ends at its destination, and ends a confirmed number itself if
-    /// its destination has a later event. Notices that a thief may have sent are skipped.
-    pub(super) async fn reconcile(&self, notices: &[TimedEvent<Notice>]) -> anyhow::Result<()> {
-        let (refused, notices): (Vec<Notice>, Vec<Notice>) = notices
+    /// Ends the numbers that each update ends at its destination, and ends a confirmed number itself if
+    /// its destination has a later event. Updates that a thief may have sent are skipped.
+    pub(super) async fn reconcile(
+        &self,
+        updates: &[TimedEvent<PlaceUpdate>],
+    ) -> anyhow::Result<()> {
+        let (refused, updates): (Vec<PlaceUpdate>, Vec<PlaceUpdate>) = updates
             .iter()
-            .filter_map(|notice| notice.to_send(&self.stolen))
-            .partition(|notice| matches!(notice, Notice::Refused(_)));
-        let known = self.with_numbers(&notices).await?;
-        let (kept, mut known): (Vec<&Notice>, Vec<&Notice>) = known
+            .filter_map(|update| update.to_send(&self.stolen))
+            .partition(|update| matches!(update, PlaceUpdate::Refused(_)));
+        let known = self.with_numbers(&updates).await?;
+        let (kept, mut known): (Vec<&PlaceUpdate>, Vec<&PlaceUpdate>) = known
             .into_iter()
-            .partition(|notice| matches!(notice, Notice::Kept(_)));
+            .partition(|update| matches!(update, PlaceUpdate::Kept(_)));
         // This comes first, so that the question below finds the endings that name a record's id.
         self.note_records(&known).await?;
         known.extend(&refused);
-        let forward: Vec<_> = known.iter().map(|notice| self.forward(notice)).collect();
+        let forward: Vec<_> = known.iter().map(|update| self.forward(update)).collect();
         let receipts = self.report_all(&forward).await?;
         let mut back = Vec::new();
-        for (notice, receipt) in known.into_iter().zip(receipts) {
+        for (update, receipt) in known.into_iter().zip(receipts) {
             // One jurisdiction's reply must never end another's number.
-            if let (Notice::Confirmation(confirmation), Some(successor)) =
-                (notice, receipt.successor)
+            if let (PlaceUpdate::Confirmation(confirmation), Some(next_event)) =
+                (update, receipt.successor)
                 && confirmation.other.0 == confirmation.stored_in.0
             {
-                back.push(self.back(confirmation, successor));
+                back.push(self.back(confirmation, next_event));
             }
         }
         self.report_all(&back).await?;
-        let kept: Vec<_> = kept.iter().map(|notice| self.forward(notice)).collect();
+        let kept: Vec<_> = kept.iter().map(|update| self.forward(update)).collect();
         self.keep_all(&kept).await.map(drop)
     }
 
-    /// Tells the places under later keys of the records in `notices`. If an unconfirmed ending of a
-    /// record's number is waiting there, the record's own place gets a copy.
-    async fn note_records(&self, notices: &[&Notice]) -> anyhow::Result<()> {
+    /// Tells the places under later keys and in the other letter case of the records in `updates`.
+    /// If an unconfirmed ending of a record's number is waiting there, the record's own place
+    /// gets a copy.
+    async fn note_records(&self, updates: &[&PlaceUpdate]) -> anyhow::Result<()> {
         let (mut confirmations, mut notes) = (Vec::new(), Vec::new());
-        for notice in notices {
-            if let Notice::Confirmation(confirmation) = notice
+        for update in updates {
+            if let PlaceUpdate::Confirmation(confirmation) = update
                 && let Some(id) = confirmation.record
             {
-                let (jurisdiction, backend, mut note) = self.forward(notice);
+                let (jurisdiction, backend, mut note) = self.forward(update);
                 note.kind = EndingKind::EarlierRecord(id, confirmation.other_tag);
                 confirmations.push(confirmation);
                 notes.push((jurisdiction, backend, note));
@@ -309,18 +333,20 @@ impl Edge {
         let copies: Vec<AddressedEnding> = waiting
             .into_iter()
             .map(|(index, ending)| {
-                let (jurisdiction, _, copy) = self.back(confirmations[index], ending.successor);
+                let (jurisdiction, _, copy) = self.back(confirmations[index], ending.event);
                 (jurisdiction, ending.backend, copy)
             })
             .collect();
         self.keep_all(&copies).await.map(drop)
     }
 
-    /// Returns the ending that a notice's destination gets.
-    fn forward(&self, notice: &Notice) -> AddressedEnding {
-        match notice {
-            Notice::Ending(copy) | Notice::Refused(copy) | Notice::Kept(copy) => copy.clone(),
-            Notice::Confirmation(confirmation) => {
+    /// Returns the ending that an update's destination gets.
+    fn forward(&self, update: &PlaceUpdate) -> AddressedEnding {
+        match update {
+            PlaceUpdate::Ending(copy) | PlaceUpdate::Refused(copy) | PlaceUpdate::Kept(copy) => {
+                copy.clone()
+            }
+            PlaceUpdate::Confirmation(confirmation) => {
                 let (jurisdiction, subject) = confirmation.other;
                 let at = self.record_key.event_time(&subject, confirmation.at);
                 let kind = EndingKind::ConfirmedElsewhere(confirmation.other_tag);
@@ -331,18 +357,18 @@ impl Edge {
         }
     }
 
-    /// Returns the ending of a confirmed number that has a successor in another place.
-    fn back(&self, confirmation: &Confirmation, successor: Successor) -> AddressedEnding {
+    /// Returns the ending of a confirmed number that has a later event in another place.
+    fn back(&self, confirmation: &Confirmation, next_event: Successor) -> AddressedEnding {
         let (jurisdiction, subject) = confirmation.stored_in;
         let at = self
             .record_key
-            .event_time(&subject, earliest_time(successor, confirmation.at));
-        let tag = if successor.is_certain {
+            .event_time(&subject, earliest_time(next_event, confirmation.at));
+        let tag = if next_event.is_certain {
             confirmation.tag
         } else {
             NumberTag::NONE
         };
-        let ending = if successor.is_ending {
+        let ending = if next_event.is_ending {
             Ending::new(subject, at, EndingKind::Number(tag)).for_other_case()
         } else {
             Ending::new(subject, at, EndingKind::ReplacedElsewhere(tag))
@@ -351,9 +377,9 @@ impl Edge {
     }
 }
 
-/// Returns the earliest time that the successor of a confirmation can have. The vaults name only its
+/// Returns the earliest time that the event after a confirmation can have. The vaults name only its
 /// minute, which is all that an answer states.
-fn earliest_time(successor: Successor, confirmed_at: Timestamp) -> Timestamp {
-    let start = successor.minute.start().0 + u64::from(successor.is_inside_minute);
+fn earliest_time(next_event: Successor, confirmed_at: Timestamp) -> Timestamp {
+    let start = next_event.minute.start().0 + u64::from(next_event.is_inside_minute);
     Timestamp(start.max(confirmed_at.0 + 1))
 }

@@ -10,7 +10,7 @@ use tokio::time::Instant;
 
 /// How often the home group tells a partition which records to keep, even if nothing changes. Each
 /// such message lets the partition delete the other due records for twice this long.
-const NOTICE_PERIOD: Duration = Duration::from_secs(6 * 3600);
+const RESEND_PERIOD: Duration = Duration::from_secs(6 * 3600);
 /// The delay before telling a partition again which records to keep, after it failed to answer. It
 /// is told sooner if it asks.
 const RETRY_PERIOD: Duration = Duration::from_secs(60);
@@ -18,7 +18,7 @@ const RETRY_PERIOD: Duration = Duration::from_secs(60);
 /// The record of when each partition was last told which records to keep. A partition that does not
 /// answer deletes nothing, and does not delay the others.
 #[derive(Default)]
-pub(crate) struct RetentionNotices {
+pub(crate) struct KeepLists {
     /// The partitions that were sent the full list of records to keep and have missed no hold
     /// since, each with the policy and the time of that message.
     notified: BTreeMap<ShardId, (PolicyStatement, Instant)>,
@@ -31,14 +31,14 @@ pub(crate) struct RetentionNotices {
     deciding: BTreeMap<Jurisdiction, usize>,
 }
 
-impl RetentionNotices {
+impl KeepLists {
     /// Returns whether a partition must now be sent the full list of records to keep. If so, clears
     /// its mark of a missed hold, because the data read after this call includes every such hold.
     pub(super) fn begin(&mut self, shard: ShardId, policy: &PolicyStatement) -> bool {
         let unanswered = self.unanswered.get(&shard);
         let notified = self.notified.get(&shard);
         let is_behind = unanswered.is_none_or(|at| at.elapsed() >= RETRY_PERIOD)
-            && notified.is_none_or(|(known, at)| known != policy || at.elapsed() >= NOTICE_PERIOD);
+            && notified.is_none_or(|(known, at)| known != policy || at.elapsed() >= RESEND_PERIOD);
         if is_behind {
             self.missed.remove(&shard);
         }
@@ -115,53 +115,53 @@ mod tests {
         }
     }
 
-    fn tell(notices: &mut RetentionNotices, partition: u16) {
-        assert!(notices.begin(group(partition), &policy(1)));
-        notices.end(group(partition), policy(1), true);
+    fn tell(lists: &mut KeepLists, partition: u16) {
+        assert!(lists.begin(group(partition), &policy(1)));
+        lists.end(group(partition), policy(1), true);
     }
 
     #[test]
     fn a_silent_group_holds_up_no_other() {
-        let mut notices = RetentionNotices::default();
-        tell(&mut notices, 0);
-        notices.end(group(1), policy(1), false);
-        let behind = |notices: &mut RetentionNotices, version| {
-            [0, 1, 2].map(|partition| notices.begin(group(partition), &policy(version)))
+        let mut lists = KeepLists::default();
+        tell(&mut lists, 0);
+        lists.end(group(1), policy(1), false);
+        let behind = |lists: &mut KeepLists, version| {
+            [0, 1, 2].map(|partition| lists.begin(group(partition), &policy(version)))
         };
-        assert_eq!(behind(&mut notices, 1), [false, false, true]);
-        assert_eq!(behind(&mut notices, 2), [true, false, true]);
+        assert_eq!(behind(&mut lists, 1), [false, false, true]);
+        assert_eq!(behind(&mut lists, 2), [true, false, true]);
         let earlier = Instant::now().checked_sub(RETRY_PERIOD);
-        notices
+        lists
             .unanswered
             .insert(group(1), earlier.expect("a minute ago"));
-        assert_eq!(behind(&mut notices, 1), [false, true, true]);
+        assert_eq!(behind(&mut lists, 1), [false, true, true]);
     }
 
     #[test]
     fn a_group_that_missed_a_hold_may_delete_only_once_it_was_told() {
-        let mut notices = RetentionNotices::default();
-        let confirmed = |notices: &mut RetentionNotices| [1, 2].map(|n| notices.confirm(group(n)));
-        assert_eq!(confirmed(&mut notices), [false, false], "a new leader");
-        tell(&mut notices, 1);
-        tell(&mut notices, 2);
-        assert_eq!(confirmed(&mut notices), [true, true]);
+        let mut lists = KeepLists::default();
+        let confirmed = |lists: &mut KeepLists| [1, 2].map(|n| lists.confirm(group(n)));
+        assert_eq!(confirmed(&mut lists), [false, false], "a new leader");
+        tell(&mut lists, 1);
+        tell(&mut lists, 2);
+        assert_eq!(confirmed(&mut lists), [true, true]);
 
-        notices.begin_decision(group(0).jurisdiction);
-        assert_eq!(confirmed(&mut notices), [false, false], "it is on its way");
-        notices.end_decision(group(0), &[2]);
-        assert_eq!(confirmed(&mut notices), [true, false]);
+        lists.begin_decision(group(0).jurisdiction);
+        assert_eq!(confirmed(&mut lists), [false, false], "it is on its way");
+        lists.end_decision(group(0), &[2]);
+        assert_eq!(confirmed(&mut lists), [true, false]);
 
         // The partition misses another hold while it is being told about the first.
-        assert!(notices.begin(group(2), &policy(1)));
-        notices.begin_decision(group(0).jurisdiction);
-        notices.end_decision(group(0), &[2]);
-        notices.end(group(2), policy(1), true);
-        assert_eq!(confirmed(&mut notices), [true, false]);
+        assert!(lists.begin(group(2), &policy(1)));
+        lists.begin_decision(group(0).jurisdiction);
+        lists.end_decision(group(0), &[2]);
+        lists.end(group(2), policy(1), true);
+        assert_eq!(confirmed(&mut lists), [true, false]);
 
         // Because the partition has asked, it is notified without waiting for the retry delay.
-        tell(&mut notices, 2);
-        assert_eq!(confirmed(&mut notices), [true, true]);
-        notices.forget(group(0).jurisdiction);
-        assert_eq!(confirmed(&mut notices), [false, false]);
+        tell(&mut lists, 2);
+        assert_eq!(confirmed(&mut lists), [true, true]);
+        lists.forget(group(0).jurisdiction);
+        assert_eq!(confirmed(&mut lists), [false, false]);
     }
 }

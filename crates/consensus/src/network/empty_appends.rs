@@ -19,13 +19,13 @@ use crate::raft::Types;
 const DELAY: Duration = Duration::from_millis(5);
 
 /// Holds back the empty appends to one follower.
-pub(super) struct CommitNotices {
+pub(super) struct EmptyAppends {
     /// The time at which a waiting append is sent. It is set again only after it has passed, because
     /// setting a timer for each block would wake the runtime's timer thread.
     due: Pin<Box<Sleep>>,
 }
 
-impl CommitNotices {
+impl EmptyAppends {
     pub(super) fn new() -> Self {
         Self {
             due: Box::pin(sleep(Duration::ZERO)),
@@ -83,7 +83,7 @@ mod tests {
         later: Vec<AppendEntriesRequest<Types>>,
     ) -> (Option<u64>, usize) {
         let mut input = stream::iter(later).chain(stream::pending()).fuse();
-        let sent = CommitNotices::new().merge(first, &mut input).await;
+        let sent = EmptyAppends::new().merge(first, &mut input).await;
         (sent.leader_commit.map(|id| id.index), sent.entries.len())
     }
 

@@ -1,4 +1,4 @@
-//! Tells the provider's people that new work waits for them, by e-mail and by webhook. A notice has
+//! Tells the provider's people that new work waits for them, by e-mail and by webhook. An announcement has
 //! only a count, and nothing about a case. An emergency is announced at once, and other work at most
 //! once in a set time. After a restart, the desk announces all waiting work again.
 
@@ -44,10 +44,10 @@ struct Work {
     is_emergency: bool,
 }
 
-/// A notice, as the webhook gets it.
+/// An announcement, as the webhook gets it.
 #[derive(Debug, PartialEq, Eq, Serialize)]
-struct Notice {
-    /// The notice's id, which is the same for every attempt to deliver the same news.
+struct Announcement {
+    /// The announcement's id, which is the same for every attempt to deliver the same news.
     id: Digest,
     event: &'static str,
     audience: Audience,
@@ -60,40 +60,43 @@ struct Notice {
 #[derive(Default)]
 struct Announced {
     work: BTreeSet<Work>,
-    /// The time of each audience's last notice.
+    /// The time of each audience's last announcement.
     last: BTreeMap<Audience, Timestamp>,
 }
 
 impl Announced {
-    /// Returns the notices that are due about `waiting`, with at most one for each audience.
-    fn due(&self, waiting: &BTreeSet<Work>, pause: Duration, now: Timestamp) -> Vec<Notice> {
+    /// Returns the announcements that are due about `waiting`, with at most one for each audience.
+    fn due(&self, waiting: &BTreeSet<Work>, pause: Duration, now: Timestamp) -> Vec<Announcement> {
         let mut new: BTreeMap<Audience, Vec<&Work>> = BTreeMap::new();
         for work in waiting.difference(&self.work) {
             new.entry(work.audience).or_default().push(work);
         }
-        let notice = |(audience, work): (Audience, Vec<&Work>)| Notice {
+        let announcement = |(audience, work): (Audience, Vec<&Work>)| Announcement {
             id: sha256(format!("{work:?}").as_bytes()),
             event: "work-waiting",
             audience,
             count: work.len(),
             emergency: work.iter().any(|it| it.is_emergency),
         };
-        let has_paused =
-            |it: &Notice| (self.last.get(&it.audience)).is_none_or(|at| at.plus(pause) <= now);
-        let notices = new.into_iter().map(notice);
-        notices
+        let has_paused = |it: &Announcement| {
+            (self.last.get(&it.audience)).is_none_or(|at| at.plus(pause) <= now)
+        };
+        let announcements = new.into_iter().map(announcement);
+        announcements
             .filter(|it| it.emergency || has_paused(it))
             .collect()
     }
 
-    fn note(&mut self, notice: &Notice, waiting: &BTreeSet<Work>, now: Timestamp) {
-        let told = waiting.iter().filter(|it| it.audience == notice.audience);
+    fn note(&mut self, announcement: &Announcement, waiting: &BTreeSet<Work>, now: Timestamp) {
+        let told = waiting
+            .iter()
+            .filter(|it| it.audience == announcement.audience);
         self.work.extend(told.cloned());
-        self.last.insert(notice.audience, now);
+        self.last.insert(announcement.audience, now);
     }
 }
 
-impl Notice {
+impl Announcement {
     fn mails(&self, section: &NoticesSection) -> Vec<Outgoing> {
         let (people, addresses) = match self.audience {
             Audience::Clerks => ("the clerks", &section.clerks),
@@ -202,19 +205,21 @@ pub(super) async fn watch(
             by_webhook.work.retain(|work| waiting.contains(work));
         }
         let now = clock::now();
-        for notice in by_mail.due(&waiting, pause, now) {
-            let (mailroom, mails) = (desk.mailroom.clone(), notice.mails(&section));
-            let queued = move || mails.into_iter().for_each(|mail| mailroom.notify(mail));
+        for announcement in by_mail.due(&waiting, pause, now) {
+            let (mailroom, mails) = (desk.mailroom.clone(), announcement.mails(&section));
+            let queued = move || mails.into_iter().for_each(|mail| mailroom.announce(mail));
             if tokio::task::spawn_blocking(queued).await.is_ok() {
-                by_mail.note(&notice, &waiting, now);
+                by_mail.note(&announcement, &waiting, now);
             }
         }
         if let Some(webhook) = &webhook {
-            for notice in by_webhook.due(&waiting, pause, now) {
-                match webhook.post(&notice).await {
-                    Ok(status) if status.is_success() => by_webhook.note(&notice, &waiting, now),
-                    Ok(status) => tracing::warn!(%status, "the receiver rejects a notice"),
-                    Err(error) => tracing::warn!("a notice was not taken: {error:#}"),
+            for announcement in by_webhook.due(&waiting, pause, now) {
+                match webhook.post(&announcement).await {
+                    Ok(status) if status.is_success() => {
+                        by_webhook.note(&announcement, &waiting, now)
+                    }
+                    Ok(status) => tracing::warn!(%status, "the receiver rejects an announcement"),
+                    Err(error) => tracing::warn!("an announcement was not taken: {error:#}"),
                 }
             }
         }
@@ -250,8 +255,8 @@ mod tests {
                 announced.due(&waiting, PAUSE, now),
                 "until it is taken"
             );
-            for notice in &due {
-                announced.note(notice, &waiting, now);
+            for announcement in &due {
+                announced.note(announcement, &waiting, now);
             }
             (due.iter().map(|it| (it.audience, it.count, it.emergency))).collect()
         };
@@ -269,10 +274,10 @@ mod tests {
     }
 
     #[test]
-    fn a_notice_goes_to_its_audience_and_names_no_case() {
+    fn an_announcement_goes_to_its_audience_and_names_no_case() {
         let waiting = BTreeSet::from([work(Audience::LegalReview, "4711", true)]);
-        let notice = Announced::default().due(&waiting, PAUSE, MONDAY).remove(0);
-        let mut json = serde_json::to_value(&notice).expect("JSON");
+        let announcement = Announced::default().due(&waiting, PAUSE, MONDAY).remove(0);
+        let mut json = serde_json::to_value(&announcement).expect("JSON");
         json["id"].take();
         let expected = serde_json::json!({
             "id": null, "event": "work-waiting", "audience": "legal-review", "count": 1, "emergency": true,
@@ -282,7 +287,7 @@ mod tests {
             "clerks": ["clerks@example.org"], "legal_review": ["counsel@example.org"],
         }))
         .expect("a section");
-        let [mail] = &notice.mails(&section)[..] else {
+        let [mail] = &announcement.mails(&section)[..] else {
             panic!("one e-mail");
         };
         assert_eq!(mail.to, "counsel@example.org");

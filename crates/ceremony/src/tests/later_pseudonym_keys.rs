@@ -1,4 +1,4 @@
-//! Tests how successors of the pseudonym keys reach both organisations, and that none can be lost.
+//! Tests how later pseudonym keys reach both organisations, and that none can be lost.
 
 use super::*;
 use crate::validity::days;
@@ -11,7 +11,7 @@ fn replace(side: &mut TestOrganisation, delay: Duration) -> Result<String, Cerem
 }
 
 #[test]
-fn both_organisations_get_each_successor_and_keep_the_earlier_keys() {
+fn both_organisations_get_each_new_key_and_keep_the_earlier_keys() {
     let (mut provider, mut counsel) = set_up_both_organisations();
     assert!(!provider.publish_roster().contains("pseudonym_successors"));
     assert!(replace(&mut counsel, days(1)).is_err());
@@ -38,7 +38,7 @@ fn both_organisations_get_each_successor_and_keep_the_earlier_keys() {
 }
 
 #[test]
-fn a_roster_cannot_drop_or_move_a_successor() {
+fn a_roster_cannot_drop_or_move_a_later_key() {
     let (mut provider, mut counsel) = set_up_both_organisations();
     replace(&mut provider, days(1)).unwrap();
     counsel.accept(&provider.publish_roster());

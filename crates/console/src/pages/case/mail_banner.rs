@@ -6,14 +6,14 @@ use bailiwick_casework::mail::note::MailNote;
 
 use crate::words::office::mail as w;
 
-/// The data for `templates/mail_notice.html`.
+/// The data for `templates/mail_banner.html`.
 #[derive(Default)]
-pub(super) struct MailNotice {
+pub(super) struct MailBanner {
     /// The CSS class and the text of each paragraph.
     pub(super) lines: Vec<(&'static str, &'static str)>,
 }
 
-impl MailNotice {
+impl MailBanner {
     pub(super) fn new(language: Language, note: MailNote) -> Self {
         let sender_class = if note.sender.is_doubtful() {
             "note"

@@ -1,0 +1,108 @@
+//! Combines the traces of an account's pseudonyms in one jurisdiction (docs/explanation/cryptography.md
+//! section 20). The vaults state each pseudonym's numbers alone, so only this shows that a number may have
+//! begun or ended under another.
+//!
+//! # Security
+//! No edge has signed a trace, so it only adds a reservation. It removes no record and no account.
+
+use std::collections::BTreeSet;
+
+use bailiwick_envelope::ending::{Doubt, NumberTrace, TraceKind};
+use bailiwick_types::{Minute, RecordId};
+use serde::{Deserialize, Serialize};
+
+/// The events that connect an account's pseudonyms. Nearly all accounts have none.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Split {
+    /// The minutes in which a number may have passed from one pseudonym to another.
+    handovers: BTreeSet<Minute>,
+    /// The endings that may not have reached their number, oldest first.
+    endings: BTreeSet<StrayEnding>,
+    /// Whether the account can have several pseudonyms, and their traces are missing or incomplete.
+    pub(crate) is_unknown: bool,
+}
+
+/// An ending that names a record which is gone, or is stored under another pseudonym than its number may be.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct StrayEnding {
+    pub(crate) minute: Minute,
+    /// A minute in which the account had the number or may have had it, if one is known.
+    held_in: Option<Minute>,
+    pub(crate) doubt: Doubt,
+}
+
+impl Split {
+    /// Combines the traces of all pseudonyms of one account.
+    pub(crate) fn new(traces: &[NumberTrace]) -> Self {
+        let handovers: BTreeSet<Minute> = traces
+            .iter()
+            .filter(|trace| trace.kind == TraceKind::Handover)
+            .map(|trace| trace.minute)
+            .collect();
+        let confirmed_in = |id: RecordId| {
+            let record = traces
+                .iter()
+                .find(|trace| trace.kind == TraceKind::Record(id));
+            record.map(|record| record.minute)
+        };
+        let last_confirmed_before = |minute: Minute| {
+            traces
+                .iter()
+                .filter(|trace| matches!(trace.kind, TraceKind::Record(_)) && trace.minute < minute)
+                .map(|record| record.minute)
+                .max()
+        };
+        let stray = |trace: &NumberTrace| {
+            let (held_in, doubt) = match trace.kind {
+                // The retention may have deleted the named record, and kept a later one of its number.
+                TraceKind::EndingOfRecord(id, doubt) => (
+                    confirmed_in(id).or_else(|| last_confirmed_before(trace.minute)),
+                    doubt,
+                ),
+                TraceKind::EndingOfMinute(minute, doubt) => (Some(minute), doubt),
+                _ => return None,
+            };
+            // A record that is gone can still have a number that went on under another pseudonym.
+            let earliest = held_in.or(handovers.first().copied())?;
+            (earliest <= trace.minute).then_some(StrayEnding {
+                minute: trace.minute,
+                held_in,
+                doubt,
+            })
+        };
+        Self {
+            endings: traces.iter().filter_map(stray).collect(),
+            handovers,
+            is_unknown: false,
+        }
+    }
+
+    /// Returns whether a number or an ending may belong to more than one pseudonym.
+    pub(crate) fn has_events(&self) -> bool {
+        !self.handovers.is_empty() || !self.endings.is_empty()
+    }
+
+    /// Returns whether the look-up has found nothing to state.
+    pub(crate) fn is_empty(&self) -> bool {
+        !self.has_events() && !self.is_unknown
+    }
+
+    /// Returns whether a period that begins in this minute may continue one under another pseudonym.
+    pub(crate) fn is_handover(&self, start: Minute) -> bool {
+        self.handovers.contains(&start)
+    }
+
+    /// Returns the endings from this minute on, oldest first.
+    pub(crate) fn endings_since(&self, start: Minute) -> impl Iterator<Item = &StrayEnding> {
+        self.endings
+            .iter()
+            .filter(move |ending| start <= ending.minute)
+    }
+
+    /// Returns the endings that may concern the number whose period begins in this minute, oldest first.
+    pub(crate) fn endings_of(&self, start: Minute) -> impl Iterator<Item = &StrayEnding> {
+        self.endings_since(start)
+            .filter(move |ending| Some(start) <= ending.held_in || self.is_handover(start))
+    }
+}

@@ -1,0 +1,212 @@
+//! Stores the records of one call, in any number of groups.
+//!
+//! If a policy keeps phone numbers while they are in use, they go to the lane for lasting periods
+//! (docs/explanation/cryptography.md section 16). A number that cannot be sealed there is not stored at
+//! all, because under an ordinary period it would be lost with that period's keys.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use bailiwick_envelope::numbers::NumberTag;
+use bailiwick_envelope::rank::Rank;
+use bailiwick_threshold::RecordToSeal;
+use bailiwick_types::limits::BLOCK_RECORDS;
+use bailiwick_types::{Category, ShardId, SubjectPseudonym};
+use futures::future::{BoxFuture, join_all};
+use tokio::sync::OwnedSemaphorePermit;
+use tokio::time::Instant;
+use zeroize::Zeroizing;
+
+use super::job::Job;
+use super::{Appended, Sealed, Sealing, SealingError};
+use crate::normalise::ContentTag;
+use crate::records::claim::answered;
+
+/// How long records may wait to be sealed. Opening a session can take over a minute, but backends wait
+/// only 20 seconds for an edge, and must learn in time that nothing was stored.
+const QUEUE_TIMEOUT: Duration = Duration::from_secs(15);
+
+/// A record that is ready to be sealed, with the values that are stored beside it.
+#[non_exhaustive]
+pub struct PreparedRecord {
+    /// The group that stores the record.
+    pub shard: ShardId,
+    /// The record.
+    pub record: RecordToSeal,
+    /// The number of the pseudonym key that its subject was derived with.
+    pub pseudonym_version: u16,
+    /// The tag by which vaults tell a duplicate from a different record with the same id.
+    pub content: ContentTag,
+    /// The tag of a phone number ([`crate::normalise::RecordKey::number_tag`]). Without it, an answer
+    /// cannot tell whether a record outside its window confirmed the same number or changed it.
+    pub number: NumberTag,
+    /// The rank ([`crate::normalise::RecordKey::rank_of`]). Without it, vaults cannot order an account's
+    /// records, endings and deletions within a minute.
+    pub rank: Rank,
+    /// The pseudonym of the phone number or address (`bailiwick_threshold::Identifier`). It makes the
+    /// record searchable, if the trust file enables search and the group accepts search tokens.
+    pub identifier: Option<SubjectPseudonym>,
+    /// The account id of a searchable record. It is sealed in the record, so that an answer can name
+    /// the account that a search found, and a login can be matched by its port.
+    pub account: Option<Zeroizing<String>>,
+}
+
+impl PreparedRecord {
+    /// Creates a record that has no tags and no rank, and cannot be searched.
+    pub fn new(shard: ShardId, record: RecordToSeal, pseudonym_version: u16) -> Self {
+        Self {
+            shard,
+            record,
+            pseudonym_version,
+            content: ContentTag::NONE,
+            number: NumberTag::NONE,
+            rank: Rank::NONE,
+            identifier: None,
+            account: None,
+        }
+    }
+
+    fn is_number(&self) -> bool {
+        self.record.plaintext.category() == Category::Phone
+    }
+}
+
+/// The kind of session that a record needs.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum SessionKind {
+    Ordinary,
+    Lasting,
+    /// No vault has said yet how long phone numbers are kept.
+    Unknown,
+}
+
+/// The records of a call that can share a block, with their indices in the call.
+#[derive(Default)]
+struct Part {
+    places: Vec<usize>,
+    records: Vec<PreparedRecord>,
+}
+
+/// Seals and stores records, each in the group among `groups` that it names. All groups must belong to
+/// one cluster, and each takes up to 4,096 records of a call.
+///
+/// Returns one result for each record, in order. An error means that the record was not stored.
+pub fn store(
+    groups: Vec<&Sealing>,
+    records: Vec<PreparedRecord>,
+) -> BoxFuture<'_, Vec<Result<Appended, SealingError>>> {
+    Box::pin(async move {
+        let groups: BTreeMap<ShardId, &Sealing> = groups
+            .into_iter()
+            .map(|group| (group.shard(), group))
+            .collect();
+        let mut results = vec![Ok(Appended::from(Sealed::Unknown)); records.len()];
+        let (mut jobs, mut awaited) = (Vec::new(), Vec::new());
+        for ((shard, kind, _), part) in split(&groups, records).await {
+            match admit(groups.get(&shard).copied(), kind, part.records.len()) {
+                Ok((group, room)) => {
+                    let is_lasting = kind == SessionKind::Lasting;
+                    let (job, answer, claim) = Job::new(part.records, is_lasting, room);
+                    jobs.push((group.inbox.clone(), job));
+                    awaited.push((part.places, answer, claim));
+                }
+                Err(error) => fill(&mut results, &part.places, Err(error)),
+            }
+        }
+        if let Some(group) = groups.values().next() {
+            group.gatherer.submit(jobs);
+        }
+        let queued_at = Instant::now();
+        for (places, answer, claim) in awaited {
+            let patience = QUEUE_TIMEOUT.saturating_sub(queued_at.elapsed());
+            let outcome = match answered(answer, &claim, patience).await {
+                Ok(Some(outcome)) => outcome,
+                Ok(None) => {
+                    let waited = QUEUE_TIMEOUT.as_secs();
+                    let reason = format!("no session was free within {waited} s");
+                    Err(SealingError::NoSession(reason))
+                }
+                Err(_) => Err(SealingError::Stopped),
+            };
+            fill(&mut results, &places, outcome);
+        }
+        results
+    })
+}
+
+/// Sorts a call's records by their group, kind of session and pseudonym key.
+async fn split(
+    groups: &BTreeMap<ShardId, &Sealing>,
+    records: Vec<PreparedRecord>,
+) -> BTreeMap<(ShardId, SessionKind, u16), Part> {
+    let numbers = records.iter().filter(|record| record.is_number());
+    let with_numbers: BTreeSet<ShardId> = numbers.map(|record| record.shard).collect();
+    let mut questions = Vec::new();
+    for shard in with_numbers {
+        questions.extend(groups.get(&shard).copied().map(session_for_numbers));
+    }
+    let for_numbers: BTreeMap<_, _> = join_all(questions).await.into_iter().collect();
+    let mut parts = BTreeMap::<_, Part>::new();
+    for (place, record) in records.into_iter().enumerate() {
+        let kind = match for_numbers.get(&record.shard) {
+            Some(kind) if record.is_number() => *kind,
+            _ => SessionKind::Ordinary,
+        };
+        let key = (record.shard, kind, record.pseudonym_version);
+        let part = parts.entry(key).or_default();
+        part.places.push(place);
+        part.records.push(record);
+    }
+    parts
+}
+
+async fn session_for_numbers(group: &Sealing) -> (ShardId, SessionKind) {
+    let kind = match group.retention.answer().await {
+        Some(Some(terms)) if terms.keeps_numbers_in_use => SessionKind::Lasting,
+        Some(_) => SessionKind::Ordinary,
+        None => SessionKind::Unknown,
+    };
+    (group.shard(), kind)
+}
+
+/// Reserves room for `count` records in their group's queue.
+fn admit(
+    group: Option<&Sealing>,
+    kind: SessionKind,
+    count: usize,
+) -> Result<(&Sealing, OwnedSemaphorePermit), SealingError> {
+    let Some(group) = group else {
+        let reason = "the edge has not learnt the cluster's groups yet";
+        return Err(SealingError::NoSession(reason.to_owned()));
+    };
+    if count > BLOCK_RECORDS {
+        let reason = "more records than a block can hold";
+        return Err(SealingError::Record(reason.to_owned()));
+    }
+    if kind == SessionKind::Unknown {
+        let reason = "no vault has said yet how long phone numbers are kept";
+        return Err(SealingError::NoSession(reason.to_owned()));
+    }
+    let room = group.room.clone().try_acquire_many_owned(count as u32);
+    Ok((group, room.map_err(|_| SealingError::Overloaded)?))
+}
+
+/// Enters the outcome of the records at `places`.
+fn fill(
+    results: &mut [Result<Appended, SealingError>],
+    places: &[usize],
+    outcome: Result<Vec<Appended>, SealingError>,
+) {
+    match outcome {
+        Ok(appended) => {
+            for (place, appended) in places.iter().zip(appended) {
+                results[*place] = Ok(appended);
+            }
+        }
+        Err(error) => {
+            for place in places {
+                results[*place] = Err(error.clone());
+            }
+        }
+    }
+}

@@ -1,0 +1,98 @@
+//! Tests when a client signs a command. Every command that reaches a vault costs a Raft entry, even
+//! if it is refused.
+
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use bailiwick_api::numbers::{EndNumbers, EndingOutcome};
+use bailiwick_api::root::RootStatus;
+use bailiwick_client::{Cluster, calls};
+use bailiwick_envelope::SigningKey;
+use bailiwick_envelope::authorisation::{Action, Authorisation};
+use bailiwick_transport::Operation;
+use bailiwick_types::{Minute, SubjectPseudonym, codec};
+use tokio::net::TcpListener;
+
+use crate::support::{ORIGIN, Vault, answer, cluster, directory, home, rejected};
+
+/// The mock group's log.
+#[derive(Clone)]
+struct Log {
+    origin: &'static str,
+    /// How far the log time is ahead of the client's clock.
+    lead: Duration,
+}
+
+/// Starts a mock vault that accepts only endings with a current signature for its log.
+async fn start(log: Arc<Mutex<Log>>) -> (Vault, Cluster) {
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
+    let own = listener.local_addr().expect("bound").to_string();
+    let vault = Vault::on(listener, move |operation, payload| {
+        let log = log.lock().expect("not poisoned").clone();
+        let log_time = bailiwick_client::now().plus(log.lead);
+        match operation {
+            Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
+            Operation::ReadRoot => {
+                let mut status = RootStatus::default();
+                status.origin = log.origin.to_owned();
+                status.log_time = log_time;
+                answer(&status)
+            }
+            _ => {
+                let Ok((message, signed)) = codec::decode::<(EndNumbers, Authorisation)>(payload)
+                else {
+                    return rejected("signature-needed");
+                };
+                let action = Action::EndNumbers(message.endings);
+                if signed.verify((log.origin, home()), &action).is_err() {
+                    rejected("signature-invalid")
+                } else if log_time.since(signed.signed_at) > Duration::from_secs(600) {
+                    rejected("signature-expired")
+                } else {
+                    answer(&vec![EndingOutcome::Ended])
+                }
+            }
+        }
+    });
+    let edge = cluster(&[&vault], "edge", Duration::from_secs(20));
+    (
+        vault,
+        edge.with_signing_key(SigningKey::from_bytes(&[1; 32])),
+    )
+}
+
+/// Ends a number, and returns how many commands that took.
+async fn commands_for_an_ending(vault: &Vault, edge: &Cluster) -> usize {
+    let before = vault.asked(Operation::EndNumbers).len();
+    let endings = vec![(SubjectPseudonym(Default::default()), Minute(1))];
+    let action = Action::EndNumbers(endings.clone());
+    let message = EndNumbers {
+        shard: home(),
+        endings,
+    };
+    let reply = edge.send_signed(home(), calls::END_NUMBERS, message, action);
+    assert_eq!(reply.await.expect("ended"), [EndingOutcome::Ended]);
+    vault.asked(Operation::EndNumbers).len() - before
+}
+
+#[tokio::test]
+async fn an_ending_is_signed_at_once_until_the_log_changes() {
+    let log = Arc::new(Mutex::new(Log {
+        origin: ORIGIN,
+        lead: Duration::ZERO,
+    }));
+    let (vault, edge) = start(log.clone()).await;
+    assert_eq!(commands_for_an_ending(&vault, &edge).await, 2);
+    assert_eq!(commands_for_an_ending(&vault, &edge).await, 1);
+    assert_eq!(vault.asked(Operation::ReadRoot).len(), 1);
+
+    // A restore continues the log under a new origin.
+    log.lock().expect("not poisoned").origin = "bailiwick.example/fr/2";
+    assert_eq!(commands_for_an_ending(&vault, &edge).await, 3);
+    assert_eq!(commands_for_an_ending(&vault, &edge).await, 1);
+
+    // A wrong clock has moved the log time ahead, so the edge must read that time for each command.
+    log.lock().expect("not poisoned").lead = Duration::from_secs(3600);
+    assert_eq!(commands_for_an_ending(&vault, &edge).await, 3);
+    assert_eq!(commands_for_an_ending(&vault, &edge).await, 2);
+}

@@ -1,0 +1,128 @@
+//! Tests that every replica's log keeps the entries that the backup lacks, but only within its limits.
+#![allow(clippy::unwrap_used)] // A test that cannot go on has failed.
+
+use std::time::Duration;
+
+use bailiwick_consensus::{RaftTimings, command_of_record};
+
+use crate::support::{Cluster, GROUP, steady, until, within};
+
+/// The time in which a node decides on a purge twice.
+const PURGE_CHECKS: Duration = Duration::from_millis(1200);
+
+/// Returns a cluster that would purge its logs after a few entries.
+async fn cluster_with_backups(keep_for_absent: Duration) -> Cluster {
+    let timings = RaftTimings {
+        snapshot_entries: 5,
+        keep_entries: 1,
+        keep_for_absent,
+        ..steady()
+    };
+    let mut cluster = Cluster::new(3, timings, false).await;
+    cluster.backup_bytes = 100_000;
+    cluster.start_voters().await;
+    cluster
+}
+
+/// Proposes commands, and returns the index of the last one once all replicas have applied it.
+async fn propose_all(cluster: &Cluster, commands: &[Vec<u8>]) -> u64 {
+    let mut last = 0;
+    for command in commands {
+        last = cluster.propose(command).await;
+    }
+    until("all replicas to apply the commands", || {
+        let has_all = |node| cluster.local_rows(node).len() as u64 > last;
+        let applied =
+            [1, 2, 3].map(|node| *cluster.host(node).watch_applied(GROUP).unwrap().borrow());
+        let end = cluster.status(1).last_log;
+        ((1..=3).all(has_all) && applied == [end; 3]).then_some(end)
+    })
+    .await
+}
+
+fn commands_between(cluster: &Cluster, node: u64, after: u64, last: u64) -> Option<Vec<Vec<u8>>> {
+    let entries = cluster.host(node).log_entries(GROUP, after, last)?;
+    let commands = entries.filter_map(|entry| command_of_record(&entry.unwrap()).unwrap());
+    Some(commands.map(Vec::from).collect())
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn any_replica_can_continue_the_backup_until_it_is_too_far_behind() {
+    let mut cluster = cluster_with_backups(Duration::from_secs(60)).await;
+    let commands: Vec<Vec<u8>> = (0..12).map(|number| vec![number; 100]).collect();
+    let backed_up = propose_all(&cluster, &commands).await;
+    let last = propose_all(&cluster, &commands).await;
+    let leader = cluster.leader().await;
+    let term = cluster.status(leader).term;
+    cluster.host(leader).release_entries(GROUP, backed_up);
+    until("all logs to be purged up to the increment", || {
+        (1..=3)
+            .all(|node| cluster.status(node).purged == backed_up)
+            .then_some(())
+    })
+    .await;
+    tokio::time::sleep(PURGE_CHECKS).await;
+    for node in 1..=3 {
+        let host = cluster.host(node);
+        assert!(host.keeps_entries_after(GROUP, term, backed_up));
+        assert!(!host.keeps_entries_after(GROUP, term + 1, last));
+        assert!(!host.keeps_entries_after(GROUP, term, backed_up - 1));
+        let between = |after| commands_between(&cluster, node, after, last);
+        assert_eq!(between(backed_up).as_ref(), Some(&commands));
+        assert_eq!(between(last), Some(Vec::new()));
+        assert_eq!(between(backed_up - 1), None);
+    }
+
+    // A restarted process cannot tell whether its group was restored meanwhile.
+    let follower = leader % 3 + 1;
+    cluster.stop(follower).await;
+    cluster.start(follower).await;
+    cluster.ensure(follower).await;
+    assert!(
+        !cluster
+            .host(follower)
+            .keeps_entries_after(GROUP, term, last)
+    );
+
+    let mut unread = cluster
+        .host(leader)
+        .log_entries(GROUP, backed_up, last)
+        .unwrap();
+    propose_all(&cluster, &vec![vec![7; 10_000]; 12]).await;
+    until("the logs to stop waiting", || {
+        (1..=3)
+            .all(|node| cluster.status(node).purged > last)
+            .then_some(())
+    })
+    .await;
+    assert!(
+        unread.next().unwrap().is_err(),
+        "a gap must not go unnoticed"
+    );
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_erasure_waits_for_the_next_increment_but_not_for_ever() {
+    let patient = async {
+        let cluster = cluster_with_backups(Duration::from_secs(600)).await;
+        let last = propose_all(&cluster, &[b"erased".to_vec()]).await;
+        let leader = cluster.leader().await;
+        let follower = leader % 3 + 1;
+        let increment = async {
+            tokio::time::sleep(PURGE_CHECKS).await;
+            assert_eq!(cluster.status(follower).purged, 0);
+            cluster.host(leader).release_entries(GROUP, last);
+        };
+        let erasure = cluster.host(follower).forget_applied(GROUP, u64::MAX);
+        let (erased, ()) = tokio::join!(within("the erasure", erasure), increment);
+        assert!(erased.unwrap());
+    };
+    let impatient = async {
+        let cluster = cluster_with_backups(Duration::from_millis(500)).await;
+        let last = propose_all(&cluster, &[b"erased".to_vec()]).await;
+        let erasure = cluster.host(1).forget_applied(GROUP, u64::MAX);
+        assert!(within("the erasure", erasure).await.unwrap());
+        assert_eq!(commands_between(&cluster, 1, last - 1, last), None);
+    };
+    tokio::join!(patient, impatient);
+}

@@ -1,0 +1,250 @@
+//! Decides which of a call's records the edge accepts, and gives each its id.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use axum::response::Response;
+use bailiwick_api::edge::FieldError;
+use bailiwick_client::normalise::record_text::RecordText;
+use bailiwick_client::normalise::{
+    ContentTag, NormalisedEnding, NormalisedRecord, Rules, former_ending,
+};
+use bailiwick_client::retention::{check_retention, may_be_due, replaced_numbers};
+use bailiwick_envelope::proposal::RetentionTerms;
+use bailiwick_service::clock;
+use bailiwick_types::{Category, Jurisdiction, Name, RecordId, Timestamp};
+
+use super::Edge;
+use super::api::compute;
+
+/// A record whose values are valid.
+pub(super) struct ValidRecord {
+    /// The record. Unless it has its own id, it gets one from [`Edge::identify`].
+    pub(super) record: NormalisedRecord,
+    /// Whether the backend gave its id. A placeholder such as `NULL` does not count.
+    pub(super) has_own_id: bool,
+    /// The tag of its content, from [`Edge::identify`].
+    pub(super) content: ContentTag,
+    /// The ending in the account's former jurisdiction. Few records have one.
+    former_ending: Option<Box<NormalisedEnding>>,
+}
+
+impl ValidRecord {
+    /// Takes over a derived content tag, and the derived id unless the record has its own.
+    pub(super) fn set_identity(&mut self, (id, content): (RecordId, ContentTag)) {
+        self.content = content;
+        if !self.has_own_id {
+            self.record.id = id;
+        }
+    }
+}
+
+/// A valid record, or the reason that it is refused.
+pub(super) type Admission = Result<ValidRecord, FieldError>;
+
+/// A call's records after all checks.
+pub(super) struct Admissions {
+    /// One entry for each input.
+    pub(super) records: Vec<Admission>,
+    /// The phone numbers that are refused because they are past their retention.
+    pub(super) too_old: Vec<NormalisedRecord>,
+    /// The endings in the accounts' former jurisdictions, each with its number's index in the call. A
+    /// number that is too old still ends its predecessor.
+    pub(super) former_endings: Vec<(usize, NormalisedEnding)>,
+}
+
+impl Admissions {
+    /// Refuses the records that are past their retention under their jurisdiction's `terms`.
+    pub(super) fn new(
+        mut records: Vec<Admission>,
+        terms: &BTreeMap<Jurisdiction, RetentionTerms>,
+        now: Timestamp,
+    ) -> Self {
+        let take_ending = |(index, admission): (usize, &mut Admission)| {
+            Some((index, *admission.as_mut().ok()?.former_ending.take()?))
+        };
+        let former_endings = records
+            .iter_mut()
+            .enumerate()
+            .filter_map(take_ending)
+            .collect();
+        let mut admitted = Self {
+            records,
+            too_old: Vec::new(),
+            former_endings,
+        };
+        for index in 0..admitted.records.len() {
+            if let Ok(ValidRecord { record, .. }) = &admitted.records[index]
+                && let Some(terms) = terms.get(&record.custody)
+                && let Err(error) = check_retention(&record.plaintext, (record.custody, terms), now)
+            {
+                admitted.refuse_as_too_old(index, error);
+            }
+        }
+        let accepted = admitted
+            .records
+            .iter()
+            .enumerate()
+            .filter_map(|(index, admission)| Some((index, &admission.as_ref().ok()?.record)));
+        for (index, error) in replaced_numbers(accepted, terms, now) {
+            admitted.refuse_as_too_old(index, error);
+        }
+        admitted
+    }
+
+    fn refuse_as_too_old(&mut self, index: usize, error: FieldError) {
+        if let Ok(valid) = std::mem::replace(&mut self.records[index], Err(error))
+            && valid.record.plaintext.category() == Category::Phone
+        {
+            self.too_old.push(valid.record);
+        }
+    }
+}
+
+impl Edge {
+    /// Checks one record's values, and converts them to their canonical form.
+    pub(super) fn validate(
+        &self,
+        backend: &Name,
+        text: &RecordText<'_>,
+        now: Timestamp,
+    ) -> Admission {
+        let (id, mut record) = text.validate(&self.rules, now)?;
+        record.id = id.unwrap_or(record.id);
+        super::accounts::check(&record.account, self.config.opaque_accounts)?;
+        let may_end = !self.config.store_only.contains(backend);
+        let ending = permitted_former_ending(&record, text.former_custody(), &self.rules, may_end)?;
+        Ok(ValidRecord {
+            record,
+            has_own_id: id.is_some(),
+            content: ContentTag::NONE,
+            former_ending: ending.map(Box::new),
+        })
+    }
+
+    /// Parses and validates the body of `POST /v1/records`. The error refuses the whole call.
+    pub(super) fn validate_batch(
+        &self,
+        backend: &Name,
+        body: &[u8],
+    ) -> Result<Vec<Admission>, FieldError> {
+        let now = clock::now();
+        let texts = RecordText::parse_batch(body)?.into_iter();
+        Ok(texts
+            .map(|text| self.validate(backend, &text?, now))
+            .collect())
+    }
+
+    /// Derives each valid record's content tag, and its id unless it has its own.
+    pub(super) fn identify(&self, records: &mut [Admission]) {
+        let contents = records
+            .iter()
+            .flatten()
+            .map(|valid| (valid.record.account.as_str(), &valid.record.plaintext));
+        let derived = self.record_key.identify_each(contents);
+        for (valid, derived) in records.iter_mut().flatten().zip(derived) {
+            valid.set_identity(derived);
+        }
+    }
+
+    /// Identifies valid records, and refuses those of a stolen backend and those that are already past
+    /// their retention.
+    pub(super) async fn admit(
+        self: &Arc<Self>,
+        backend: &Name,
+        mut records: Vec<Admission>,
+    ) -> Result<Admissions, Response> {
+        let now = clock::now();
+        for admission in &mut records {
+            if let Ok(valid) = admission
+                && let Err(error) = self.stolen.check(valid.record.custody, backend)
+            {
+                *admission = Err(error);
+            }
+        }
+        let edge = self.clone();
+        let records = compute(records.len(), move || {
+            edge.identify(&mut records);
+            records
+        })
+        .await?;
+        let with_old_records: BTreeSet<Jurisdiction> = records
+            .iter()
+            .flatten()
+            .filter(|valid| may_be_due(&valid.record.plaintext, now))
+            .map(|valid| valid.record.custody)
+            .collect();
+        let asked = with_old_records.into_iter().map(|custody| async move {
+            Some((
+                custody,
+                self.custodies.get(&custody)?.retention.terms().await?,
+            ))
+        });
+        let terms: BTreeMap<_, _> = futures::future::join_all(asked)
+            .await
+            .into_iter()
+            .flatten()
+            .collect();
+        Ok(Admissions::new(records, &terms, now))
+    }
+}
+
+/// Returns the ending that a record's former custody implies, if its sender `may_end` numbers.
+fn permitted_former_ending(
+    record: &NormalisedRecord,
+    former_custody: Option<&str>,
+    rules: &Rules,
+    may_end: bool,
+) -> Result<Option<NormalisedEnding>, FieldError> {
+    let ending = former_ending(record, former_custody.unwrap_or_default(), rules)?;
+    if ending.is_some() && !may_end {
+        let message = "this certificate may only store records, and a former custody ends a number: \
+                       send it with one that is not in the edge's `store_only`";
+        return Err(FieldError::new("former_custody", "not_allowed", message));
+    }
+    Ok(ending)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_former_custody_is_an_ending_that_names_no_number_and_that_a_shipper_cannot_send()
+    -> anyhow::Result<()> {
+        let rules = Rules {
+            served: BTreeSet::from(["DE".parse()?, "US".parse()?]),
+            ..Rules::default()
+        };
+        let now = bailiwick_types::Timestamp::from_seconds(1_800_000_000);
+        let phone = r#""phone":{"number":"+493023125010","confirmed_at":1795503600}"#;
+        let login = r#""ip":{"address":"8.8.8.8","seen_at":1795503600}"#;
+        for (content, former, may_end, expected) in [
+            (phone, "us", true, Ok(Some("US"))),
+            (phone, "DE", false, Ok(None)),
+            (phone, "", false, Ok(None)),
+            (phone, "US", false, Err("not_allowed")),
+            (phone, "FR", true, Err("unserved")),
+            (login, "US", true, Err("form")),
+        ] {
+            let text = format!(
+                r#"{{"account":"a","residence":"DE",{content},"former_custody":"{former}"}}"#
+            );
+            let input = RecordText::parse(text.as_bytes())?;
+            let (_, record) = input.validate(&rules, now)?;
+            match permitted_former_ending(&record, input.former_custody(), &rules, may_end) {
+                Ok(None) => assert_eq!(expected, Ok(None), "{text}"),
+                Ok(Some(ending)) => {
+                    assert_eq!(expected, Ok(Some(ending.custody.as_str())), "{text}");
+                    assert_eq!(ending.at, record.plaintext.observed_at());
+                    assert!(ending.digits.is_none() && ending.record.is_none());
+                }
+                Err(error) => {
+                    assert_eq!(error.field, "former_custody");
+                    assert_eq!(expected, Err(error.code.as_str()), "{text}");
+                }
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,264 @@
+//! Runs a call through the edge's steps from its JSON body to a block's wire form, without vaults.
+
+use std::path::Path;
+use std::time::Duration;
+
+use bailiwick_envelope::block::SealedBlock;
+use bailiwick_envelope::certificate::{
+    CertificateBody, Committee, KeyCertificate, Member, MemberSignature, Period, TrustRoster,
+};
+use bailiwick_envelope::details::AccountPadding;
+use bailiwick_envelope::proposal::{KeptDays, RetentionTerms};
+use bailiwick_envelope::{IdentityKey, SUITE, SigningKey};
+use bailiwick_testkit::parties::{france, name, trusted};
+use bailiwick_threshold::{
+    BlockRecord, DecapsulationKey, Identifier, Sealer, SessionParameters, open_searchable_session,
+    pseudonym,
+};
+use bailiwick_transport::{TlsFiles, TlsIdentity};
+use bailiwick_types::{Role, Slot, Threshold};
+
+use super::*;
+use crate::config::EdgeConfig;
+use crate::ingest::read_events;
+use crate::metrics::EdgeMetrics;
+
+const RECORDS: usize = 1000;
+
+/// Starts an edge from the sample files, with searches in France. It knows no vault, and its
+/// background tasks never run.
+fn sample_edge(folder: &Path) -> anyhow::Result<Edge> {
+    let crates = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    let mut config = EdgeConfig::load(&crates.join("../config/edge.toml"))?;
+    let trust = std::fs::read_to_string(crates.join("../config/trust.toml"))?;
+    config.trust = folder.join("trust.toml");
+    std::fs::write(&config.trust, trust.replace("# search = ", "search = "))?;
+    let key = folder.join("key");
+    bailiwick_service::files::write_secret(&key, &[7; 32])?;
+    config.pseudonym_keys = [(france(), key.clone())].into();
+    (config.signing_key, config.record_key) = (key, None);
+    config.data = folder.to_owned();
+    config.seeds.clear();
+    let fixtures = crates.join("client/tests/client/fixtures");
+    let files = TlsFiles {
+        certificate: fixtures.join("edge.pem"),
+        key: fixtures.join("edge.key.pem"),
+        authorities: fixtures.join("authorities.pem"),
+        families: Vec::new(),
+        revocations: None,
+    };
+    let tls = TlsIdentity::load(files, config.trust_domain.clone())?;
+    let metrics = EdgeMetrics::register(&mut prometheus_client::registry::Registry::default());
+    let runtime = tokio::runtime::Builder::new_current_thread().build()?;
+    let _entered = runtime.enter();
+    Edge::start(config, &tls, metrics)
+}
+
+/// Opens a searchable session for two committees of three.
+fn sealer() -> anyhow::Result<Sealer> {
+    let seed =
+        |kind: u8, role: Role, slot: Slot| [kind * 64 + role.code() * 16 + slot.number(); 32];
+    let signing_key = |kind, role, slot| SigningKey::from_bytes(&seed(kind, role, slot));
+    let public_key = |kind, role, slot| {
+        DecapsulationKey::from_bytes(&seed(kind, role, slot)).encapsulation_key()
+    };
+    let threshold = Threshold::new(2, 3)?;
+    let committee = |role: Role| {
+        let member = |slot: Slot| Member {
+            slot,
+            organisation: name(&format!("{role}-organisation-{slot}")),
+            name: name(&format!("{role}-{slot}")),
+            identity: IdentityKey::of(&signing_key(0, role, slot)),
+            reviewers: vec![IdentityKey::of(&signing_key(1, role, slot))],
+            documents: public_key(0, role, slot),
+            periods: vec![public_key(1, role, slot)],
+        };
+        let members = threshold.slots().map(member).collect();
+        Committee { threshold, members }
+    };
+    let (now, day) = (clock::now(), Duration::from_secs(86_400));
+    let period = Period {
+        not_before: now,
+        not_after: now.plus(day),
+        erase_by: now.plus(day * 30),
+    };
+    let body = CertificateBody {
+        suite: SUITE,
+        jurisdiction: france(),
+        not_before: period.not_before,
+        not_after: period.not_after,
+        periods: vec![period],
+        workflow: committee(Role::Workflow),
+        legal_review: committee(Role::LegalReview),
+    };
+    let roster = TrustRoster {
+        workflow: trusted(&body.workflow),
+        legal_review: trusted(&body.legal_review),
+    };
+    let sign = |(role, member): (Role, &Member)| MemberSignature {
+        role,
+        slot: member.slot,
+        signature: body.sign(&signing_key(0, role, member.slot)),
+    };
+    let signatures = body.members().map(sign).collect();
+    let parameters = SessionParameters {
+        certificate: &KeyCertificate { body, signatures }.verify(&roster)?,
+        period: 0,
+        high_water: None,
+        shard: ShardId::home(france()),
+        edge: name("edge-1"),
+        edge_key: &SigningKey::from_bytes(&[7; 32]),
+        now,
+        lifetime: Duration::from_secs(3600),
+        max_block: 8,
+    };
+    Ok(open_searchable_session(&mut bailiwick_random::rng(), parameters)?.1)
+}
+
+/// Returns a call with five addresses for each phone number, as the benchmark sends it.
+fn production_body() -> String {
+    let now = clock::now();
+    let record = |index: usize| {
+        let content = match index % 6 {
+            0 => format!(r#""phone":{{"number":"+3361234{index:04}","confirmed_at":"{now}"}}"#),
+            kind => {
+                let address = if kind < 3 {
+                    format!("2a01:cb00::{index}")
+                } else {
+                    format!("80.1.{}.{}", index / 250, index % 250)
+                };
+                let login = r#""port":51234,"transport":"tcp","event":"login""#;
+                format!(r#""ip":{{"address":"{address}",{login},"seen_at":"{now}"}}"#)
+            }
+        };
+        format!(r#"{{"account":"account-{index}","residence":"FR",{content}}}"#)
+    };
+    let records: Vec<String> = (0..RECORDS).map(record).collect();
+    format!(r#"{{"records":[{}]}}"#, records.join(","))
+}
+
+fn prepare(edge: &Edge, mut records: Vec<Admission>) -> PreparedCall {
+    edge.identify(&mut records);
+    let first_key = KeyChoice {
+        newest: 1,
+        stored: 1,
+    };
+    let keys = records.iter().flatten().map(|_| Ok(first_key)).collect();
+    edge.prepare(records, keys)
+}
+
+fn seal(sealer: &mut Sealer, call: &PreparedCall) -> Vec<u8> {
+    let mut records = Vec::with_capacity(call.records.len());
+    records.extend(call.records.iter().map(|prepared| BlockRecord {
+        record: &prepared.record,
+        identifier: prepared.identifier,
+        account: prepared.account.as_deref().map(String::as_str),
+    }));
+    let block = sealer.seal_to_wire(&records, AccountPadding::Short, 1, clock::now());
+    block.expect("valid records").bytes
+}
+
+#[test]
+fn a_record_costs_at_most_three_allocations_on_both_routes() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let (edge, mut sealer) = (sample_edge(folder.path())?, sealer()?);
+    let (backend, body) = (name("backend-1"), production_body());
+    // The first phone number compiles its country's numbering plan.
+    edge.validate_batch(&backend, body.as_bytes())?;
+    for is_ingested in [false, true] {
+        let mut wire = Vec::new();
+        let allocations = allocation_counter::measure(|| {
+            let records = if is_ingested {
+                let events = read_events(&edge, &backend, body.as_bytes()).expect("few enough");
+                events
+                    .records
+                    .into_iter()
+                    .map(|(_, record)| record)
+                    .collect()
+            } else {
+                let records = edge.validate_batch(&backend, body.as_bytes());
+                records.expect("a valid call")
+            };
+            wire = seal(&mut sealer, &prepare(&edge, records));
+        });
+        let sealed = SealedBlock::from_wire(&wire)?.records;
+        assert_eq!(sealed.len(), RECORDS);
+        assert!(sealed.iter().all(|record| record.details().is_some()));
+        let count = allocations.count_total;
+        assert!(count <= 3 * RECORDS as u64, "{count} allocations");
+    }
+    Ok(())
+}
+
+/// Each value is compared with its definition for a single record. Invalid records lie in between, so
+/// that a value that slipped to its neighbour would show.
+#[test]
+fn every_record_of_a_call_gets_its_own_values() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let edge = sample_edge(folder.path())?;
+    let body = production_body().replace(r#"7","residence":"FR""#, r#"7","residence":"XX""#);
+    let validate = || edge.validate_batch(&name("backend-1"), body.as_bytes());
+    let (call, given) = (prepare(&edge, validate()?), validate()?);
+    assert_eq!(call.records.len(), RECORDS / 10 * 9);
+    let (key, record_key) = (&edge.custodies[&france()].pseudonym_key, &edge.record_key);
+    for (place, prepared) in call.places.iter().zip(&call.records) {
+        let record = &given[*place].as_ref().map_err(Clone::clone)?.record;
+        let id = record_key.id_of(record);
+        assert_eq!(prepared.record.record, id);
+        assert_eq!(call.results[*place].id, Some(format_record_id(&id)));
+        assert_eq!(prepared.record.subject, pseudonym(key, &record.account));
+        assert_eq!(prepared.record.plaintext, record.plaintext);
+        assert_eq!(prepared.content, record_key.tag_of(record));
+        assert_eq!(prepared.number, record_key.number_tag(record));
+        assert_eq!(prepared.rank, record_key.rank_of(&prepared.record));
+        let identifier = Identifier::from_plaintext(&record.plaintext).pseudonym(key);
+        assert_eq!(prepared.identifier, Some(identifier));
+        assert_eq!(prepared.account.as_ref(), Some(&record.account));
+    }
+    Ok(())
+}
+
+/// Such a record gets a derived id. If it counted as having its own, each guess would be a new event.
+#[test]
+fn a_placeholder_for_an_id_does_not_hide_guesses() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let edge = sample_edge(folder.path())?;
+    let guess = |digits: usize| {
+        let phone = format!(r#""number":"+336123456{digits:02}","confirmed_at":"1700000000""#);
+        format!(r#"{{"id":"NULL","account":"a","phone":{{{phone}}}}}"#)
+    };
+    let guesses: Vec<String> = (0..10).map(guess).collect();
+    let body = format!(r#"{{"records":[{}]}}"#, guesses.join(","));
+    let call = prepare(&edge, edge.validate_batch(&name("thief"), body.as_bytes())?);
+    assert_eq!(call.guesses, [(8, Guess::Value), (9, Guess::Value)]);
+    Ok(())
+}
+
+/// Otherwise the former jurisdiction would go on naming the account as the holder of its old number.
+#[test]
+fn a_number_that_is_too_old_still_ends_the_one_in_its_former_custody() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let mut edge = sample_edge(folder.path())?;
+    edge.rules.served.insert("DE".parse()?);
+    let body = br#"{"records":[
+        {"account":"a","phone":{"number":"+33612345671","confirmed_at":"1600000000"},"former_custody":"DE"},
+        {"account":"a","phone":{"number":"+33612345672","confirmed_at":"1650000000"}}
+    ]}"#;
+    let kept = KeptDays { min: 0, max: 30 };
+    for keeps_numbers_in_use in [false, true] {
+        let terms = RetentionTerms {
+            ip: kept,
+            phone: kept,
+            keeps_numbers_in_use,
+        };
+        let records = edge.validate_batch(&name("backend-1"), body)?;
+        let admitted = Admissions::new(records, &[(france(), terms)].into(), clock::now());
+        let is_accepted: Vec<bool> = admitted.records.iter().map(Result::is_ok).collect();
+        assert_eq!(is_accepted, [false, keeps_numbers_in_use]);
+        let [(0, ending)] = &admitted.former_endings[..] else {
+            anyhow::bail!("the first number has no ending");
+        };
+        assert_eq!(ending.custody.as_str(), "DE");
+    }
+    Ok(())
+}

@@ -1,0 +1,122 @@
+//! Lists the facts about one pseudonym that can affect a number under another pseudonym of its account
+//! (docs/explanation/cryptography.md section 20).
+//!
+//! Edges pass most events between an account's pseudonyms when they arrive. The look-up of an order
+//! asks about all of those pseudonyms, so it can find the events that did not get across.
+
+use bailiwick_envelope::ending::{Doubt, Ending, NumberTrace, TraceKind};
+use bailiwick_envelope::numbers::NumberTag;
+use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{Minute, SubjectPseudonym};
+
+use super::history::History;
+use super::reports::{self, Cause, LAST_MINUTE, Report, Thieves};
+use super::{NumberPeriod, unconfirmed};
+use crate::compat::Feature;
+use crate::machine::Machine;
+use crate::state::rows::write;
+use crate::state::tables::NUMBER_REPORTS;
+
+/// Returns a subject's traces. Of its phone records, it leaves out the first of each minute.
+pub(crate) fn of_subject(
+    store: &dyn ReadStore,
+    periods: &[NumberPeriod],
+    subject: &SubjectPseudonym,
+) -> Result<Vec<NumberTrace>, StoreError> {
+    let trace = |minute, kind| NumberTrace::new(*subject, minute, kind);
+    let history = History::read(store, periods, subject, LAST_MINUTE)?;
+    let mut traces = Vec::new();
+    for record in history.minutes().flat_map(|records| &records[1..]) {
+        let kind = record.id(store)?.map(TraceKind::Record);
+        traces.extend(kind.map(|kind| trace(record.minute, kind)));
+    }
+    let rows = read_both_tables(store, subject)?;
+    let handovers: Vec<Minute> = rows
+        .iter()
+        .filter(|row| row.cause == Cause::Elsewhere(NumberTag::NONE))
+        .map(|row| row.at.minute)
+        .collect();
+    for minute in &handovers {
+        traces.push(trace(*minute, TraceKind::Handover));
+    }
+    let thieves = Thieves::read(store)?;
+    for row in &rows {
+        let doubt = if thieves.may_have_sent(row) {
+            Doubt::Theft
+        } else {
+            Doubt::Unmatched
+        };
+        let kind = match row.cause {
+            Cause::PassedOver(confirmed) => Some(TraceKind::EndingOfMinute(confirmed, doubt)),
+            Cause::Record(id, known) if row.is_backends_ending() => {
+                let tag = match known {
+                    Some(_) => known,
+                    None => history.tag_of_record(store, id, row.at.minute)?,
+                };
+                match tag {
+                    None => Some(TraceKind::EndingOfRecord(id, doubt)),
+                    Some(tag) => handover_before(&history, &handovers, row, tag)
+                        .map(|minute| TraceKind::EndingOfMinute(minute, doubt)),
+                }
+            }
+            _ => None,
+        };
+        traces.extend(kind.map(|kind| trace(row.at.minute, kind)));
+    }
+    Ok(traces)
+}
+
+/// Returns the minute in which the number with `tag` may have passed to another pseudonym, if it was
+/// still there at the time of `ending`.
+fn handover_before(
+    history: &History,
+    handovers: &[Minute],
+    ending: &Report,
+    tag: NumberTag,
+) -> Option<Minute> {
+    let minute = *handovers.iter().rfind(|at| **at <= ending.at.minute)?;
+    let next = history.since(Minute(minute.0.saturating_add(1))).first();
+    let is_back = next.is_some_and(|next| ending.at.is_after(next.time()));
+    let last = history.tag_before(ending.at);
+    let is_other = last.and_then(|last| last.is_same_number(tag)) == Some(false);
+    (!is_back && !is_other).then_some(minute)
+}
+
+/// Marks the first ending that may concern a number which another pseudonym has `confirmed`, if it is
+/// before the minute `replied` of the one event that the edge is told. `tag` is that number's tag, unless
+/// the day's comparisons are used up.
+pub(super) fn mark_passed_over(
+    machine: &mut Machine<'_>,
+    confirmed: &Ending,
+    tag: Option<NumberTag>,
+    replied: Option<Minute>,
+) -> Result<(), StoreError> {
+    if !confirmed.is_other_case || !machine.has(Feature::UnconfirmedEndings)? {
+        return Ok(());
+    }
+    let (subject, at) = (&confirmed.subject, confirmed.at);
+    let first = read_both_tables(machine.reader(), subject)?
+        .into_iter()
+        .filter(|ending| ending.is_backends_ending() && at.minute <= ending.at.minute)
+        .filter(|ending| replied.is_none_or(|replied| ending.at.minute < replied))
+        .filter(|ending| {
+            tag.is_none_or(|tag| ending.at.is_after(at) && ending.cause.ends(tag) != Some(false))
+        })
+        .min_by_key(|ending| ending.at.minute);
+    // The mark keeps the ending's sender and time of arrival, so that a theft concerns both.
+    if let Some(mut mark) = first {
+        mark.cause = Cause::PassedOver(at.minute);
+        write(machine.store, NUMBER_REPORTS, &mark.key(subject), &mark)?;
+    }
+    Ok(())
+}
+
+/// Reads all of a subject's endings, including the unconfirmed ones and those of thieves.
+fn read_both_tables(
+    store: &dyn ReadStore,
+    subject: &SubjectPseudonym,
+) -> Result<Vec<Report>, StoreError> {
+    let mut rows = reports::read_all(store, subject, LAST_MINUTE)?;
+    rows.extend(unconfirmed::read_all(store, subject, LAST_MINUTE)?);
+    Ok(rows)
+}
