@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::details::{LOGIN_BYTES, LoginDetails};
+use bailiwick_envelope::record::IpRecord;
 use bailiwick_envelope::search::{SearchToken, SearchValue, search_input};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::{HashTag, MacTag, Message, SecretDigests, hash_each};
@@ -33,7 +34,7 @@ impl SearchKeys {
         &self,
         sid: &SessionId,
         block: u16,
-        requests: &[TokenRequest],
+        requests: &[TokenRequest<'_>],
     ) -> Vec<(SearchToken, Option<[u8; LOGIN_BYTES]>)> {
         let count = self.0.len();
         let at_once = requests.len().min(RECORDS_AT_ONCE);
@@ -76,7 +77,7 @@ impl SearchKeys {
                 let token = SearchToken(std::array::from_fn(|byte| digest[byte]));
                 let login = request
                     .login
-                    .and_then(|login| Some(login.seal_with_pad(pads.next()?)));
+                    .and_then(|login| Some(LoginDetails::new(login).seal_with_pad(pads.next()?)));
                 (token, login)
             }));
         }
@@ -85,14 +86,14 @@ impl SearchKeys {
 }
 
 /// A record that gets a search token.
-pub(crate) struct TokenRequest {
+pub(crate) struct TokenRequest<'a> {
     /// The record's number within its block.
     pub(crate) index: u16,
     pub(crate) category: Category,
     /// The pseudonym of the phone number or IP address.
     pub(crate) identifier: SubjectPseudonym,
-    /// The port and second, if they are to be stored.
-    pub(crate) login: Option<LoginDetails>,
+    /// The login whose port and second are to be stored. A copy of them would not be wiped.
+    pub(crate) login: Option<&'a IpRecord>,
 }
 
 /// One entry of a search's selection: a phone number or IP address to look for in one session.
@@ -204,6 +205,8 @@ fn tokens_from_shares(
 #[cfg(test)]
 mod tests {
     use bailiwick_envelope::mac;
+    use bailiwick_envelope::record::{IpEvent, TransportProtocol};
+    use bailiwick_types::Timestamp;
 
     use super::*;
 
@@ -212,11 +215,20 @@ mod tests {
         let secrets: Vec<[u8; 32]> = (0..6).map(|byte| [byte; 32]).collect();
         let keys = SearchKeys::new(secrets.iter().map(Prf::new).collect());
         let sid = SessionId([8; 32]);
+        let login = |number: u16| IpRecord {
+            address: [192, 0, 2, 1].into(),
+            port: Some(40_000 + number),
+            transport: TransportProtocol::Tcp,
+            event: IpEvent::Login,
+            seen_at: Timestamp(u64::from(number) * 1_000_000),
+            accuracy_ms: 0,
+        };
+        let logins: Vec<IpRecord> = (0..256).map(login).collect();
         let request = |number: u8| TokenRequest {
             index: 300 + 2 * u16::from(number),
             category: [Category::Phone, Category::Ip, Category::Ip][usize::from(number % 3)],
             identifier: SubjectPseudonym([number; 16]),
-            login: LoginDetails::open([number; 3], 0, 0, []).filter(|_| number % 3 == 1),
+            login: (number % 3 == 1).then(|| &logins[usize::from(number)]),
         };
         let requests: Vec<_> = (0..RECORDS_AT_ONCE as u8 + 11).map(request).collect();
         let expected = requests.iter().map(|request| {
@@ -225,7 +237,7 @@ mod tests {
             let values: Vec<_> = secrets.iter().map(value).collect();
             let login = request
                 .login
-                .map(|login| login.seal(513, request.index, &values));
+                .map(|login| LoginDetails::new(login).seal(513, request.index, &values));
             (SearchToken::of_values(&values), login)
         });
         assert_eq!(keys.tokens(&sid, 513, &requests), Vec::from_iter(expected));

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use bailiwick_envelope::block::{BatchManifest, BorrowedBlock, SealedBlock, root_of_leaves};
 use bailiwick_envelope::certificate::{Period, VerifiedCertificate};
-use bailiwick_envelope::details::{AccountPadding, LoginDetails};
+use bailiwick_envelope::details::AccountPadding;
 use bailiwick_envelope::header::{
     Commitment, HeaderBody, SealedPart, SessionHeader, edge_certificate_hash,
 };
@@ -537,7 +537,7 @@ impl Sealer {
                 category: given.record.plaintext.category(),
                 identifier: given.identifier?,
                 login: match &given.record.plaintext {
-                    Plaintext::Ip(ip) if given.account.is_some() => Some(LoginDetails::new(ip)),
+                    Plaintext::Ip(ip) if given.account.is_some() => Some(ip),
                     _ => None,
                 },
             })
