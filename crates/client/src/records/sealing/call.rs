@@ -14,7 +14,6 @@ use bailiwick_types::limits::BLOCK_RECORDS;
 use bailiwick_types::{Category, ShardId, SubjectPseudonym};
 use futures::future::{BoxFuture, join_all};
 use tokio::sync::OwnedSemaphorePermit;
-use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::job::Job;
@@ -108,7 +107,9 @@ pub fn store(
                     let is_lasting = kind == SessionKind::Lasting;
                     let (job, answer, claim) = Job::new(part.records, is_lasting, room);
                     jobs.push((group.inbox.clone(), job));
-                    awaited.push((part.places, answer, claim));
+                    awaited.push(async move {
+                        (part.places, answered(answer, &claim, QUEUE_TIMEOUT).await)
+                    });
                 }
                 Err(error) => fill(&mut results, &part.places, Err(error)),
             }
@@ -116,10 +117,8 @@ pub fn store(
         if let Some(group) = groups.values().next() {
             group.gatherer.submit(jobs);
         }
-        let queued_at = Instant::now();
-        for (places, answer, claim) in awaited {
-            let patience = QUEUE_TIMEOUT.saturating_sub(queued_at.elapsed());
-            let outcome = match answered(answer, &claim, patience).await {
+        for (places, answer) in join_all(awaited).await {
+            let outcome = match answer {
                 Ok(Some(outcome)) => outcome,
                 Ok(None) => {
                     let waited = QUEUE_TIMEOUT.as_secs();
