@@ -72,14 +72,9 @@ impl Uploader {
     ) -> anyhow::Result<()> {
         let object = name.text(&self.key);
         let mut stored = Vec::new();
-        // A vault writes only one base at a time.
-        let (part_bytes, reserved) = match name.after {
-            Some(_) => (INCREMENT_PART_BYTES, bytes.min(INCREMENT_PART_BYTES as u64)),
-            None => (PART_BYTES, 0),
-        };
-        let _memory = self.increment_memory.acquire_many(reserved as u32).await?;
+        let is_increment = name.after.is_some();
         let result = self
-            .put_parts(&object, bytes, part_bytes, pieces, &mut stored)
+            .put_parts(&object, bytes, is_increment, pieces, &mut stored)
             .await;
         if result.is_err() && self.section.folder.is_some() {
             for part in &stored {
@@ -94,12 +89,20 @@ impl Uploader {
         &self,
         object: &str,
         mut bytes: u64,
-        part_bytes: usize,
+        is_increment: bool,
         mut pieces: impl Iterator<Item = io::Result<Bytes>> + Send + 'static,
         stored: &mut Vec<String>,
     ) -> anyhow::Result<()> {
         let (mut sizes, mut digests) = (Vec::new(), Vec::new());
         loop {
+            // A vault writes only one base at a time. Increments take turns part by part, so that a
+            // long one does not hold up the others.
+            let (part_bytes, reserved) = if is_increment {
+                (INCREMENT_PART_BYTES, bytes.min(INCREMENT_PART_BYTES as u64))
+            } else {
+                (PART_BYTES, 0)
+            };
+            let _memory = self.increment_memory.acquire_many(reserved as u32).await?;
             self.target.check_room(bytes).await?;
             let (key, name, number) = (self.key.clone(), object.to_owned(), sizes.len() as u32);
             let capacity =
