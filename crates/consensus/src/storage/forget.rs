@@ -21,6 +21,8 @@ use crate::storage::log_store::write_durably;
 const PURGE_DEADLINE: Duration = Duration::from_secs(120);
 /// How often to check whether the purge has finished, or members have caught up.
 const CHECK_PERIOD: Duration = Duration::from_millis(50);
+/// The size from which the entries that wait for a backup give way to an erasure on a small disk.
+const BACKLOG_BYTES: usize = 1 << 20;
 
 impl Host {
     /// Erases all applied entries of a group from this node's log, and rewrites its store file so
@@ -53,7 +55,12 @@ impl Host {
                 .map_err(|_| stopped(format!("timed out removing the log up to entry {upto}")))?
                 .map_err(|error| stopped(error.to_string()))?;
             // The log ends the process if it cannot copy the entries that are still needed.
-            if self.options().reserve_bytes > 0 && free / 2 < self.log_statistics().live_bytes {
+            let lacks_space =
+                || self.options().reserve_bytes > 0 && free / 2 < self.log_statistics().live_bytes;
+            if lacks_space() {
+                self.purge_backup_entries().await;
+            }
+            if lacks_space() {
                 let text = "the disk has too little free space to rewrite the log";
                 return Err(HostError::Storage(text.to_owned()));
             }
@@ -73,6 +80,17 @@ impl Host {
             }
             is_rewritten.map_err(HostError::storage)
         })
+    }
+
+    /// Purges the logs of the groups whose backups are behind, which then need new bases.
+    async fn purge_backup_entries(&self) {
+        for group in self.all() {
+            if self.kept_entry_bytes(group.id) > BACKLOG_BYTES && !group.machine.is_damaged() {
+                let upto = group.machine.applied_index();
+                // If this fails, the caller finds that the log is still too large.
+                let _ = timeout(PURGE_DEADLINE, purge_log(&group, upto)).await;
+            }
+        }
     }
 
     /// Waits until the group's backup has entry `upto`, but no longer than for an absent member.

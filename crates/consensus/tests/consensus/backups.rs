@@ -3,7 +3,8 @@
 
 use std::time::Duration;
 
-use bailiwick_consensus::{RaftTimings, command_of_record};
+use bailiwick_consensus::{GroupSpec, RaftTimings, command_of_record};
+use bailiwick_types::{GroupId, NodeId};
 
 use crate::support::{Cluster, GROUP, steady, until, within};
 
@@ -125,4 +126,30 @@ async fn an_erasure_waits_for_the_next_increment_but_not_for_ever() {
         assert_eq!(commands_between(&cluster, 1, last - 1, last), None);
     };
     tokio::join!(patient, impatient);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn another_groups_backlog_gives_way_to_an_erasure_only_on_a_small_disk() {
+    let timings = RaftTimings {
+        keep_for_absent: Duration::from_millis(100),
+        ..steady()
+    };
+    let mut cluster = Cluster::new(3, timings, false).await;
+    (cluster.backup_bytes, cluster.reserve_bytes) = (100 << 20, 1);
+    cluster.start_voters().await;
+    propose_all(&cluster, &[b"erased".to_vec()]).await;
+    let (host, other) = (cluster.host(1), GroupId(2));
+    let spec = GroupSpec {
+        id: other,
+        voters: vec![NodeId(1)],
+        ..cluster.spec()
+    };
+    host.ensure_group(spec).await.unwrap();
+    until("the other group's leader", || host.leader(other)).await;
+    host.propose(other, vec![7; 2 << 20].into()).await.unwrap();
+    for (free, keeps_backlog) in [(u64::MAX, true), (3 << 20, false)] {
+        let erasure = host.forget_applied(GROUP, free);
+        within("the erasure", erasure).await.unwrap();
+        assert_eq!(host.kept_entry_bytes(other) > 1 << 20, keeps_backlog);
+    }
 }
