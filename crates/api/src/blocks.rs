@@ -24,6 +24,8 @@ use crate::session::RecordsStored;
 /// The maximum number of calls that share one message. It equals the number of calls that may run
 /// on one connection.
 pub const SHARED_CALLS: usize = 256;
+/// The maximum total size of the calls that share a message. Larger ones gain nothing from sharing.
+pub const SHARED_BYTES: usize = 1 << 20;
 
 /// The arguments of `Procedure::AppendBlocks`. The reply has one [`BlockResult`] for each block, in
 /// order. `B` is the type of the byte strings, so that a vault can read them in place.

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::time::Duration;
 
-use bailiwick_api::blocks::{AppendBlocks, BlockResult, SHARED_CALLS, SharedReply};
+use bailiwick_api::blocks::{AppendBlocks, BlockResult, SHARED_BYTES, SHARED_CALLS, SharedReply};
 use bailiwick_transport::{CallError, Connection, Operation, Procedure, StreamError};
 use bailiwick_types::{Name, codec};
 use bytes::Bytes;
@@ -19,8 +19,6 @@ use tokio::time::{Instant, timeout_at};
 use super::{CallFailure, Cluster, SendError, decode_reply};
 use crate::{calls, lock};
 
-/// The maximum total size of the calls that share a message. Larger ones gain nothing from sharing.
-const SHARED_BYTES: usize = 1 << 20;
 /// How long to remember that a vault was too old for lists of blocks. Asking each time would send
 /// every block twice during an upgrade.
 const TOO_OLD_FOR: Duration = Duration::from_secs(5);

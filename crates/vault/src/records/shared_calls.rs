@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use bailiwick_api::Refusal;
-use bailiwick_api::blocks::{SHARED_CALLS, SharedReply};
+use bailiwick_api::blocks::{SHARED_BYTES, SHARED_CALLS, SharedReply};
 use bailiwick_transport::{Handler, Procedure, StreamSender};
 use bailiwick_types::{Identity, codec};
 use bytes::Bytes;
@@ -26,8 +26,10 @@ pub(crate) async fn serve(
 ) -> Result<(), Refusal> {
     let payloads: Vec<&[u8]> =
         codec::decode_borrowed(header).map_err(|error| Refusal::Malformed(error.to_string()))?;
-    if payloads.len() > SHARED_CALLS {
-        let reason = format!("a message can have at most {SHARED_CALLS} calls");
+    let bytes: usize = payloads.iter().map(|payload| payload.len()).sum();
+    if payloads.len() > SHARED_CALLS || bytes > SHARED_BYTES {
+        let reason =
+            format!("a message can have at most {SHARED_CALLS} calls and {SHARED_BYTES} bytes");
         return Err(Refusal::Malformed(reason));
     }
     let mut answers = FuturesUnordered::new();
