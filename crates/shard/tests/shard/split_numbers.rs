@@ -5,9 +5,10 @@ use bailiwick_envelope::ending::{Doubt, Ending, EndingKind, Successor, TraceKind
 use bailiwick_envelope::numbers::{NumberEnd, NumberTag};
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::theft::Sender;
-use bailiwick_shard::{CommandBody, Outcome, query};
+use bailiwick_shard::{CommandBody, Feature, Outcome, query};
 use bailiwick_types::Minute;
 
+use crate::compat::version_before;
 use crate::number_order::{event_time, id, report_all, store_for, tag, time};
 use crate::numbers::{ago, enter_scope, ready, window};
 use crate::numbers_in_use;
@@ -413,5 +414,33 @@ fn a_theft_takes_back_the_copies_that_other_edges_made_while_it_lasted() {
         world.wait(3_600);
         report_all(&mut world, vec![copy]);
         assert_eq!(periods(&world, 15), [], "{event:?} is sent again");
+    }
+}
+
+/// An edge of release 1.1.0 sends these, also after the vaults have been upgraded.
+#[test]
+fn an_end_from_another_jurisdiction_outlasts_the_theft_of_another_service() {
+    for (kind, is_upgraded) in [
+        (EndingKind::ConfirmedElsewhere(tag(2)), false),
+        (EndingKind::ReplacedElsewhere(tag(1)), false),
+        (EndingKind::ConfirmedElsewhere(tag(2)), true),
+    ] {
+        let mut world = World::governed();
+        world.adopt_version(version_before(Feature::DoubtfulRecords));
+        if is_upgraded {
+            world.adopt();
+        }
+        store_for(&mut world, 1, Some(1), time(30, 0));
+        report_all(&mut world, vec![ending(1, 20, kind)]);
+        world.adopt();
+        declare(
+            &mut world,
+            &["olga", "omar"],
+            (Sender::Edge, "edge-2"),
+            START,
+        );
+        assert_eq!(periods(&world, 15), [], "{kind:?}");
+        let certain = (ago(30), NumberEnd::At(ago(20)), false);
+        assert_eq!(periods(&world, 22), [certain], "{kind:?}");
     }
 }

@@ -281,6 +281,7 @@ impl History {
             },
             Cause::AnyNumber
             | Cause::Elsewhere(_)
+            | Cause::Relayed(_)
             | Cause::Deletion
             | Cause::Refused(_)
             | Cause::DeletedRecord => (None, None),
@@ -617,10 +618,12 @@ fn precedence(end: NumberEnd) -> (Option<Minute>, bool) {
 fn reported_end(report: &Report, record: &Confirmation) -> (NumberEnd, EndedBy) {
     let minute = report.at.minute;
     match report.cause {
-        Cause::Elsewhere(tag) if tag.is_same_number(record.row().tag) == Some(true) => {
+        Cause::Elsewhere(tag) | Cause::Relayed(tag)
+            if tag.is_same_number(record.row().tag) == Some(true) =>
+        {
             (NumberEnd::At(minute), EndedBy::Elsewhere(report.stored_at))
         }
-        Cause::Elsewhere(_) => (
+        Cause::Elsewhere(_) | Cause::Relayed(_) => (
             NumberEnd::NotBefore(minute),
             EndedBy::Elsewhere(report.stored_at),
         ),

@@ -90,15 +90,20 @@ pub(super) enum Cause {
     /// The ending of this time may concern a number that another pseudonym confirmed in this minute,
     /// but that pseudonym was not told. That ends nothing.
     PassedOver(Minute),
+    /// Like `Elsewhere`, but an edge has made the row from the vaults' reply about another pseudonym.
+    /// Before [`Feature::DoubtfulRecords`], such a row was stored as `Elsewhere`.
+    Relayed(NumberTag),
 }
 
 impl Cause {
     /// Returns whether this ends the number with `tag`, or `None` if the tags cannot be compared.
     pub(super) fn ends(self, tag: NumberTag) -> Option<bool> {
         match self {
-            Self::AnyNumber | Self::Elsewhere(_) | Self::Deletion | Self::DeletedRecord => {
-                Some(true)
-            }
+            Self::AnyNumber
+            | Self::Elsewhere(_)
+            | Self::Relayed(_)
+            | Self::Deletion
+            | Self::DeletedRecord => Some(true),
             Self::Number(named) | Self::Record(_, Some(named)) => named.is_same_number(tag),
             Self::Refused(other) => other.is_same_number(tag).map(|is_same| !is_same),
             Self::Record(_, None) | Self::EarlierRecord(..) | Self::PassedOver(_) => Some(false),
@@ -110,7 +115,7 @@ impl Cause {
             Self::AnyNumber => vec![1],
             Self::Number(tag) => [&[2][..], &tag.0].concat(),
             Self::Record(id, _) => [&[3][..], &id.0].concat(),
-            Self::Elsewhere(tag) => [&[4][..], &tag.0].concat(),
+            Self::Elsewhere(tag) | Self::Relayed(tag) => [&[4][..], &tag.0].concat(),
             Self::Deletion => vec![5],
             Self::Refused(tag) => [&[6][..], &tag.0].concat(),
             Self::EarlierRecord(id, _) => [&[7][..], &id.0].concat(),
@@ -137,6 +142,7 @@ impl Report {
         let is_derived = matches!(
             self.cause,
             Cause::Elsewhere(_)
+                | Cause::Relayed(_)
                 | Cause::Deletion
                 | Cause::Refused(_)
                 | Cause::EarlierRecord(..)
@@ -151,7 +157,7 @@ impl Report {
     fn may_be_second_hand(&self) -> bool {
         match self.cause {
             Cause::Number(_) => self.is_copy,
-            Cause::Elsewhere(_) => !self.is_copy,
+            Cause::Relayed(_) => true,
             _ => false,
         }
     }
@@ -299,6 +305,11 @@ pub(crate) fn record(
         let cause = match ending.kind {
             EndingKind::Number(tag) => Cause::Number(tag),
             EndingKind::Record(id) => Cause::Record(id, None),
+            EndingKind::ReplacedElsewhere(tag)
+                if !ending.is_other_case && machine.has(Feature::DoubtfulRecords)? =>
+            {
+                Cause::Relayed(tag)
+            }
             EndingKind::ReplacedElsewhere(tag) => Cause::Elsewhere(tag),
             EndingKind::ConfirmedElsewhere(tag) => {
                 let history =
@@ -321,7 +332,7 @@ pub(crate) fn record(
         };
         let outcome = if report.is_backends_ending() {
             record_backends_ending(machine, &periods, &ending.subject, report, Charge::Budget)?
-        } else if is_erased && matches!(cause, Cause::Elsewhere(_)) {
+        } else if is_erased && matches!(cause, Cause::Elsewhere(_) | Cause::Relayed(_)) {
             record_late_number(machine, &periods, &ending.subject, report)?;
             EndingOutcome::Ended
         } else {

@@ -33,7 +33,12 @@ pub(crate) fn of_subject(
     let rows = read_both_tables(store, subject)?;
     let handovers: Vec<Minute> = rows
         .iter()
-        .filter(|row| row.cause == Cause::Elsewhere(NumberTag::NONE))
+        .filter(|row| {
+            matches!(
+                row.cause,
+                Cause::Elsewhere(NumberTag::NONE) | Cause::Relayed(NumberTag::NONE)
+            )
+        })
         .map(|row| row.at.minute)
         .collect();
     for minute in &handovers {
