@@ -118,7 +118,7 @@ async fn read(
     }
     for (index, traces) in traces.iter().enumerate() {
         let mut split = Split::new(traces);
-        split.is_unknown = incomplete.contains(&index);
+        split.is_unknown |= incomplete.contains(&index);
         reply.splits.push(split);
     }
     Ok(reply)

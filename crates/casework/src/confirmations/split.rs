@@ -74,7 +74,7 @@ impl Split {
         Self {
             endings: traces.iter().filter_map(stray).collect(),
             handovers,
-            is_unknown: false,
+            is_unknown: traces.iter().any(|trace| trace.kind == TraceKind::Overflow),
         }
     }
 

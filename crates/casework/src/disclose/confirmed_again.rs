@@ -428,6 +428,13 @@ mod tests {
     }
 
     #[test]
+    fn reports_that_the_vaults_had_no_room_for_are_stated() {
+        let full = split(&[20], &[(30, TraceKind::Overflow)]);
+        let records = apply(&[], &full, vec![number(OLD, 20, 20, None)]);
+        assert!(records[0].elsewhere.period_not_checked);
+    }
+
+    #[test]
     fn a_later_end_in_this_jurisdiction_is_only_an_upper_bound() {
         for (until, expected) in [(120, [10, 120, 0, 0]), (130, [10, 0, 120, 130])] {
             let records = vec![number(OLD, 10, 10, Some(until))];

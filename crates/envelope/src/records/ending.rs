@@ -262,4 +262,6 @@ pub enum TraceKind {
     EndingOfRecord(RecordId, Doubt),
     /// An ending may concern the number that another pseudonym had in this earlier minute.
     EndingOfMinute(Minute, Doubt),
+    /// The pseudonym had too many reports, and some up to this minute were not kept.
+    Overflow,
 }

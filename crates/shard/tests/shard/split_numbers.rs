@@ -444,3 +444,28 @@ fn an_end_from_another_jurisdiction_outlasts_the_theft_of_another_service() {
         assert_eq!(periods(&world, 22), [certain], "{kind:?}");
     }
 }
+
+#[test]
+fn a_subject_without_room_for_a_free_row_gets_one_mark() {
+    let refusal = |days| ending(2, days, EndingKind::ConfirmedElsewhere(tag(2))).for_other_case();
+    let mut world = numbers_in_use::ready();
+    store_for(&mut world, 2, Some(1), time(10, 0));
+    let body = keeping(&world, (300..812).map(refusal).collect());
+    world.by("edge-1", body);
+    keep(&mut world, refusal(300));
+    assert_eq!(traces(&world), []);
+
+    let mark = |days| [(2, ago(days), TraceKind::Overflow)];
+    for days in [290, 280, 285] {
+        keep(&mut world, refusal(days));
+    }
+    assert_eq!(traces(&world), mark(280));
+    let note = EndingKind::EarlierRecord(id(time(30, 0)), tag(3));
+    keep(&mut world, ending(2, 30, note));
+    assert_eq!(traces(&world), mark(30));
+    // The reply names the record, and passes over the unconfirmed ending before it.
+    keep(&mut world, ending(2, 20, EndingKind::AnyNumber));
+    let question = ending(2, 30, EndingKind::ConfirmedElsewhere(tag(3)));
+    report_all(&mut world, vec![question.for_other_case()]);
+    assert_eq!(traces(&world), mark(20));
+}

@@ -16,15 +16,12 @@ use bailiwick_types::{RecordId, SubjectPseudonym};
 
 use super::history::{Confirmation, History};
 use super::reports::{self, Cause, LAST_MINUTE, Report};
-use super::{NumberPeriod, has_numbers, next_event, unconfirmed};
+use super::{NumberPeriod, free_rows, has_numbers, next_event, unconfirmed};
 use crate::administration::thefts;
 use crate::machine::Machine;
 
 /// Stores the note of a record whose number has `tag`, unless the subject has no later event. Returns the
 /// first unconfirmed ending of that number, which the record's own pseudonym must get too.
-///
-/// # Security
-/// Notes need no limit, because an edge could as well store that many records for the subject.
 pub(super) fn note(
     machine: &mut Machine<'_>,
     periods: &[NumberPeriod],
@@ -42,7 +39,10 @@ pub(super) fn note(
     let is_later_ending = |row: &Report| row.is_backends_ending() && at.minute <= row.at.minute;
     let is_late = next.is_some() || known.iter().any(is_later_ending);
     // A repeated note keeps its sender and its time of arrival.
-    if is_late && known.iter().all(|other| other.cause != note.cause) {
+    if is_late
+        && known.iter().all(|other| other.cause != note.cause)
+        && free_rows::admit(machine, subject, &note)?
+    {
         reports::store(machine, &history, subject, note)?;
     }
     // This read follows the note, which gives its tag to the endings that name the record.

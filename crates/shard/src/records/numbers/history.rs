@@ -285,7 +285,7 @@ impl History {
             | Cause::Deletion
             | Cause::Refused(_)
             | Cause::DeletedRecord => (None, None),
-            Cause::EarlierRecord(..) | Cause::PassedOver(_) => return Ok(false),
+            Cause::EarlierRecord(..) | Cause::PassedOver(_) | Cause::Overflow => return Ok(false),
         };
         // Whether the ending concerns a record's number, or `None` if that cannot be told.
         let concerns = |record: &Confirmation| match (named_tag, report.cause) {

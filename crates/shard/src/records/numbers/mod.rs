@@ -11,6 +11,7 @@ mod doubtful_records;
 mod earlier_records;
 pub(crate) mod endings;
 pub(crate) mod expiring;
+mod free_rows;
 mod history;
 mod next_event;
 pub(crate) mod reports;

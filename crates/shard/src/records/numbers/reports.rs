@@ -28,7 +28,8 @@ use serde::{Deserialize, Serialize};
 use super::checks::Place;
 use super::history::History;
 use super::{
-    NumberPeriod, checks, earlier_records, endings, next_event, number_periods, unconfirmed,
+    NumberPeriod, checks, earlier_records, endings, free_rows, next_event, number_periods,
+    unconfirmed,
 };
 use crate::administration::thefts;
 use crate::compat::{Feature, has_feature};
@@ -93,6 +94,8 @@ pub(super) enum Cause {
     /// Like `Elsewhere`, but an edge has made the row from the vaults' reply about another pseudonym.
     /// Before [`Feature::DoubtfulRecords`], such a row was stored as `Elsewhere`.
     Relayed(NumberTag),
+    /// The subject had no room for a free row of this time, and maybe for earlier ones. That ends nothing.
+    Overflow,
 }
 
 impl Cause {
@@ -106,7 +109,10 @@ impl Cause {
             | Self::DeletedRecord => Some(true),
             Self::Number(named) | Self::Record(_, Some(named)) => named.is_same_number(tag),
             Self::Refused(other) => other.is_same_number(tag).map(|is_same| !is_same),
-            Self::Record(_, None) | Self::EarlierRecord(..) | Self::PassedOver(_) => Some(false),
+            Self::Record(_, None)
+            | Self::EarlierRecord(..)
+            | Self::PassedOver(_)
+            | Self::Overflow => Some(false),
         }
     }
 
@@ -121,6 +127,7 @@ impl Cause {
             Self::EarlierRecord(id, _) => [&[7][..], &id.0].concat(),
             Self::DeletedRecord => vec![8],
             Self::PassedOver(minute) => [&[9][..], &minute.0.to_be_bytes()].concat(),
+            Self::Overflow => vec![10],
         }
     }
 }
@@ -148,6 +155,7 @@ impl Report {
                 | Cause::EarlierRecord(..)
                 | Cause::DeletedRecord
                 | Cause::PassedOver(_)
+                | Cause::Overflow
         );
         !is_derived && !self.is_copy
     }
@@ -261,7 +269,8 @@ pub(super) fn read_table(
     Ok(reports)
 }
 
-fn read_rows(
+/// Works like [`read_table`], but takes no tags from notes.
+pub(super) fn read_rows(
     store: &dyn ReadStore,
     table: Table,
     subject: &SubjectPseudonym,
@@ -520,6 +529,11 @@ fn record_late_number(
     // If the tags cannot be compared, the late number may only repeat the stored one.
     let is_uncertain = report.is_copy && report.cause == Cause::Elsewhere(NumberTag::NONE);
     if is_uncertain || !spend_budget(machine, ENDINGS, b"late", 1, ENDINGS_A_DAY)? {
+        if matches!(report.cause, Cause::Refused(_))
+            && !free_rows::admit(machine, subject, &report)?
+        {
+            return Ok(());
+        }
         (report.cause, report.is_copy) = (Cause::Number(NumberTag::NONE), true);
     }
     store_if_effective(machine, periods, subject, report)
@@ -530,8 +544,7 @@ fn record_late_number(
 ///
 /// # Security
 /// A row that ends no stored number is free, because it can only end a record that arrives later, as a
-/// stored number could. Such rows need no limit either: a backend could have the same numbers stored by
-/// sending each alone, and their deletion would leave a row for each too.
+/// stored number could. The `free_rows` module limits such rows.
 fn record_old_number(
     machine: &mut Machine<'_>,
     periods: &[NumberPeriod],
@@ -550,7 +563,7 @@ fn record_old_number(
     let known = read(machine.reader(), subject, report.at.minute)?;
     // A repeated report keeps its sender and its time of arrival.
     let is_repeat = |other: &Report| (other.at, other.cause) == (report.at, report.cause);
-    if known.iter().any(is_repeat) {
+    if known.iter().any(is_repeat) || !free_rows::admit(machine, subject, &report)? {
         return Ok(());
     }
     store(machine, &history, subject, report)

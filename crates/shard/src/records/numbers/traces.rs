@@ -11,7 +11,7 @@ use bailiwick_types::{Minute, SubjectPseudonym};
 
 use super::history::History;
 use super::reports::{self, Cause, LAST_MINUTE, Report, Thieves};
-use super::{NumberPeriod, unconfirmed};
+use super::{NumberPeriod, free_rows, unconfirmed};
 use crate::compat::Feature;
 use crate::machine::Machine;
 use crate::state::rows::write;
@@ -52,6 +52,7 @@ pub(crate) fn of_subject(
             Doubt::Unmatched
         };
         let kind = match row.cause {
+            Cause::Overflow => Some(TraceKind::Overflow),
             Cause::PassedOver(confirmed) => Some(TraceKind::EndingOfMinute(confirmed, doubt)),
             Cause::Record(id, known) if row.is_backends_ending() => {
                 let tag = match known {
@@ -111,7 +112,9 @@ pub(super) fn mark_passed_over(
     // The mark keeps the ending's sender and time of arrival, so that a theft concerns both.
     if let Some(mut mark) = first {
         mark.cause = Cause::PassedOver(at.minute);
-        write(machine.store, NUMBER_REPORTS, &mark.key(subject), &mark)?;
+        if free_rows::admit(machine, subject, &mark)? {
+            write(machine.store, NUMBER_REPORTS, &mark.key(subject), &mark)?;
+        }
     }
     Ok(())
 }
