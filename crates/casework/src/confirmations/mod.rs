@@ -15,7 +15,7 @@ use std::ops::Range;
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::intake::Intake;
 use bailiwick_client::{Cluster, TrustFile};
-use bailiwick_envelope::letter_case::{is_uuid, other_cases};
+use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::theft::{DeclaredTheft, Sender};
 use bailiwick_envelope::ticket::SUBJECT_ACCESS;
@@ -124,9 +124,7 @@ impl Confirmations {
             self.elsewhere = later.elsewhere;
             self.is_complete = later.is_complete;
         }
-        if !later.split.is_unknown {
-            self.split = later.split;
-        }
+        self.split.update(later.split);
         if !later.here.is_empty() {
             self.here = later.here;
         }
@@ -173,24 +171,10 @@ impl<'a> ConfirmationLookup<'a> {
         Some(all.filter(|other| *other != here).collect())
     }
 
-    /// Returns whether the account can have several pseudonyms in the jurisdiction.
-    pub(crate) fn may_be_split(self, here: Jurisdiction, id: &str) -> bool {
-        is_uuid(id) || self.keys.get(&here).is_some_and(|key| key.count() > 1)
-    }
-
     /// Returns the confirmations and traces of each account id, for a request in the jurisdiction
-    /// `here`. If its traces are missing, the result says so for each account that `needs_traces`.
-    pub(crate) async fn find(
-        self,
-        here: Jurisdiction,
-        accounts: &[String],
-        needs_traces: impl Fn(&str) -> bool,
-    ) -> Vec<Confirmations> {
-        let mut found = self.ask_jurisdictions(here, accounts, true).await;
-        for (account, id) in found.iter_mut().zip(accounts) {
-            account.split.is_unknown &= needs_traces(id) || account.split.has_events();
-        }
-        found
+    /// `here`. Any account can have traces, so the result says if they are missing.
+    pub(crate) async fn find(self, here: Jurisdiction, accounts: &[String]) -> Vec<Confirmations> {
+        self.ask_jurisdictions(here, accounts, true).await
     }
 
     /// Returns the confirmations of each account id. Only `here` can be asked for traces.
@@ -258,8 +242,7 @@ impl<'a> ConfirmationLookup<'a> {
         let ordered = entered.ordered.as_ref().filter(|scope| !scope.is_current);
         let period = period(request, ordered.map(|scope| (scope.from, scope.to)));
         let here = request.jurisdiction;
-        let may_be_split = |id: &str| self.may_be_split(here, id);
-        let mut found = self.find(here, &ids(&names), may_be_split).await;
+        let mut found = self.find(here, &ids(&names)).await;
         for account in &mut found {
             account.keep_around(&period);
         }
@@ -374,10 +357,23 @@ pub(crate) mod tests {
         failed.split.is_unknown = true;
         let mut known = intake.clone();
         known.update(failed);
+        assert!(std::mem::take(&mut known.split.is_unknown));
         assert_eq!(known, intake);
 
         known.update(confirmed(&[20, 40], &[30]));
         assert_eq!(known, confirmed(&[20, 40], &[30]));
+    }
+
+    #[test]
+    fn a_second_look_up_with_too_many_traces_adds_them_and_says_so() {
+        let subject = bailiwick_types::SubjectPseudonym([2; 16]);
+        let handover = NumberTrace::new(subject, Minute(20), TraceKind::Handover);
+        let mut later = confirmed(&[20], &[]);
+        later.split = Split::new(&[handover]);
+        later.split.is_unknown = true;
+        let mut known = confirmed(&[], &[]);
+        known.update(later.clone());
+        assert_eq!(known, later);
     }
 
     /// Returns the complete result for an account that confirmed numbers in these minutes.

@@ -19,7 +19,7 @@ pub(crate) struct Split {
     handovers: BTreeSet<Minute>,
     /// The endings that may not have reached their number, oldest first.
     endings: BTreeSet<StrayEnding>,
-    /// Whether the account can have several pseudonyms, and their traces are missing or incomplete.
+    /// Whether the account's traces are missing or incomplete.
     pub(crate) is_unknown: bool,
 }
 
@@ -76,6 +76,15 @@ impl Split {
             handovers,
             is_unknown: traces.iter().any(|trace| trace.kind == TraceKind::Overflow),
         }
+    }
+
+    /// Takes over a later look-up's result. If that is incomplete, the known events stay too.
+    pub(crate) fn update(&mut self, mut later: Self) {
+        if later.is_unknown {
+            later.handovers.append(&mut self.handovers);
+            later.endings.append(&mut self.endings);
+        }
+        *self = later;
     }
 
     /// Returns whether a number or an ending may belong to more than one pseudonym.

@@ -76,7 +76,7 @@ impl DisclosedRecord {
             parts.push("may have begun earlier".to_owned());
         }
         if self.elsewhere.period_not_checked {
-            parts.push("the account's other pseudonyms could not be checked".to_owned());
+            parts.push("not all reports about the account could be checked".to_owned());
         }
         if !self.elsewhere.former_holder.is_empty() {
             parts.push("former holder of the order's number".to_owned());

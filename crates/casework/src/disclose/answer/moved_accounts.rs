@@ -112,13 +112,7 @@ impl Answer {
         };
         let mut accounts: Vec<String> = names.iter().map(|name| (*name).clone()).collect();
         accounts.retain(|name| is_alone || has_id(name));
-        // A recipient without the pseudonym key knows of later keys only from the request.
-        let has_aliases = !self.aliases.is_empty() || self.has_unmatched_aliases;
-        // A failed look-up must be marked, or it would replace the traces that intake has found.
-        let needs_traces = |id: &str| {
-            has_aliases || lookup.may_be_split(here, id) || self.confirmations.contains_key(id)
-        };
-        let found = lookup.find(here, &accounts, needs_traces).await;
+        let found = lookup.find(here, &accounts).await;
         accounts.into_iter().zip(found).collect()
     }
 
