@@ -3,8 +3,8 @@
 //!
 //! A jurisdiction hears of a move only if the backend names it as the former custody. Otherwise the
 //! old number has no end there, so each order asks. Intake asks about the accounts that the order
-//! names, and the recipient about those that a search found. The result changes nothing that is
-//! stored.
+//! names, and the recipient about those that a search found. The recipient also asks for every account's
+//! traces again. The result changes nothing that is stored.
 
 mod proofs;
 pub(crate) mod split;
@@ -15,6 +15,7 @@ use std::ops::Range;
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::intake::Intake;
 use bailiwick_client::{Cluster, TrustFile};
+use bailiwick_envelope::ending::{NumberTrace, TraceKind};
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::theft::{DeclaredTheft, Sender};
@@ -22,13 +23,14 @@ use bailiwick_envelope::ticket::SUBJECT_ACCESS;
 use bailiwick_threshold::{Identifier, PseudonymKey, named_pseudonym};
 use bailiwick_types::account::unmarked;
 use bailiwick_types::limits::HEADER_CLOCK_SKEW;
-use bailiwick_types::{Category, Jurisdiction, Minute, Name, Timestamp};
+use bailiwick_types::{Category, Jurisdiction, Minute, Name, SubjectPseudonym, Timestamp};
 use futures::future::{BoxFuture, OptionFuture, join, join_all};
 use serde::{Deserialize, Serialize};
 
 use crate::cover_note::one_spelling;
 use crate::entry::Entered;
 
+pub(crate) use proofs::ask_for_traces;
 use split::Split;
 
 /// A phone record whose edge's signature has been verified.
@@ -70,6 +72,9 @@ pub struct Confirmations {
     /// The events that connect the account's pseudonyms in the request's jurisdiction.
     #[serde(default, skip_serializing_if = "Split::is_empty")]
     pub(crate) split: Split,
+    /// The pseudonyms whose traces intake has read, so that a recipient without the key can ask again.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) pseudonyms: Vec<SubjectPseudonym>,
     /// Whether every other jurisdiction has answered.
     pub(crate) is_complete: bool,
 }
@@ -128,6 +133,24 @@ impl Confirmations {
         if !later.here.is_empty() {
             self.here = later.here;
         }
+    }
+
+    /// Takes over the traces of a later look-up, which are `None` if it has failed. `is_partial` says
+    /// that it may have left out one of the account's pseudonyms.
+    pub(crate) fn update_traces(&mut self, traces: Option<&[NumberTrace]>, is_partial: bool) {
+        let mut later = Split::new(traces.unwrap_or_default());
+        later.is_unknown |= traces.is_none() || is_partial;
+        // These minutes are not verified, so they must not decide whether the account has moved.
+        if later.has_events() && !self.has_any() {
+            let records = traces
+                .into_iter()
+                .flatten()
+                .filter(|trace| matches!(trace.kind, TraceKind::Record(_)));
+            self.here.extend(records.map(|record| record.minute));
+            self.here.sort();
+            self.here.dedup();
+        }
+        self.split.update(later);
     }
 
     /// Forgets the confirmations that an answer about `period` does not need.
@@ -209,8 +232,8 @@ impl<'a> ConfirmationLookup<'a> {
             let has_any = found.iter().any(Confirmations::has_any);
             return if has_any { unasked } else { found };
         };
-        for ((account, confirmed), split) in found.iter_mut().zip(own.accounts).zip(own.splits) {
-            account.split = split;
+        for ((account, confirmed), traces) in found.iter_mut().zip(own.accounts).zip(own.traces) {
+            account.split = Split::new(&traces);
             for other in &mut account.elsewhere {
                 other.mark(&own.thefts);
             }
@@ -243,7 +266,12 @@ impl<'a> ConfirmationLookup<'a> {
         let period = period(request, ordered.map(|scope| (scope.from, scope.to)));
         let here = request.jurisdiction;
         let mut found = self.find(here, &ids(&names)).await;
-        for account in &mut found {
+        for (account, name) in found.iter_mut().zip(&names) {
+            if let Some(key) = self.keys.get(&here)
+                && !account.split.is_unknown
+            {
+                account.pseudonyms = proofs::all_pseudonyms(key, unmarked(name));
+            }
             account.keep_around(&period);
         }
         let spellings = names.iter().map(|name| one_spelling(name));
@@ -338,7 +366,7 @@ pub(crate) fn period(
 
 #[cfg(test)]
 pub(crate) mod tests {
-    use bailiwick_envelope::ending::{NumberTrace, TraceKind};
+    use bailiwick_envelope::ending::Doubt;
     use bailiwick_envelope::theft::Theft;
     use bailiwick_testkit::parties::name;
 
@@ -346,7 +374,7 @@ pub(crate) mod tests {
 
     #[test]
     fn a_failed_second_look_up_keeps_what_intake_has_found() {
-        let subject = bailiwick_types::SubjectPseudonym([2; 16]);
+        let subject = SubjectPseudonym([2; 16]);
         let handover = NumberTrace::new(subject, Minute(20), TraceKind::Handover);
         let intake = Confirmations {
             split: Split::new(&[handover]),
@@ -366,7 +394,7 @@ pub(crate) mod tests {
 
     #[test]
     fn a_second_look_up_with_too_many_traces_adds_them_and_says_so() {
-        let subject = bailiwick_types::SubjectPseudonym([2; 16]);
+        let subject = SubjectPseudonym([2; 16]);
         let handover = NumberTrace::new(subject, Minute(20), TraceKind::Handover);
         let mut later = confirmed(&[20], &[]);
         later.split = Split::new(&[handover]);
@@ -374,6 +402,29 @@ pub(crate) mod tests {
         let mut known = confirmed(&[], &[]);
         known.update(later.clone());
         assert_eq!(known, later);
+    }
+
+    #[test]
+    fn an_ending_that_arrives_after_intake_is_found_at_the_opening() {
+        let trace = |at, kind| NumberTrace::new(SubjectPseudonym([2; 16]), Minute(at), kind);
+        let [kept, deleted] = [[1; 16], [2; 16]].map(bailiwick_types::RecordId);
+        let traces = [
+            trace(20, TraceKind::Record(kept)),
+            trace(60, TraceKind::EndingOfRecord(deleted, Doubt::Unmatched)),
+        ];
+        for (found, is_partial, end, is_unknown) in [
+            (Some(&traces[..]), false, Some(60), false),
+            (Some(&traces[..]), true, Some(60), true),
+            (Some(&traces[..1]), false, None, false),
+            (None, false, None, true),
+        ] {
+            let mut account = confirmed(&[], &[]);
+            account.update_traces(found, is_partial);
+            let ending = account.split.endings_of(Minute(20)).next();
+            assert_eq!(ending.map(|ending| ending.minute.0), end);
+            assert_eq!(account.split.is_unknown, is_unknown);
+            assert!(account.is_complete);
+        }
     }
 
     /// Returns the complete result for an account that confirmed numbers in these minutes.
@@ -389,6 +440,7 @@ pub(crate) mod tests {
             elsewhere: elsewhere.iter().map(confirmation).collect(),
             here: here.iter().copied().map(Minute).collect(),
             split: Split::default(),
+            pseudonyms: Vec::new(),
             is_complete: true,
         }
     }

@@ -10,15 +10,14 @@ use std::time::Duration;
 use anyhow::{Context, bail, ensure};
 use bailiwick_api::confirmations::{LookUpConfirmations, TRACES_PER_SUBJECT};
 use bailiwick_client::trust::TrustedEdge;
-use bailiwick_client::{calls, partitions, pseudonym_keys};
+use bailiwick_client::{Cluster, calls, partitions, pseudonym_keys};
 use bailiwick_envelope::ending::{NumberTrace, TraceKind};
 use bailiwick_envelope::evidence::{Evidence, EvidenceRecord};
 use bailiwick_envelope::letter_case::all_spellings;
 use bailiwick_envelope::theft::DeclaredTheft;
-use bailiwick_threshold::pseudonym;
+use bailiwick_threshold::{PseudonymKey, pseudonym};
 use bailiwick_types::{Category, Jurisdiction, ShardId, SubjectPseudonym};
 
-use super::split::Split;
 use super::{Confirmation, ConfirmationLookup};
 
 /// How long to wait for one jurisdiction.
@@ -30,8 +29,8 @@ const PAGES: usize = 256;
 pub(super) struct Reply {
     /// The confirmations of each account that was asked about.
     pub(super) accounts: Vec<Vec<Confirmation>>,
-    /// The events that connect each account's pseudonyms, if the traces were asked for.
-    pub(super) splits: Vec<Split>,
+    /// The traces of each account, if they were asked for.
+    pub(super) traces: Vec<Vec<NumberTrace>>,
     /// The thefts that are declared in the partitions that have confirmations.
     pub(super) thefts: Vec<DeclaredTheft>,
 }
@@ -43,7 +42,15 @@ pub(super) async fn ask(
     accounts: &[String],
     wants_traces: bool,
 ) -> Option<Reply> {
-    tokio::time::timeout(PATIENCE, read(lookup, jurisdiction, accounts, wants_traces))
+    let reading = Box::pin(read(lookup, jurisdiction, accounts, wants_traces));
+    wait_for(jurisdiction, reading).await
+}
+
+async fn wait_for(
+    jurisdiction: Jurisdiction,
+    reading: impl Future<Output = anyhow::Result<Reply>>,
+) -> Option<Reply> {
+    tokio::time::timeout(PATIENCE, reading)
         .await
         .context("it did not answer")
         .and_then(|reply| reply)
@@ -65,12 +72,54 @@ async fn read(
         .get(&jurisdiction)
         .context("this machine does not have its pseudonym key")?;
     pseudonym_keys::check_current(cluster, jurisdiction, key).await?;
+    let pseudonyms: Vec<_> = accounts
+        .iter()
+        .map(|account| all_pseudonyms(key, account))
+        .collect();
+    let trust = lookup.trust.jurisdiction(jurisdiction);
+    let edges = trust.map_or(&[][..], |trust| &trust.edges[..]);
+    read_subjects(
+        (cluster, lookup.case),
+        jurisdiction,
+        &pseudonyms,
+        Some(edges),
+        wants_traces,
+    )
+    .await
+}
+
+/// Returns an account's pseudonyms under every key and in every spelling.
+pub(super) fn all_pseudonyms(key: &PseudonymKey, account: &str) -> Vec<SubjectPseudonym> {
+    let mut all = Vec::new();
+    for spelling in all_spellings(account) {
+        all.extend(key.all_pseudonyms(pseudonym(key, &spelling)));
+    }
+    all
+}
+
+/// Returns the traces of accounts that are given by their pseudonyms, or `None` if the look-up fails.
+/// The caller needs neither a pseudonym key nor the edges' keys.
+pub(crate) async fn ask_for_traces(
+    (cluster, case): (&Cluster, &str),
+    jurisdiction: Jurisdiction,
+    accounts: &[Vec<SubjectPseudonym>],
+) -> Option<Vec<Vec<NumberTrace>>> {
+    let reading = read_subjects((cluster, case), jurisdiction, accounts, None, true);
+    Some(wait_for(jurisdiction, Box::pin(reading)).await?.traces)
+}
+
+/// Asks about accounts that are given by their pseudonyms. Without `edges`, the reply has only traces.
+async fn read_subjects(
+    (cluster, case): (&Cluster, &str),
+    jurisdiction: Jurisdiction,
+    accounts: &[Vec<SubjectPseudonym>],
+    edges: Option<&[TrustedEdge]>,
+    wants_traces: bool,
+) -> anyhow::Result<Reply> {
     let mut owners = BTreeMap::<SubjectPseudonym, BTreeSet<usize>>::new();
-    for (index, account) in accounts.iter().enumerate() {
-        for spelling in all_spellings(account) {
-            for subject in key.all_pseudonyms(pseudonym(key, &spelling)) {
-                owners.entry(subject).or_default().insert(index);
-            }
+    for (index, subjects) in accounts.iter().enumerate() {
+        for subject in subjects {
+            owners.entry(*subject).or_default().insert(index);
         }
     }
     let layout = partitions::layout(cluster, jurisdiction).await?;
@@ -81,27 +130,21 @@ async fn read(
         .collect();
     let mut reply = Reply {
         accounts: vec![Vec::new(); accounts.len()],
-        splits: Vec::new(),
+        traces: vec![Vec::new(); accounts.len()],
         thefts: Vec::new(),
     };
-    let mut traces: Vec<Vec<NumberTrace>> = vec![Vec::new(); accounts.len()];
-    let mut incomplete = BTreeSet::<usize>::new();
     for partition in asked {
         let shard = ShardId {
             jurisdiction,
             partition,
         };
-        let mut question =
-            LookUpConfirmations::new(shard, subjects.clone(), lookup.case.to_owned());
+        let mut question = LookUpConfirmations::new(shard, subjects.clone(), case.to_owned());
         question.wants_traces = wants_traces;
-        let part = read_partition(lookup, question).await?;
+        let part = read_partition(cluster, edges, question).await?;
         for trace in part.traces {
             for index in owners.get(&trace.subject).into_iter().flatten() {
-                traces[*index].push(trace);
+                reply.traces[*index].push(trace);
             }
-        }
-        for subject in &part.incomplete {
-            incomplete.extend(owners.get(subject).into_iter().flatten().copied());
         }
         let found = part.confirmations;
         if found.is_empty() {
@@ -116,11 +159,6 @@ async fn read(
         }
         reply.thefts.extend(thefts);
     }
-    for (index, traces) in traces.iter().enumerate() {
-        let mut split = Split::new(traces);
-        split.is_unknown |= incomplete.contains(&index);
-        reply.splits.push(split);
-    }
     Ok(reply)
 }
 
@@ -130,41 +168,38 @@ struct PartReply {
     confirmations: Vec<(SubjectPseudonym, Confirmation)>,
     /// The traces, including one for each confirmation.
     traces: Vec<NumberTrace>,
-    /// The subjects that have more traces than count.
-    incomplete: BTreeSet<SubjectPseudonym>,
 }
 
 impl PartReply {
-    /// Takes the traces of `subjects`, up to the limit for each.
+    /// Takes the traces of `subjects`, up to the limit for each. An overflow stands for the rest.
     fn add_traces(&mut self, subjects: &[SubjectPseudonym], traces: &[NumberTrace]) {
         let mut counts: BTreeMap<SubjectPseudonym, usize> =
             subjects.iter().map(|subject| (*subject, 0)).collect();
         for trace in traces {
-            match counts.get_mut(&trace.subject) {
-                Some(count) if *count < TRACES_PER_SUBJECT => {
-                    *count += 1;
-                    self.traces.push(*trace);
-                }
-                Some(_) => {
-                    self.incomplete.insert(trace.subject);
-                }
-                None => {}
+            let Some(count) = counts.get_mut(&trace.subject) else {
+                continue;
+            };
+            *count += 1;
+            if *count <= TRACES_PER_SUBJECT {
+                self.traces.push(*trace);
+            } else if *count == TRACES_PER_SUBJECT + 1 {
+                let rest = NumberTrace::new(trace.subject, trace.minute, TraceKind::Overflow);
+                self.traces.push(rest);
             }
         }
     }
 }
 
 async fn read_partition(
-    lookup: ConfirmationLookup<'_>,
+    cluster: &Cluster,
+    edges: Option<&[TrustedEdge]>,
     mut question: LookUpConfirmations,
 ) -> anyhow::Result<PartReply> {
     let shard = question.shard;
-    let trust = lookup.trust.jurisdiction(shard.jurisdiction);
-    let edges = trust.map_or(&[][..], |trust| &trust.edges[..]);
     let mut part = PartReply::default();
     for _ in 0..PAGES {
         let call = calls::LOOK_UP_CONFIRMATIONS;
-        let page = lookup.cluster.send(shard, call, &question).await?;
+        let page = cluster.send(shard, call, &question).await?;
         if std::mem::take(&mut question.wants_traces) {
             part.add_traces(&question.subjects, &page.traces);
         }
@@ -172,10 +207,12 @@ async fn read_partition(
             return Ok(part);
         }
         for record in &page.evidence.records {
-            let confirmation = verify(&question, edges, &page.evidence, record)?;
             let label = &record.label;
             question.after = Some((label.subject, label.minute));
-            part.confirmations.push((label.subject, confirmation));
+            if let Some(edges) = edges {
+                let confirmation = verify(&question, edges, &page.evidence, record)?;
+                part.confirmations.push((label.subject, confirmation));
+            }
             let kind = TraceKind::Record(label.record);
             part.traces
                 .push(NumberTrace::new(label.subject, label.minute, kind));
@@ -295,11 +332,10 @@ mod tests {
             traces.insert(0, trace(SubjectPseudonym([9; 16])));
             let mut part = PartReply::default();
             part.add_traces(&[SUBJECT], &traces);
-            assert_eq!(part.traces, vec![trace(SUBJECT); TRACES_PER_SUBJECT]);
-            assert_eq!(
-                part.incomplete.contains(&SUBJECT),
-                count > TRACES_PER_SUBJECT
-            );
+            let mut expected = vec![trace(SUBJECT); TRACES_PER_SUBJECT];
+            let rest = NumberTrace::new(SUBJECT, Minute(20), TraceKind::Overflow);
+            expected.extend((count > TRACES_PER_SUBJECT).then_some(rest));
+            assert_eq!(part.traces, expected);
         }
     }
 

@@ -7,13 +7,14 @@ use bailiwick_answer::cover::{Cover, Lookup};
 use bailiwick_answer::package::AnswerRecord;
 use bailiwick_api::request::RequestView;
 use bailiwick_client::{Cluster, TrustFile};
+use bailiwick_envelope::letter_case::is_uuid;
 use bailiwick_service::failure::Failure;
 use bailiwick_threshold::Identifier;
 use bailiwick_types::{Category, Minute};
 
 use super::{Answer, Kept};
-use crate::confirmations::{ConfirmationLookup, Confirmations, period};
-use crate::correspondence::accounts::unnamed;
+use crate::confirmations::{ConfirmationLookup, Confirmations, ask_for_traces, period};
+use crate::correspondence::accounts::{subjects, unnamed};
 use crate::custody::own_keys;
 use crate::disclose::confirmed_again::{CheckedAccount, minute};
 use crate::disclose::opened::DisclosedRecord;
@@ -22,7 +23,8 @@ use crate::profile::Profile;
 impl Answer {
     /// Adds to freshly opened records whether their accounts confirmed a number again elsewhere, and
     /// removes the numbers that were replaced before the request's window. The records must name
-    /// their accounts. This looks up the accounts for which intake has no complete result.
+    /// their accounts. This looks up the accounts for which intake has no complete result, and the
+    /// traces of all, because an ending may have arrived since.
     pub async fn add_later_confirmations(
         &self,
         profile: &Profile,
@@ -44,7 +46,11 @@ impl Answer {
             known.is_none_or(|known| !known.is_complete || known.split.is_unknown)
         };
         let open: Vec<&String> = concerned.iter().filter(is_open).collect();
+        let mut outdated = concerned.clone();
         for (name, found) in self.look_up(profile, cluster, view, &open).await {
+            if self.has_id(&name) && !found.split.is_unknown {
+                outdated.remove(&name);
+            }
             match results.get_mut(&name) {
                 Some(known) => known.update(found),
                 None => {
@@ -52,6 +58,8 @@ impl Answer {
                 }
             }
         }
+        self.renew_traces(profile, cluster, view, &outdated, &mut results)
+            .await;
         let ordered = self.cover.ordered.map(|period| (period.from, period.to));
         let lines = view.request.scope.iter();
         let for_numbers = lines.filter(|line| line.categories.contains(&Category::Phone));
@@ -101,19 +109,60 @@ impl Answer {
             cluster,
             trust: &profile.trust_file().unwrap_or(no_trust),
             keys: &own_keys.iter().map(|(place, key)| (*place, key)).collect(),
-            // The order's reference could show which country's court is asking.
-            case: &format!("request {}", &self.request[..8]),
+            case: &self.lookup_case(),
         };
         let here = view.request.jurisdiction;
         let is_alone = lookup.others(here).await.is_some_and(|all| all.is_empty());
-        let has_id = |name: &String| {
-            let person = self.person(name);
-            person.is_some_and(|(_, person)| person.account.is_some())
-        };
         let mut accounts: Vec<String> = names.iter().map(|name| (*name).clone()).collect();
-        accounts.retain(|name| is_alone || has_id(name));
+        accounts.retain(|name| is_alone || self.has_id(name));
         let found = lookup.find(here, &accounts).await;
         accounts.into_iter().zip(found).collect()
+    }
+
+    /// Looks up the traces of the accounts with these names, by the pseudonyms that intake has noted or
+    /// else by those in the request. That needs no pseudonym key, and involves no other jurisdiction.
+    async fn renew_traces(
+        &self,
+        profile: &Profile,
+        cluster: &Cluster,
+        view: &RequestView,
+        names: &BTreeSet<String>,
+        results: &mut BTreeMap<String, Confirmations>,
+    ) {
+        if names.is_empty() {
+            return;
+        }
+        let here = view.request.jurisdiction;
+        let mut accounts = Vec::new();
+        for name in names {
+            let mut pseudonyms = results.entry(name.clone()).or_default().pseudonyms.clone();
+            let requested = subjects(view).into_iter();
+            pseudonyms.extend(requested.filter(|subject| self.account(&unnamed(subject)) == *name));
+            accounts.push(pseudonyms);
+        }
+        let found = ask_for_traces((cluster, &self.lookup_case()), here, &accounts).await;
+        // A recipient without the pseudonym key knows of later keys only from the request.
+        let has_later_keys = !self.aliases.is_empty()
+            || self.has_unmatched_aliases
+            || own_keys(profile)
+                .get(&here)
+                .is_some_and(|key| key.count() > 1);
+        for (index, name) in names.iter().enumerate() {
+            let known = results.entry(name.clone()).or_default();
+            let is_partial = known.pseudonyms.is_empty() && (has_later_keys || is_uuid(name));
+            known.update_traces(found.as_ref().map(|all| &all[index][..]), is_partial);
+        }
+    }
+
+    /// Returns the case for the audit logs. The order's reference could show which country's court is
+    /// asking.
+    fn lookup_case(&self) -> String {
+        format!("request {}", &self.request[..8])
+    }
+
+    fn has_id(&self, name: &str) -> bool {
+        let person = self.person(name);
+        person.is_some_and(|(_, person)| person.account.is_some())
     }
 
     /// Returns the order's phone numbers that led to the subject whose name or account is `called`.
