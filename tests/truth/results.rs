@@ -83,7 +83,7 @@ impl Results {
                 order.is_refused && !is_early || named.any(is_abroad)
             }
             "Still open" => is_early,
-            "Not searched" => order.has_nothing_to_search(world, target),
+            "Not searched" => order.has_nothing_to_search(world, target) || self.has_rest(target),
             // Every package is enclosed.
             "Not enclosed" => false,
             _ => bail!("the test does not know this result"),
@@ -232,6 +232,13 @@ impl Results {
         Ok(())
     }
 
+    /// Returns whether the letter says that nobody fits an address in a part of the order's period.
+    fn has_rest(&self, target: &Target) -> bool {
+        let says = |claim| self.says(target, None, claim);
+        says(Claim::PeriodSearched)
+            && (says(Claim::NobodyFound) || says(Claim::OtherPorts) || says(Claim::NoneFits))
+    }
+
     fn says(&self, target: &Target, account: Option<&str>, claim: Claim) -> bool {
         let mut claims = self.claims.get(&target.subject()).into_iter().flatten();
         claims.any(|(about, said)| *said == claim && account.is_none_or(|name| name == about))
@@ -374,6 +381,7 @@ impl<'a, 'b> Row<'a, 'b> {
                 (is_true && at < order.window.from, Class::End)
             }
             (Claim::NothingSearched, _) => (label == "Not searched", Class::Outcome),
+            (Claim::RestNotSearched, _) => (self.results.has_rest(target), Class::Outcome),
             _ => self.evaluate_reservation(sentence.claim, &values)?,
         })
     }

@@ -281,7 +281,8 @@ impl TargetInOrder<'_> {
                 has_outdated_denial = true;
                 continue;
             }
-            is_narrowed.push(has_rest(part, has_outdated_denial) && !self.is_fully_searched(part));
+            let is_complete = self.is_fully_searched(part, &outcome);
+            is_narrowed.push(has_rest(part, has_outdated_denial) && !is_complete);
             outcomes.push(outcome);
         }
         let matches = own.filter_map(|(_, part)| match &part.status {
@@ -300,12 +301,17 @@ impl TargetInOrder<'_> {
     }
 
     /// Returns whether a part is a search that covers all that the order asks about the target.
-    fn is_fully_searched(&self, part: &Part) -> bool {
+    fn is_fully_searched(&self, part: &Part, outcome: &Outcome) -> bool {
         let Status::Searched(report) = &part.status else {
             return false;
         };
         let scope = report.scopes.get(&self.position);
-        scope.is_some_and(|scope| scope.is_complete)
+        // If nobody fits around the order's times, a login in the rest of the period still may.
+        let fits_nobody = matches!(
+            outcome,
+            Outcome::NotHeld { .. } | Outcome::OtherPorts(_) | Outcome::NoneFits(_)
+        );
+        scope.is_some_and(|scope| scope.is_complete && !(fits_nobody && scope.period.is_some()))
     }
 
     /// Returns whether a request without records of the target may be contradicted by another one in its jurisdiction.

@@ -542,6 +542,34 @@ fn an_address_has_its_time_and_names_a_gap_only_if_it_has_one() {
     }
 }
 
+#[test]
+fn a_narrowed_search_that_finds_nobody_says_that_the_rest_was_not_searched() {
+    let searched = Period {
+        from: Timestamp(0),
+        to: Timestamp::from_seconds(60),
+    };
+    for (other_ports, unfitting_users, label) in [
+        (0, 0, "Not held"),
+        (1, 0, "Not attributed"),
+        (0, 1, "Not attributed"),
+    ] {
+        let mut search = search([0, 0], true, true);
+        search.is_narrowed = true;
+        if let Status::Searched(report) = &mut search.status {
+            let scope = |period| SearchScope {
+                uses: Vec::new(),
+                period,
+                is_complete: true,
+            };
+            report.scopes = [(2, scope(None)), (3, scope(Some(searched)))].into();
+            let matches = report.matches.get_mut(&3).unwrap();
+            (matches.other_ports, matches.unfitting_users) = (other_ports, unfitting_users);
+        }
+        let all = format!("Not searched, Not searched, Not held, {label} + Not searched");
+        assert_eq!(labels(vec![search]), all);
+    }
+}
+
 /// Two accounts had the number one after another, and one of them is disclosed.
 #[test]
 fn the_line_about_other_holders_asks_for_the_time_and_repeats_no_note() {

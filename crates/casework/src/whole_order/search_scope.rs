@@ -1,7 +1,7 @@
 //! Compares what a search looked for with what its order asks about each number and address.
 //!
 //! If an order's period is too long for a search, an address is looked for around the times that the
-//! order gives. That leaves out nothing that the order asks about.
+//! order gives. If nobody fits there, the letter says that the rest was not searched.
 
 use std::collections::BTreeMap;
 
