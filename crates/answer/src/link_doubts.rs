@@ -13,14 +13,14 @@ use crate::texts::links as text;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct LinkDoubts {
-    /// Whether a linking record was stored after the order was issued.
-    pub is_late: bool,
-    /// Whether a thief may have sent a linking record.
-    pub is_suspect: bool,
+    /// The linking records that were stored after the order was issued.
+    pub late_links: usize,
+    /// The linking records that a thief may have sent.
+    pub suspect_links: usize,
     /// Whether an account has an unconfirmed or possibly forged ending before the end of the period.
     pub has_doubtful_end: bool,
-    /// Whether an account is not ruled out only because the end of its number was stored after the order.
-    pub has_late_end: bool,
+    /// The accounts that are not ruled out only because the end of their number was stored after the order.
+    pub late_ends: usize,
     /// The further accounts that fit only by late or suspect records.
     pub rivals: u32,
 }
@@ -31,16 +31,18 @@ impl LinkDoubts {
         *self == Self::default()
     }
 
-    /// Removes the doubts that [`crate::links::reservations`] states about a named account.
+    /// Subtracts the doubts that [`crate::links::reservations`] states about a named account.
     pub(crate) fn without_stated(mut self, cover: &Cover, link: (&str, &str)) -> Self {
         for record in &cover.links.records {
             if (record.target.as_str(), record.account.as_str()) == link {
-                self.is_late &= !cover.issued_at.is_some_and(|at| record.origin.is_after(at));
-                self.is_suspect &= !record.is_suspect;
+                let is_late = cover.issued_at.is_some_and(|at| record.origin.is_after(at));
+                self.late_links = self.late_links.saturating_sub(is_late.into());
+                self.suspect_links = self.suspect_links.saturating_sub(record.is_suspect.into());
             }
         }
         let mut ends = cover.links.ignored_ends.iter();
-        self.has_late_end &= !ends.any(|end| (end.target.as_str(), end.account.as_str()) == link);
+        let has_late_end = ends.any(|end| (end.target.as_str(), end.account.as_str()) == link);
+        self.late_ends = self.late_ends.saturating_sub(has_late_end.into());
         self
     }
 
@@ -48,13 +50,11 @@ impl LinkDoubts {
     pub(crate) fn reservations(self, target: &str, language: Language) -> Vec<String> {
         let sentences = [
             (self.rivals > 0).then(|| text::rivals(language, target, self.rivals)),
-            self.is_late.then(|| text::unnamed_late(language, target)),
-            self.is_suspect
-                .then(|| text::unnamed_suspect(language, target)),
+            (self.late_links > 0).then(|| text::unnamed_late(language, target)),
+            (self.suspect_links > 0).then(|| text::unnamed_suspect(language, target)),
             self.has_doubtful_end
                 .then(|| text::unnamed_end(language, target)),
-            self.has_late_end
-                .then(|| text::unnamed_ignored_end(language, target)),
+            (self.late_ends > 0).then(|| text::unnamed_ignored_end(language, target)),
         ];
         sentences.into_iter().flatten().collect()
     }

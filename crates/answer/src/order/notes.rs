@@ -181,8 +181,12 @@ impl OrderLetter<'_> {
                 && counts_accounts
             {
                 let mut doubts = matches.doubts;
+                // Several requests can be about the same account.
+                let mut counted = BTreeSet::new();
                 for (part, cover, account) in self.named_accounts(position) {
-                    if self.outline.parts[part].jurisdiction == search.jurisdiction {
+                    if self.outline.parts[part].jurisdiction == search.jurisdiction
+                        && counted.insert(account)
+                    {
                         doubts = doubts.without_stated(cover, (target.as_str(), account));
                     }
                 }

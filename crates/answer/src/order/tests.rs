@@ -574,13 +574,15 @@ fn a_narrowed_search_that_finds_nobody_says_that_the_rest_was_not_searched() {
 #[test]
 fn the_line_about_other_holders_asks_for_the_time_and_repeats_no_note() {
     let at = Timestamp::from_seconds;
-    for (stored_at, noted_holders, late_link) in [
-        (601, 2, "to account holder was stored"),
-        (599, 0, "to an account was stored"),
+    for (stored_at, noted_holders, late_links, late_link) in [
+        (601, 2, 1, "to account holder was stored"),
+        (599, 0, 1, "to an account was stored"),
+        // The link to the other account is late too.
+        (601, 2, 2, "to an account was stored"),
     ] {
         let mut search = search([2, 0], true, true);
         if let Status::Searched(report) = &mut search.status {
-            report.matches.get_mut(&2).unwrap().doubts.is_late = true;
+            report.matches.get_mut(&2).unwrap().doubts.late_links = late_links;
         }
         let mut enclosure = enclosure();
         enclosure.cover.issued_at = Some(at(600));
@@ -598,7 +600,8 @@ fn the_line_about_other_holders_asks_for_the_time_and_repeats_no_note() {
         let outline = outline(vec![search, part("DE", &[2], Status::Opened)]);
         let letter = text_of(&print(&outline, &[enclosure]).bytes).unwrap();
         let letter = letter.replace('\n', " ");
-        for said in [": 2. ", "after the order", late_link, "which time your"] {
+        assert_eq!(letter.matches("after the order").count(), late_links);
+        for said in [": 2. ", late_link, "which time your"] {
             assert_eq!(letter.matches(said).count(), 1, "{said}: {letter}");
         }
         assert!(!letter.contains("to the second"), "{letter}");

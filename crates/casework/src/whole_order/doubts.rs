@@ -71,9 +71,12 @@ impl WholeOrder<'_> {
             requests.any(|request| request.events.ended.contains(&subject))
         };
         LinkDoubts {
-            is_late: origins()
-                .any(|origin| self.order.issued_at.is_some_and(|at| origin.is_after(at))),
-            is_suspect: origins().any(|origin| origin.is_suspect(&search.events.thefts)),
+            late_links: origins()
+                .filter(|origin| self.order.issued_at.is_some_and(|at| origin.is_after(at)))
+                .count(),
+            suspect_links: origins()
+                .filter(|origin| origin.is_suspect(&search.events.thefts))
+                .count(),
             has_doubtful_end: target.kind == Some(Category::Phone) && pseudonyms.any(has_ended),
             ..matches.doubts
         }

@@ -91,10 +91,11 @@ impl SearchSummary {
                 requested: 0,
                 doubts: LinkDoubts {
                     rivals: u32::try_from(searched.rivals.len()).unwrap_or(u32::MAX),
-                    has_late_end: searched
+                    late_ends: searched
                         .people
                         .iter()
-                        .any(|person| person.late_end.is_some()),
+                        .filter(|person| person.late_end.is_some())
+                        .count(),
                     ..LinkDoubts::default()
                 },
             };

@@ -415,8 +415,12 @@ fn the_outline_has_the_doubts_about_a_found_account_without_records() {
             panic!("{parts:?}");
         };
         let doubts = report.matches[&0].doubts;
-        let found = [doubts.is_late, doubts.is_suspect, doubts.has_doubtful_end];
-        assert_eq!(found, [is_doubtful; 3]);
+        let found = [
+            doubts.late_links,
+            doubts.suspect_links,
+            doubts.has_doubtful_end.into(),
+        ];
+        assert_eq!(found, [usize::from(is_doubtful); 3]);
     }
 }
 

@@ -470,10 +470,10 @@ fn a_number_has_its_reservations_although_an_earlier_row_has_the_account() {
 #[test]
 fn a_found_account_without_records_has_the_doubts_about_its_link() {
     let doubts = LinkDoubts {
-        is_late: true,
-        is_suspect: true,
+        late_links: 1,
+        suspect_links: 1,
         has_doubtful_end: true,
-        has_late_end: false,
+        late_ends: 0,
         rivals: 2,
     };
     let matches = Matches {
