@@ -390,8 +390,7 @@ impl CoverNote {
         key: &DecapsulationKey,
         sealed: &[u8],
     ) -> Result<Self, Failure> {
-        hpke::open(key, &info(request.id()), sealed)
-            .ok()
+        [false, true].into_iter().find_map(|is_guarded| hpke::open(key, &info(request.id(), is_guarded), sealed).ok())
             .filter(|bytes| request.has_seed(seed_of(bytes), extensions))
             .and_then(|bytes| serde_json::from_slice(&bytes).ok())
             .ok_or_else(|| {
@@ -489,10 +488,11 @@ impl BoundNote {
 
     fn seal(&self, request: &DisclosureRequest) -> Result<SealedFile, hpke::SealToError> {
         let recipient = &request.recipient.key;
+        let is_guarded = self.is_narrowed() && !request.has_extensions();
         let sealed = hpke::seal(
             &mut bailiwick_random::rng(),
             recipient,
-            &info(request.id()),
+            &info(request.id(), is_guarded),
             &self.bytes,
         )?;
         Ok(SealedFile {
@@ -520,9 +520,16 @@ fn seed_of(note: &[u8]) -> [u8; 32] {
     seed
 }
 
-fn info(request: RequestId) -> Vec<u8> {
+/// Returns the context in which a note is sealed. A recipient of an earlier release cannot open a guarded
+/// note, and so stops before it asks for shares. Extensions have that effect too, once the vaults take them.
+fn info(request: RequestId, is_guarded: bool) -> Vec<u8> {
+    let kind = if is_guarded {
+        "narrowing cover note"
+    } else {
+        "cover note"
+    };
     HpkeTag::Documents.info(|e| {
-        e.text("cover note").bytes(request.as_bytes());
+        e.text(kind).bytes(request.as_bytes());
     })
 }
 
@@ -582,6 +589,22 @@ mod tests {
             let open = |shown| CoverNote::open(&request, shown, &recipient(), &sealed);
             assert!(open(extensions.as_ref()).is_ok());
             assert_eq!(open(None).is_err(), is_narrowed);
+        }
+    }
+
+    #[test]
+    fn a_narrowed_answer_is_kept_from_released_recipients_without_extensions_too() {
+        for is_narrowed in [false, true] {
+            let note = CoverNote {
+                opens_matched_logins: is_narrowed,
+                ..CoverNote::default()
+            };
+            let mut request = view_about(&[]).request;
+            let bound = note.bind(&mut request);
+            let sealed = bound.seal(&request).unwrap().sealed;
+            assert!(CoverNote::open(&request, None, &recipient(), &sealed).is_ok());
+            let as_released = hpke::open(&recipient(), &info(request.id(), false), &sealed);
+            assert_eq!(as_released.is_err(), is_narrowed);
         }
     }
 

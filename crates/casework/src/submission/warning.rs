@@ -41,10 +41,10 @@ pub enum Warning {
         "the vaults did not get the request's aliases ({0}), so the quarterly report may count a user twice"
     )]
     AliasesMissing(CallFailure),
-    /// The answer must be narrowed, and the vaults cannot keep an older recipient from opening it.
+    /// The answer must be narrowed, and only its cover note keeps an older recipient from opening it.
     #[error(
         "the vaults have not been upgraded yet. Open this request only with the current release, because an earlier \
-         one may put records into the answer that the order does not ask for"
+         one cannot leave out the records that the order does not ask for"
     )]
     NeedsCurrentRecipient,
     /// The vaults did not keep the cover note. The text gives the cause and the remedy.
