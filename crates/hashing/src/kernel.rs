@@ -3,9 +3,9 @@
 //!
 //! | The processor has | Kernel |
 //! |---|---|
-//! | x86's SHA instructions | two hashes interleaved |
+//! | x86's SHA instructions | one hash after the other, by `sha2`; the processor overlaps them |
 //! | AVX-512 or AVX2 | eight hashes, one in each lane of a vector |
-//! | neither | one hash after the other, by `sha2`, which uses ARM's SHA instructions |
+//! | neither | `sha2` again, which uses ARM's SHA instructions |
 //!
 //! The kernels are safe Rust. The only `unsafe` is the call that enters one, because the processor
 //! must have the instructions for which it was compiled.
@@ -21,8 +21,6 @@ macro_rules! unrolled {
     };
 }
 
-#[cfg(target_arch = "x86_64")]
-mod interleaved;
 #[cfg(target_arch = "x86_64")]
 mod vectors;
 
@@ -60,7 +58,7 @@ impl Kernel {
             (
                 "SHA",
                 is_x86_feature_detected!("sha") && is_x86_feature_detected!("sse4.1"),
-                interleaved::compress,
+                compress_in_turn,
             ),
             #[cfg(target_arch = "x86_64")]
             (
