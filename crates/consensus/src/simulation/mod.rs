@@ -479,7 +479,12 @@ impl Cluster {
 
 /// Runs the whole simulation for one seed, and returns its report.
 async fn live(seed: u64, is_told: bool) -> run::Report {
-    let cluster = Cluster::new(seed, node::timings(), is_told);
+    let mut timings = node::timings();
+    // With these seeds, a quiet group's store stays far behind its log, as it does in production.
+    if seed % 4 == 3 {
+        timings.quiet_checkpoint_period *= 100;
+    }
+    let cluster = Cluster::new(seed, timings, is_told);
     tokio::spawn(trace::follow_replicas(cluster.clone()));
     if !cluster.begin().await {
         trace::describe_cluster(&cluster);
