@@ -390,7 +390,9 @@ impl CoverNote {
         key: &DecapsulationKey,
         sealed: &[u8],
     ) -> Result<Self, Failure> {
-        [false, true].into_iter().find_map(|is_guarded| hpke::open(key, &info(request.id(), is_guarded), sealed).ok())
+        let open = |is_guarded| hpke::open(key, &info(request.id(), is_guarded), sealed).ok();
+        open(false)
+            .or_else(|| open(true))
             .filter(|bytes| request.has_seed(seed_of(bytes), extensions))
             .and_then(|bytes| serde_json::from_slice(&bytes).ok())
             .ok_or_else(|| {
