@@ -1,17 +1,22 @@
 #!/usr/bin/env bash
-# Builds the key holder of the current commit twice, in two folders below FOLDER, and fails if the programs differ.
+# Builds the key holder of the current commit twice, in two folders below FOLDER, and fails if the programs differ. PROGRAMS
+# is a folder that build-keyholder.sh has filled, and takes the place of the first build.
 #
-#     deploy/package/check-reproducible.sh FOLDER
+#     deploy/package/check-reproducible.sh FOLDER [PROGRAMS]
 set -euo pipefail
 work=$(realpath -m "${1:?give a folder to build in}")
+first=${2:+$(realpath -e "$2")}
 cd "$(dirname "$0")/../.."
 unset CARGO_TARGET_DIR
-copies=("$work/first" "$work/second/one/level/deeper")
 commit=$(git rev-parse HEAD)
-for copy in "${copies[@]}"; do
-    mkdir -p "$copy"
-    git archive "$commit" | tar --extract --directory "$copy"
-    "$copy/deploy/package/build-keyholder.sh" "$copy/programs"
-done
-diff --recursive "${copies[@]/%//programs}"
+
+build_in() {
+    mkdir -p "$1"
+    git archive "$commit" | tar --extract --directory "$1"
+    "$1/deploy/package/build-keyholder.sh" "$1/programs"
+}
+
+[ -n "$first" ] || build_in "$work/first"
+build_in "$work/second/one/level/deeper"
+diff --recursive "${first:-$work/first/programs}" "$work/second/one/level/deeper/programs"
 echo "Both builds of $commit gave the same bytes."
