@@ -11,10 +11,11 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 /// The reply to entering a request.
-#[derive(Serialize)]
+#[derive(Default, Serialize)]
 pub(super) struct EntryReply {
+    /// The request, unless the call only checks or announces it.
     #[serde(flatten)]
-    pub(super) detail: RequestDetail,
+    pub(super) detail: Option<RequestDetail>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) warnings: Vec<WarningLine>,
 }
@@ -169,7 +170,7 @@ mod tests {
         let detail = views::detail(&in_review(request("DE"), Awaited::Recipient));
         let reply = |warnings: &[Warning]| {
             json!(EntryReply {
-                detail: detail.clone(),
+                detail: Some(detail.clone()),
                 warnings: warning_lines(warnings).expect("no failed upload"),
             })
         };

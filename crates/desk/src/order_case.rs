@@ -174,6 +174,10 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfOrderCase) -> Result<OrderCa
         searches: &arrival.searches,
         policies: &policies,
     };
-    case.outline = serde_json::to_string(&whole.outline()).expect("an outline's keys are numbers");
+    let mut outline = whole.outline();
+    for (jurisdiction, is_search) in &arrival.mail.versions.missing {
+        outline.add_missing(*jurisdiction, *is_search);
+    }
+    case.outline = serde_json::to_string(&outline).expect("an outline's keys are numbers");
     Ok(case)
 }

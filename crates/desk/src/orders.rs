@@ -6,11 +6,12 @@ use std::time::Duration;
 
 use axum::http::StatusCode;
 use bailiwick_api::desk::{
-    AskedFound, Elsewhere, EnterFound, EnterIn, EnterRequest, MatchedBy, MatchedPeople, Nothing,
+    AskedFound, Elsewhere, EnterFound, EnterRequest, MatchedBy, MatchedPeople, Nothing,
     OfJurisdiction, OrderPackage, OrderSummary, PersonFound, PolicyLine, PolicyList, PolicyText,
     RecordPlaces, RequestDetail,
 };
 use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_api::schema::{Described, Object, Schemas, words};
 use bailiwick_casework::entry::{Entered, Entry, read_package};
 use bailiwick_casework::found::{
     FoundError, FoundFile, FoundPerson, SearchTotals, accounts_of, check_somebody_is_meant,
@@ -31,7 +32,8 @@ use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::{PseudonymKey, named_pseudonym};
 use bailiwick_types::{Digest, Identity, Jurisdiction, Timestamp};
 use hmac::{Hmac, KeyInit, Mac};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use sha2::Sha256;
 
 use super::access::{PERSON, attributed};
@@ -47,6 +49,46 @@ const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
 const TYPED_SUBJECTS: &str = "scope.subjects";
 /// The JSON of findings in which the clerk has answered no question.
 const NO_FINDINGS: &str = "{}";
+
+/// The parameters of a call that enters a request.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct EnterIn {
+    jurisdiction: Jurisdiction,
+    arrival: Option<Digest>,
+    only: Option<Preparation>,
+}
+
+/// A step that comes before entering an order in several jurisdictions.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+enum Preparation {
+    /// Find out whether the desk would refuse the request.
+    Check,
+    /// Also record that the case lacks the request, until it is entered.
+    Announce,
+}
+
+impl Described for Preparation {
+    fn schema(_: &mut Schemas) -> Value {
+        words(&[Self::Check, Self::Announce])
+    }
+}
+
+impl Described for EnterIn {
+    const NAME: Option<&'static str> = Some("EnterIn");
+
+    fn schema(schemas: &mut Schemas) -> Value {
+        let arrival = "The arrival that has the order's files. Once the order is entered, the arrival is no longer listed.";
+        let only = "Enter nothing, and reply with an empty object unless the desk would refuse the request. \
+                    With `announce`, the arrival's case also stays open until the request is entered.";
+        Object::new("Where to enter a request, and the arrival that it comes from.")
+            .field::<Jurisdiction>(schemas, "jurisdiction", "The jurisdiction.", false)
+            .field::<Option<Digest>>(schemas, "arrival", arrival, false)
+            .field::<Option<Preparation>>(schemas, "only", only, false)
+            .finish(true)
+    }
+}
 
 pub(super) async fn check(
     desk: Call<Desk>,
@@ -139,7 +181,7 @@ pub(super) async fn enter(
     if let Some(trust) = desk.trust.jurisdiction(jurisdiction).filter(|_| is_search) {
         check_recipient(trust, &ask.recipient)?;
     }
-    desk.enter(&desk.caller, entered, &ask, asked.arrival).await
+    desk.enter(&desk.caller, entered, &ask, asked).await
 }
 
 pub(super) async fn read_found_people(
@@ -200,9 +242,10 @@ pub(super) async fn enter_found(
     for search in &searches {
         entered.limits.add_search(search);
     }
-    let reply = desk
-        .enter(&desk.caller, entered, enter, asked.arrival)
-        .await?;
+    let reply = desk.enter(&desk.caller, entered, enter, asked).await?;
+    if asked.only.is_some() {
+        return Ok(reply);
+    }
     // The new request now has the order's deadline, so the searches that preceded it need no reply
     // of their own.
     for search in searches {
@@ -321,14 +364,25 @@ impl Desk {
             .await
     }
 
+    /// Records that the case `id` lacks a request in a jurisdiction. The flag marks a search.
+    async fn note_missing(&self, id: Digest, request: (Jurisdiction, bool)) -> Result<(), Problem> {
+        self.in_inbox(move |inbox| {
+            inbox.update(id, |case| {
+                case.mail.versions.missing.insert(request);
+            })
+        })
+        .await
+    }
+
     /// Enters a request, and looks for related requests in other jurisdictions.
     async fn enter(
         &self,
         caller: &Identity,
         entered: Entered,
         ask: &EnterRequest,
-        arrival: Option<Digest>,
+        place: EnterIn,
     ) -> Result<EntryReply, Problem> {
+        let arrival = place.arrival;
         let corrections = arrival
             .and_then(|id| self.inbox.get(id))
             .map_or(0, |case| case.mail.versions.count());
@@ -336,6 +390,24 @@ impl Desk {
             self.check_version(id, &ask.attachments).await?;
         }
         let kept = arrival.and_then(|id| self.inbox.get(id));
+        let meant = (
+            place.jurisdiction,
+            entered.request.purpose == Purpose::Search,
+        );
+        let is_announced = match place.only {
+            Some(step) => step == Preparation::Announce,
+            // If this call fails, the other jurisdictions' requests must not pass for the whole order.
+            None => kept
+                .iter()
+                .flat_map(|case| case.current_entries())
+                .any(|entry| entry.jurisdiction != place.jurisdiction),
+        };
+        if let Some(id) = arrival.filter(|_| is_announced) {
+            self.note_missing(id, meant).await?;
+        }
+        if place.only.is_some() {
+            return Ok(EntryReply::default());
+        }
         let arrived_at = kept.as_ref().map(|kept| kept.version_received_at());
         // The answered request of an earlier version must not stand in for the corrected one.
         let is_again = ask.again == Some(true)
@@ -418,6 +490,10 @@ impl Desk {
                     arrival.mail.requests.insert(entered_as);
                     arrival.mail.versions.note_entry(corrections, request);
                     arrival.note_entry(entry, clock::now());
+                    // The letter knows nothing of a request that was entered outside the case.
+                    if arrival.request_keys().contains(&(jurisdiction, entered_as)) {
+                        arrival.mail.versions.missing.remove(&meant);
+                    }
                 })
             })
             .await?;
@@ -445,7 +521,10 @@ impl Desk {
             entered_before: Some(submission.was_entered_before),
             ..views::detail(&view)
         };
-        Ok(EntryReply { detail, warnings })
+        Ok(EntryReply {
+            detail: Some(detail),
+            warnings,
+        })
     }
 
     /// Returns the pseudonym key of each jurisdiction in which the desk enters requests.

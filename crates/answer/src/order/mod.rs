@@ -200,7 +200,33 @@ pub struct Enclosure {
     pub files: Vec<ListedFile>,
 }
 
+/// The id of a part whose request has yet to be entered.
+const NO_REQUEST: RequestId = RequestId([0; 32]);
+
 impl Outline {
+    /// Adds an open part for a request that has yet to be entered. It stands for every target, so
+    /// that the letter does not show which of them have records there.
+    pub fn add_missing(&mut self, jurisdiction: Jurisdiction, is_search: bool) {
+        self.parts.push(Part {
+            jurisdiction,
+            request: NO_REQUEST,
+            is_search,
+            targets: (0..self.targets.len()).collect(),
+            is_narrowed: false,
+            is_narrower_repeat: false,
+            is_compared: false,
+            retention: Vec::new(),
+            status: Status::Open,
+        });
+    }
+
+    /// Returns the parts whose requests have yet to be entered.
+    pub fn missing(&self) -> impl Iterator<Item = &Part> {
+        self.parts
+            .iter()
+            .filter(|part| part.request == NO_REQUEST && part.status == Status::Open)
+    }
+
     /// Returns the parts whose records have been opened. Only those can be enclosed.
     pub fn opened(&self) -> impl Iterator<Item = &Part> {
         self.parts

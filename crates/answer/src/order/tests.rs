@@ -607,3 +607,17 @@ fn the_line_about_other_holders_asks_for_the_time_and_repeats_no_note() {
         assert!(!letter.contains("to the second"), "{letter}");
     }
 }
+
+#[test]
+fn a_missing_request_leaves_the_targets_open() {
+    let mut outline = outline(vec![
+        search([2, 2], true, false),
+        part("FR", &[0], refused()),
+    ]);
+    assert_eq!(outcomes(&outline, &[])[0], [Outcome::Refused].into());
+    outline.add_missing("DE".parse().unwrap(), false);
+    let said = outcomes(&outline, &[]);
+    assert!(said.iter().all(|target| target.contains(&Outcome::Open)));
+    let letter = text_of(&print(&outline, &[]).bytes).unwrap();
+    assert!(letter.contains("Partial answer"), "{letter}");
+}

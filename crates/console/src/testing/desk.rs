@@ -3,7 +3,7 @@
 
 use std::sync::{Arc, Mutex};
 
-use axum::extract::{Path, State};
+use axum::extract::{Path, RawQuery, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
@@ -283,11 +283,22 @@ async fn look(
     Json(spellings.reply(of.jurisdiction, &found))
 }
 
+fn is_preparation(query: Option<String>) -> bool {
+    query.is_some_and(|query| query.contains("&only="))
+}
+
 async fn enter(
     State(desk): State<Arc<Desk>>,
     Path(of): Path<OfJurisdiction>,
+    RawQuery(query): RawQuery,
     Json(ask): Json<EnterRequest>,
 ) -> Response {
+    if !office().jurisdictions.contains(&of.jurisdiction) {
+        return Problem::input("jurisdiction", "not_served", "no key").into_response();
+    }
+    if is_preparation(query) {
+        return Json(Nothing {}).into_response();
+    }
     let found = *desk.matches.lock().expect("unpoisoned");
     let cap = ask.cap.unwrap_or(100);
     if of.jurisdiction == germany() && found > cap {
@@ -330,9 +341,12 @@ async fn found(Json(asked): Json<AskedFound>) -> Json<FoundPeople> {
 
 async fn enter_found(
     State(desk): State<Arc<Desk>>,
+    RawQuery(query): RawQuery,
     Json(ask): Json<EnterFound>,
 ) -> Json<RequestDetail> {
-    desk.found.lock().expect("unpoisoned").push(ask);
+    if !is_preparation(query) {
+        desk.found.lock().expect("unpoisoned").push(ask);
+    }
     Json(RequestDetail {
         entered_by: name("ada"),
         ..request()

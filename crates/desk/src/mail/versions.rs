@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_casework::mail::messages::OrderChange;
-use bailiwick_types::{Digest, RequestId, Timestamp};
+use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::case::{Case, EnteredOrder, RequestKey};
@@ -29,6 +29,10 @@ pub(crate) struct Versions {
     pub(crate) has_answered_request: bool,
     /// Whether the latest correction has yet to be entered.
     awaits_entry: bool,
+    /// The jurisdictions for which the present version is meant, and in which its request has yet to
+    /// be entered. The flag says whether that request is a search.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) missing: BTreeSet<(Jurisdiction, bool)>,
 }
 
 /// A later version of an order. Its files stay with its message.
@@ -98,6 +102,14 @@ impl Versions {
 }
 
 impl Case {
+    /// Returns whether the order has been entered in only some of the jurisdictions that it is meant for.
+    pub(crate) fn is_partly_entered(&self) -> bool {
+        let versions = &self.mail.versions;
+        !versions.missing.is_empty()
+            && !versions.is_withdrawn()
+            && self.current_entries().next().is_some()
+    }
+
     /// Iterates over the entries of the order's present version.
     pub(crate) fn current_entries(&self) -> impl DoubleEndedIterator<Item = &EnteredOrder> {
         self.entries
@@ -202,5 +214,6 @@ impl Case {
             .map(|entry| ((entry.jurisdiction, entry.request), change.clone()))
             .collect();
         self.mail.versions.to_stop.extend(requests);
+        self.mail.versions.missing.clear();
     }
 }

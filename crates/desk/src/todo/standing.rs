@@ -215,9 +215,10 @@ impl Listing<'_> {
             case.mail.reply_to.is_some()
                 && case.unread_in().iter().any(|id| unread.contains_key(id))
         };
-        let duty = if case.is_waiting() && case.notes.preservation {
+        let needs_entry = case.is_waiting() || case.is_partly_entered();
+        let duty = if needs_entry && case.notes.preservation {
             Duty::Preserve
-        } else if case.is_waiting() {
+        } else if needs_entry {
             Duty::Enter
         } else if case.is_unsorted() && !is_in_case() {
             Duty::SortMail

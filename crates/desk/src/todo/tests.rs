@@ -114,3 +114,18 @@ fn each_open_case_is_one_row_for_those_who_may_see_it() -> io::Result<()> {
     assert!(rows(&inbox, &Viewer::clerk(Reach::NOWHERE), &requests).is_empty());
     Ok(())
 }
+
+#[test]
+fn a_partly_entered_order_stays_on_the_list() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let inbox = open(data.path(), 1)?;
+    let (id, _) = enter(&inbox, 2, true)?;
+    assert!(rows(&inbox, &Viewer::DESK, &[]).is_empty());
+    let missing = ("NL".parse().expect("a state"), false);
+    inbox.update(id, |case| case.mail.versions.missing.extend([missing]))?;
+    assert_eq!(
+        rows(&inbox, &Viewer::DESK, &[]),
+        [(Some(id), vec![Duty::Enter])]
+    );
+    Ok(())
+}

@@ -976,6 +976,11 @@ desk-search-entered-again = This search was entered before
 desk-not-entered = It was not entered here.
 desk-before-restore = This order may have been answered already, because earlier requests were lost when a backup was restored. Check your files, and withdraw the new request if it was.
 desk-answered-before = An order with this authority and reference was answered before a backup was restored. Withdraw the new request if it is for the same order.
+desk-entered-nowhere = Nothing was entered in the other jurisdictions either.
+desk-partly-entered = Only a part of the order has been entered
+
+# Values: $places
+desk-enter-in = Enter the order in { $places }
 desk-not-applied = A request for this order is already open, so your changes were not applied. To correct it, replace it on the case's page.
 desk-entered-yourself = You have already entered it: this is the same request.
 desk-see-request = See the request

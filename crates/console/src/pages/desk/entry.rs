@@ -14,6 +14,7 @@ use bailiwick_policy::vocabulary::{Conflict, ProtectedSubject};
 use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Category, Digest, Jurisdiction, Timestamp};
 use futures::future::join_all;
+use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use super::draft::OrderDraft;
@@ -394,7 +395,7 @@ pub(crate) async fn enter(
         home: None,
     };
     let plan = plan(&demand, draft.lists.policy.as_slice(), &lookups, options);
-    let mut entries = Vec::new();
+    let mut calls = Vec::new();
     for step in &plan.steps {
         let mut ask = ask.clone();
         if step.action == Action::Request && step.subjects.len() < subjects.len() {
@@ -403,10 +404,32 @@ pub(crate) async fn enter(
         let found = step
             .uses_search
             .then(|| about_found(&draft, step.jurisdiction, &ask, &given.0));
-        entries.push(enter_in(&visit, step.jurisdiction, id, &draft, ask, found));
+        calls.push(EntryCall {
+            jurisdiction: step.jurisdiction,
+            arrival: id,
+            ask,
+            found,
+        });
     }
+    if calls.len() > 1
+        && let Some(mut failure) = Box::pin(announce(&visit, &calls)).await
+    {
+        failure
+            .lines
+            .push(visit.say(desk::ENTERED_NOWHERE).to_owned());
+        return Ok(entered_page(
+            &visit,
+            visit.say(desk::NOT_READY),
+            vec![failure],
+        ));
+    }
+    let entries: Vec<_> = calls
+        .iter()
+        .map(|call| enter_in(&visit, &draft, call))
+        .collect();
     let outcomes = join_all(entries).await;
     let is_entered = outcomes.iter().any(Result::is_ok);
+    let has_failure = outcomes.iter().any(Result::is_err);
     let policy = draft.lists.policy.as_ref();
     let allowed = policy.map_or(u32::MAX, |policy| policy.limits().max_records);
     let mut requests = Vec::new();
@@ -438,6 +461,7 @@ pub(crate) async fn enter(
         _ => (visit.say(desk::ENTERED), visit.say(desk::ENTERED_AGAIN)),
     };
     let title = match requests.iter().any(|request| request.is_new) {
+        _ if is_entered && has_failure => visit.say(desk::PARTLY_ENTERED),
         true => entered,
         false if is_entered => again,
         false => visit.say(desk::NOT_READY),
@@ -467,31 +491,59 @@ struct EntryWarning {
     code: String,
 }
 
-/// Enters an order in one jurisdiction. If `found` is given, the request is about the subjects that
-/// a search found.
-async fn enter_in(
-    visit: &Visit,
+/// The call that enters an order in one jurisdiction.
+struct EntryCall {
     jurisdiction: Jurisdiction,
     arrival: Digest,
-    draft: &OrderDraft,
     ask: EnterRequest,
+    /// The body to send instead, if the request is about the subjects that a search found.
     found: Option<EnterFound>,
+}
+
+impl EntryCall {
+    /// Makes the call, with `query` after its own parameters.
+    async fn send<Reply: DeserializeOwned>(
+        &self,
+        visit: &Visit,
+        query: &str,
+    ) -> Result<Reply, PageError> {
+        let (jurisdiction, arrival) = (self.jurisdiction, self.arrival);
+        if let Some(found) = &self.found {
+            let path = format!("/v1/found/{jurisdiction}/requests?arrival={arrival}{query}");
+            visit.post(&path, found).await
+        } else {
+            let path = format!("/v1/requests/{jurisdiction}?arrival={arrival}{query}");
+            visit.post(&path, &self.ask).await
+        }
+    }
+}
+
+/// Has the desk check all requests, and then note that the case needs them all. Returns the first
+/// failure, after which nothing may be entered.
+async fn announce(visit: &Visit, calls: &[EntryCall]) -> Option<EntryResult> {
+    for query in ["&only=check", "&only=announce"] {
+        for call in calls {
+            match call.send::<Value>(visit, query).await {
+                Ok(_) => {}
+                // A desk of an earlier release does not know the parameter.
+                Err(PageError::Refused { error, .. }) if error.basic.field == "path, query" => {
+                    return None;
+                }
+                Err(error) => return Some(not_done(visit, call.jurisdiction, error)),
+            }
+        }
+    }
+    None
+}
+
+/// Enters an order in one jurisdiction.
+async fn enter_in(
+    visit: &Visit,
+    draft: &OrderDraft,
+    call: &EntryCall,
 ) -> Result<EntryResult, PageError> {
-    let entered: Result<EntryReply, PageError> = match found {
-        None => {
-            visit
-                .post(
-                    &format!("/v1/requests/{jurisdiction}?arrival={arrival}"),
-                    &ask,
-                )
-                .await
-        }
-        Some(found) => {
-            let path = format!("/v1/found/{jurisdiction}/requests?arrival={arrival}");
-            visit.post(&path, &found).await
-        }
-    };
-    let EntryReply { detail, warnings } = entered?;
+    let (jurisdiction, ask) = (call.jurisdiction, &call.ask);
+    let EntryReply { detail, warnings } = call.send(visit, "").await?;
     let has = |code: &str| warnings.iter().any(|it| it.code == code);
     let mut result = success_result(visit, &detail, has("not_applied"));
     if has("before_restore") {

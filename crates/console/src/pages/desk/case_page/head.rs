@@ -138,7 +138,8 @@ impl CaseHead {
         whole: Option<&WholeCase>,
     ) -> Self {
         let (detail, status) = (request.detail(), &request.status);
-        let several = whole.filter(|whole| whole.has_other_than(detail.id));
+        let several =
+            whole.filter(|whole| whole.has_other_than(detail.id) || whole.lacks_request());
         let arrived = whole.map_or(detail.received_at.0, |whole| {
             whole.outline.heading.received_at
         });

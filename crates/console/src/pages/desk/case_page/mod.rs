@@ -68,7 +68,9 @@ struct CasePage {
     /// The order's form. It is the next step if there is no `part`, and is folded away otherwise.
     order: Option<OrderSection>,
     part: Option<PartView>,
-    /// Whether the case is held back, so that its next step is at the top of the page.
+    /// The link that enters the missing requests, if that is the next step.
+    missing: Option<Link>,
+    /// Whether the case is held back or lacks a request, so that its next step is above the part's.
     is_held_back: bool,
     /// The tasks that are done elsewhere.
     leads: Vec<Link>,
@@ -214,6 +216,7 @@ async fn at_order(
         alerts: alerts.into_parts(),
         assignment: assignment.map(|assignment| AssignmentForm::new(visit, id, assignment)),
         part: None,
+        missing: None,
         is_held_back: false,
         leads: tasks.map_or_else(Vec::new, |tasks| leads::links(visit, &tasks, None)),
         parts: whole.map_or_else(Vec::new, |whole| whole.rows),
@@ -280,7 +283,11 @@ async fn at_part(
     let has_original = request.has_original();
     let mut part = PartView::new(visit, request, open).await;
     part.add_answer(visit, &of, &mut answer);
+    let mut missing = None;
     if let Some(whole) = whole.as_ref().filter(|_| !is_held_back) {
+        if !part.lead_to_order(visit, whole) {
+            missing = whole.entry_link(visit);
+        }
         part.offer_sending(visit, &of, whole);
     }
     Ok(CasePage {
@@ -295,7 +302,8 @@ async fn at_part(
             .map(|(id, assignment)| AssignmentForm::new(visit, id, assignment)),
         order: None,
         part: Some(part),
-        is_held_back,
+        is_held_back: is_held_back || missing.is_some(),
+        missing,
         leads: tasks.map_or_else(Vec::new, |tasks| leads::links(visit, &tasks, Some(of))),
         parts: (whole.filter(|_| requests.len() > 1)).map_or_else(Vec::new, |whole| whole.rows),
         answer,

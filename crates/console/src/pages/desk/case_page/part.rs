@@ -209,6 +209,19 @@ impl PartView {
         }
     }
 
+    /// Lets a search that has been run lead on to the order, if that has yet to be entered. Returns
+    /// whether it does.
+    pub(super) fn lead_to_order(&mut self, visit: &Visit, whole: &WholeCase) -> bool {
+        let has_run = |step: &&mut Step| step.duty == Duty::Find && step.mark.is_some();
+        match self.steps.first_mut().filter(has_run) {
+            Some(step) if super::parts::awaits_entry(&whole.outline) => {
+                step.task = visit.say(crate::words::office::search::ENTER);
+                true
+            }
+            _ => false,
+        }
+    }
+
     /// Lets the step that opens the records also send the answer, if nothing else is left to do.
     pub(super) fn offer_sending(&mut self, visit: &Visit, of: &OfRequest, whole: &WholeCase) {
         if let [step] = &mut self.steps[..]

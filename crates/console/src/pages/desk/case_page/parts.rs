@@ -13,6 +13,7 @@ use super::order_case;
 use crate::page_error::PageError;
 use crate::pages::desk::assignment;
 use crate::pages::desk::office::case_mail;
+use crate::pages::desk::sheet::Link;
 use crate::pages::standing::{Deadline, Reader, RequestStatus};
 use crate::visit::Visit;
 use crate::words::codes::State;
@@ -101,11 +102,36 @@ impl WholeCase {
         requests.any(|other| other.id != request && other.state != RequestState::Withdrawn)
     }
 
-    /// Returns whether every request was withdrawn or wrongly entered, so that only a new one can
-    /// answer the order.
+    /// Returns whether a request is missing, or every one was withdrawn or wrongly entered, so that
+    /// only a new one can answer the order.
     pub(super) fn needs_entry(&self) -> bool {
-        self.case.requests.iter().all(|detail| {
-            detail.state == RequestState::Withdrawn || detail.wrongly_entered == Some(true)
+        self.lacks_request()
+            || self.case.requests.iter().all(|detail| {
+                detail.state == RequestState::Withdrawn || detail.wrongly_entered == Some(true)
+            })
+    }
+
+    /// Returns whether the order has yet to be entered in a jurisdiction that it is meant for.
+    pub(super) fn lacks_request(&self) -> bool {
+        self.outline.missing().next().is_some()
+    }
+
+    /// Returns the link to the form that enters the missing requests, if there are any.
+    pub(super) fn entry_link(&self, visit: &Visit) -> Option<Link> {
+        let missing = || self.outline.missing();
+        let mut places: Vec<&str> = missing().map(|part| part.jurisdiction.as_str()).collect();
+        places.dedup();
+        // The people whom a search found are entered from that search's own step.
+        let query = if missing().any(|part| part.is_search) {
+            ""
+        } else {
+            "?only=accounts"
+        };
+        self.lacks_request().then(|| Link {
+            url: visit
+                .console
+                .address(&format!("/orders/{}{query}", self.id)),
+            text: desk::enter_in(visit.language, &places.join(", ")),
         })
     }
 
@@ -200,7 +226,12 @@ fn awaits_letter(outline: &Outline, detail: &RequestDetail, status: &RequestStat
             .any(|part| part.request == detail.id && part.status == Status::Open);
     status.asks(Duty::Send)
         || (status.asks(Duty::Letter) && !is_unread)
-        || (status.asks(Duty::Find) && names_nobody)
+        || (status.asks(Duty::Find) && names_nobody && !awaits_entry(outline))
+}
+
+/// Returns whether the clerk must go on from a search to the order, whomever the search found.
+pub(super) fn awaits_entry(outline: &Outline) -> bool {
+    outline.missing().any(|part| !part.is_search)
 }
 
 /// Returns whether a request found no records, and no second person has seen its targets.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_answer::Language;
-use bailiwick_answer::order::Status;
+use bailiwick_answer::order::{Outline, Status};
 use bailiwick_api::cases::OrderCase;
 use bailiwick_api::desk::{KeptOrder, RequestDetail, SignerDetail};
 use bailiwick_casework::mail::messages::{Conversation, EnteredHold};
@@ -32,6 +32,15 @@ fn path(request: RequestId) -> String {
 /// Makes both requests the parts of one case, and returns its id. `second` is what the letter says
 /// about the refused part.
 async fn two_parts(world: &World, cookie: &str, second: Status) -> Digest {
+    changed_parts(world, cookie, second, |_| {}).await
+}
+
+async fn changed_parts(
+    world: &World,
+    cookie: &str,
+    second: Status,
+    change: fn(&mut Outline),
+) -> Digest {
     let (order, _) = dropped(world, &[signed(ORDER).as_bytes()], cookie).await;
     let id: Digest = order["/orders/".len()..].parse().expect("an id");
     let mut case = OrderCase::default();
@@ -65,7 +74,9 @@ async fn two_parts(world: &World, cookie: &str, second: Status) -> Digest {
         "heading": heading, "language": Language::English, "legal_basis": "", "parts": parts,
         "targets": [{"name": "account-4711", "ports": []}],
     });
-    case.outline = outline.to_string();
+    let mut outline = serde_json::from_str(&outline.to_string()).expect("an outline");
+    change(&mut outline);
+    case.outline = serde_json::to_string(&outline).expect("JSON");
     world
         .office
         .answer(&format!("/v1/arrivals/{id}/case"), &case);
@@ -219,4 +230,38 @@ async fn a_clerk_signs_her_transcription_on_the_page_of_the_case() {
     let signed = desk.statements.lock().expect("unpoisoned");
     let stated: Vec<_> = signed.iter().map(|statement| &statement.what).collect();
     assert_eq!(stated, [&Stated::Transcribed]);
+}
+
+#[tokio::test]
+async fn a_missing_request_is_the_next_step() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let add = |outline: &mut Outline| outline.add_missing("FR".parse().expect("a state"), false);
+    changed_parts(&world, &ada, Status::Refused(Vec::new()), add).await;
+    let page = world.get(&path(APPROVED), &ada).await;
+    assert_says(&page, &["Enter the order in FR</a></h2>"]);
+    assert_eq!(page.text.matches(r#"id="next""#).count(), 1);
+    assert!(
+        !page
+            .text
+            .contains(Language::English.of(case_page::OPEN_AND_SEND))
+    );
+}
+
+#[tokio::test]
+async fn an_order_that_fails_in_one_jurisdiction_is_entered_nowhere() {
+    let mock = Arc::new(Desk::default());
+    let world = World::at(&mock);
+    let ada = world.cookie();
+    let (order, _) = dropped(&world, &[signed(ORDER).as_bytes()], &ada).await;
+    let fields = [
+        ("place", "DE"),
+        ("place", "NL"),
+        ("recipient", "desk-1"),
+        ("account", "account-4711"),
+        ("kind", "ip"),
+    ];
+    let page = world.post(&format!("{order}/enter"), &fields, &ada).await;
+    assert_says(&page, &[Language::English.of(desk::ENTERED_NOWHERE)]);
+    assert!(mock.entered.lock().expect("unpoisoned").is_empty());
 }
