@@ -166,7 +166,8 @@ impl WholeCase {
 
     pub(super) fn state(&self, visit: &Visit) -> State {
         let is_due = (self.case.requests.iter()).any(|detail| detail.unsent == Some(true));
-        let ([name, meaning], colour) = if self.is_partial() {
+        let goes_on = awaits_entry(&self.outline) && self.rows.iter().any(|row| row.has_work);
+        let ([name, meaning], colour) = if self.is_partial() || goes_on {
             (w::OPEN, "open")
         } else if self.has_sent() && !is_due {
             ([cases::ANSWER_SENT, case_page::ANSWERED_MEANING], "yes")
@@ -231,7 +232,11 @@ fn awaits_letter(outline: &Outline, detail: &RequestDetail, status: &RequestStat
 
 /// Returns whether the clerk must go on from a search to the order, whomever the search found.
 pub(super) fn awaits_entry(outline: &Outline) -> bool {
+    let has_accounts = outline.targets.iter().any(|target| target.kind.is_none());
     outline.missing().any(|part| !part.is_search)
+        || (has_accounts
+            && outline.parts.iter().all(|part| part.is_search)
+            && has_outcome(outline, &Outcome::NotSearched))
 }
 
 /// Returns whether a request found no records, and no second person has seen its targets.

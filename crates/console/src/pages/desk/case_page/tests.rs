@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_answer::Language;
-use bailiwick_answer::order::{Outline, Status};
+use bailiwick_answer::order::{Outline, SearchReport, Status};
 use bailiwick_api::cases::OrderCase;
 use bailiwick_api::desk::{KeptOrder, RequestDetail, SignerDetail};
 use bailiwick_casework::mail::messages::{Conversation, EnteredHold};
@@ -264,4 +264,18 @@ async fn an_order_that_fails_in_one_jurisdiction_is_entered_nowhere() {
     let page = world.post(&format!("{order}/enter"), &fields, &ada).await;
     assert_says(&page, &[Language::English.of(desk::ENTERED_NOWHERE)]);
     assert!(mock.entered.lock().expect("unpoisoned").is_empty());
+}
+
+#[tokio::test]
+async fn a_search_that_names_nobody_leads_on_to_the_accounts() {
+    let world = World::at(&Arc::default());
+    let searched = Status::Searched(SearchReport::default());
+    changed_parts(&world, &world.cookie(), searched, |outline| {
+        outline.parts[1].is_search = true;
+        outline.parts[1].targets.clear();
+        assert!(!super::parts::awaits_entry(outline));
+        outline.parts.remove(0);
+        assert!(super::parts::awaits_entry(outline));
+    })
+    .await;
 }
