@@ -63,12 +63,26 @@ pub(in crate::pages) fn summary(
     order: &Order,
 ) -> String {
     let scope = &order.scope;
-    let named: Vec<&str> = scope
+    let with_uses = |subject: &String| {
+        let uses: Vec<String> = subject
+            .parse()
+            .into_iter()
+            .flat_map(|address| scope.connections_from(address))
+            .map(ToString::to_string)
+            .collect();
+        if uses.is_empty() || uses.len() > MAX_NAMED {
+            subject.clone()
+        } else {
+            uses.join("; ")
+        }
+    };
+    let named: Vec<String> = scope
         .subjects
         .iter()
         .take(MAX_NAMED)
-        .map(String::as_str)
+        .map(with_uses)
         .collect();
+    let named: Vec<&str> = named.iter().map(String::as_str).collect();
     let subjects = cases::some_of(language, &named, scope.subjects.len());
     let kinds: Vec<_> = scope.kinds.iter().copied().collect();
     let needs_search = scope
@@ -103,6 +117,21 @@ pub(in crate::pages) fn summary(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_address_is_named_with_its_port_and_time() {
+        let mut order: serde_json::Value = include_str!("../../../../../config/order.json")
+            .parse()
+            .expect("JSON");
+        order["scope"]["subjects"] = serde_json::json!(["203.0.113.7"]);
+        order["scope"]["connections"] = serde_json::json!([{"address": "203.0.113.7", "port": 52002, "at": "2026-11-20T18:14:50Z"}]);
+        let order = Order::parse(&order.to_string()).expect("an order");
+        let text = summary(Language::English, "Amtsgericht", Purpose::Search, &order);
+        assert!(
+            text.contains("203.0.113.7:52002") && text.contains("18:14:50"),
+            "{text}"
+        );
+    }
 
     #[test]
     fn an_order_that_names_a_number_or_an_address_asks_who_is_behind_it() {
