@@ -294,13 +294,11 @@ fn copy(from: &Path, to: &Path) -> anyhow::Result<()> {
 /// Reads the first key period's seed from an approver's disk. It follows the seed of the documents
 /// key.
 fn first_seed(folder: &Path) -> anyhow::Result<Vec<u8>> {
-    let seeds = files(&folder.join("FR"))?.into_iter().find(|file| {
-        let name = file
-            .file_name()
-            .map(|name| name.to_string_lossy().into_owned());
-        name.is_some_and(|name| name.ends_with(".keys") && !name.starts_with("draft-"))
-    });
-    let seeds = std::fs::read(seeds.context("a file of seeds")?)?;
+    // Drafts and the reserve also have files of seeds, but no certificate beside them.
+    let mut certificates = files(&folder.join("FR"))?;
+    certificates.retain(|file| file.extension().is_some_and(|kind| kind == "certificate"));
+    ensure!(certificates.len() == 1, "{certificates:?}");
+    let seeds = std::fs::read(certificates[0].with_extension("keys"))?;
     Ok(seeds.get(32..64).context("two seeds")?.to_vec())
 }
 
