@@ -25,6 +25,7 @@
 
 pub mod accepted_bundle;
 pub mod access;
+mod compat;
 pub mod config;
 pub mod current;
 mod deprecated;

@@ -11,10 +11,10 @@
 //! requests.
 
 pub mod arrival;
-mod attribution;
 pub mod case;
 mod cause;
 pub mod checklist;
+mod compat;
 pub mod connection;
 pub mod deadline;
 pub mod difference;
@@ -39,9 +39,9 @@ pub mod vocabulary;
 
 mod rules;
 
-pub use attribution::AttributedText;
 pub use case::CaseFacts;
 pub use cause::ErrorCause;
+pub use compat::AttributedText;
 pub use deadline::Deadlines;
 pub use evaluation::{Disposition, Evaluation, Finding, evaluate};
 pub use facts::{DecisionFact, InclusionFact, PolicyPins, RecipientFact, RequestFacts, Stage};

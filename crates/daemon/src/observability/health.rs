@@ -26,6 +26,7 @@ use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;
 
 use crate::clock;
+use crate::compat::reports_damage;
 use crate::http::{self, Reply, reply, text_reply};
 use crate::service::listen;
 
@@ -159,7 +160,7 @@ impl HealthReport {
     /// Returns whether the service is a vault with a damaged replica.
     pub fn has_damage(&self) -> bool {
         self.damaged
-            .unwrap_or_else(|| self.missing.iter().any(|line| line.contains(" damaged")))
+            .unwrap_or_else(|| self.missing.iter().any(|line| reports_damage(line)))
     }
 
     fn from_service(service: &dyn Health, accepts_partial: bool) -> Self {

@@ -10,9 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::versions::Versions;
 use crate::case::Case;
-
-/// The mark in the title of an e-mail for whose sender the mail server does not vouch.
-pub(super) const UNVERIFIED: &str = "(unverified) ";
+use crate::compat::is_marked_unverified;
 
 /// A further case that a message names. Each case needs its own decision.
 #[derive(Clone, Serialize, Deserialize)]
@@ -135,8 +133,7 @@ impl Case {
             }
             _ if self.mail.sender.is_some() => SenderCheck::Verified,
             Some(check) => check,
-            // Earlier releases recorded the mail server's result only in the title.
-            None if self.subject().starts_with(UNVERIFIED) => SenderCheck::Unverified,
+            None if is_marked_unverified(self.subject()) => SenderCheck::Unverified,
             None => SenderCheck::Unregistered,
         }
     }

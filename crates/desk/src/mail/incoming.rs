@@ -13,10 +13,11 @@ use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_policy::{AuthorityEntry, Register};
 use bailiwick_types::{Digest, Name, Timestamp};
 
-use super::filing::{CaseLink, FilingError, UNVERIFIED};
+use super::filing::{CaseLink, FilingError};
 use super::messages::Decision;
 use super::{Dispatch, MailRecord, Mailroom, State, lock};
 use crate::case::Case;
+use crate::compat::UNVERIFIED;
 use crate::texts::arrival as text;
 
 /// The maximum number of open arrivals that anybody could have sent. They can take only half of the

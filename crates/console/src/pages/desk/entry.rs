@@ -526,7 +526,7 @@ async fn announce(visit: &Visit, calls: &[EntryCall]) -> Option<EntryResult> {
             match call.send::<Value>(visit, query).await {
                 Ok(_) => {}
                 // A desk of an earlier release does not know the parameter.
-                Err(PageError::Refused { error, .. }) if error.basic.field == "path, query" => {
+                Err(PageError::Refused { error, .. }) if error.is_about_parameters() => {
                     return None;
                 }
                 Err(error) => return Some(not_done(visit, call.jurisdiction, error)),
