@@ -3,11 +3,10 @@
 use bailiwick_api::edge::FieldError;
 use bailiwick_envelope::letter_case::all_spellings;
 use bailiwick_types::{Minute, Timestamp};
-use serde::Deserialize;
 use serde_json::value::RawValue;
 use zeroize::Zeroizing;
 
-use super::fields::{string_or_number, strip_type_wrappers};
+use super::fields::{Pairs, string_or_number, strip_type_wrappers};
 use super::{Code, account, both, fault, instant};
 
 /// A validated statement that an account was deleted. `Debug` hides the account.
@@ -26,13 +25,38 @@ pub struct NormalisedDeletion {
 
 bailiwick_types::debug_as!(NormalisedDeletion: "NormalisedDeletion(redacted)");
 
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
 struct Body<'a> {
-    #[serde(borrow)]
     account: &'a RawValue,
-    #[serde(borrow, default)]
     deleted_at: Option<&'a RawValue>,
+}
+
+impl<'a> Body<'a> {
+    fn parse(json: &'a [u8]) -> Result<Self, FieldError> {
+        let Pairs(pairs) = serde_json::from_slice(json).map_err(|error| {
+            let code = if error.is_data() {
+                Code::Form
+            } else {
+                Code::Syntax
+            };
+            fault("body", code, FORM)
+        })?;
+        let (mut account, mut deleted_at) = (None, None);
+        for (name, value) in pairs {
+            let earlier = match name.as_str() {
+                "account" => account.replace(value),
+                "deleted_at" => deleted_at.replace(value),
+                _ => return Err(field_error(&name, Code::UnknownField, "unknown field")),
+            };
+            if earlier.is_some() {
+                return Err(field_error(&name, Code::DuplicateField, "duplicate field"));
+            }
+        }
+        Ok(Self {
+            account: account
+                .ok_or_else(|| field_error("account", Code::Missing, "missing field"))?,
+            deleted_at: deleted_at.filter(|value| value.get() != "null"),
+        })
+    }
 }
 
 /// Parses the body of `POST /v1/deletions`. A missing `deleted_at` stands for `now`.
@@ -40,12 +64,7 @@ struct Body<'a> {
 /// # Errors
 /// Returns a [`FieldError`] that names the first invalid field. Its message lists the others.
 pub fn parse_deletion(body: &[u8], now: Timestamp) -> Result<NormalisedDeletion, FieldError> {
-    // Refuse a JSON array, because serde would read a list of two accounts as an account and a
-    // time.
-    if body.trim_ascii_start().starts_with(b"[") {
-        return Err(fault("body", Code::Form, FORM));
-    }
-    let body: Body<'_> = serde_json::from_slice(body).map_err(|error| malformed_error(&error))?;
+    let body = Body::parse(body)?;
     let written = text("account", body.account)?;
     let deleted_at = body.deleted_at.map_or(Ok(now), |raw| {
         let time = string_or_number(strip_type_wrappers(raw)).ok_or_else(|| {
@@ -87,37 +106,14 @@ fn text(field: &str, raw: &RawValue) -> Result<Zeroizing<String>, FieldError> {
     })
 }
 
-/// Describes a JSON error. It repeats a field's name only if that cannot be a user's identifier.
-fn malformed_error(error: &serde_json::Error) -> FieldError {
-    let message = error.to_string();
-    let is_name = |name: &&str| {
-        (1..=32).contains(&name.len())
-            && name
-                .bytes()
-                .all(|byte| byte.is_ascii_alphabetic() || byte == b'_')
-    };
-    let field = message.split('`').nth(1).filter(is_name).unwrap_or("body");
-    [
-        ("missing field", Code::Missing),
-        ("unknown field", Code::UnknownField),
-        ("duplicate field", Code::DuplicateField),
-    ]
-    .into_iter()
-    .find(|(kind, _)| message.starts_with(kind))
-    .map_or_else(
-        || {
-            fault(
-                "body",
-                if error.is_data() {
-                    Code::Form
-                } else {
-                    Code::Syntax
-                },
-                FORM,
-            )
-        },
-        |(kind, code)| fault(field, code, &format!("{kind}: {FORM}")),
-    )
+/// Builds the error for a field. It repeats the field's name only if that cannot be a user's identifier.
+fn field_error(name: &str, code: Code, cause: &str) -> FieldError {
+    let is_name = (1..=32).contains(&name.len())
+        && name
+            .bytes()
+            .all(|byte| byte.is_ascii_alphabetic() || byte == b'_');
+    let field = if is_name { name } else { "body" };
+    fault(field, code, &format!("{cause}: {FORM}"))
 }
 
 #[cfg(test)]
@@ -132,6 +128,7 @@ mod tests {
         let deletion = read(r#"{"account": "Zoe\u0308"}"#);
         assert_eq!(*deletion.spellings, ["Zo\u{eb}", "Zoe\u{308}"]);
         assert_eq!(deletion.minute, NOW.minute());
+        assert!(!read(r#"{"account": "a", "deleted_at": null}"#).is_stated);
         let deletion =
             read(r#"{"account": 98765432109876543210, "deleted_at": "2027-01-15T08:00:59+01:00"}"#);
         assert_eq!(*deletion.spellings, ["98765432109876543210"]);
@@ -165,6 +162,7 @@ mod tests {
                 "residence",
                 Code::UnknownField,
             ),
+            (r#"{"zoe`s": 1}"#, "body", Code::UnknownField),
             (r#"{"+4915112345678": 1}"#, "body", Code::UnknownField),
             (r#"{"account": 4.58305e17}"#, "account", Code::WrongType),
             (r#"{"account": "NULL"}"#, "account", Code::MissingValue),
