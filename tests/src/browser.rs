@@ -39,7 +39,7 @@ const MORE_TABS: usize = 4;
 pub const WINDOW: (u32, u32) = (1280, 900);
 /// Chromium's arguments: no window, and no background traffic to unrelated servers. The debugging
 /// pipe makes the browser exit with its driver.
-const ARGUMENTS: [&str; 10] = [
+const ARGUMENTS: [&str; 13] = [
     "--headless=new",
     "--remote-debugging-pipe",
     "--disable-gpu",
@@ -50,6 +50,12 @@ const ARGUMENTS: [&str; 10] = [
     "--disable-background-networking",
     "--no-first-run",
     "--hide-scrollbars",
+    // The toolbar, its pop-ups and the spare processes would take half the time of each page load.
+    "--kiosk",
+    "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,\
+     PreloadTopChromeWebUI,BackForwardCache,RenderDocument,SpareRendererForSitePerProcess,\
+     Translate,OptimizationHints",
+    "--disable-smooth-scrolling",
 ];
 /// The JSON key under which WebDriver returns an element's id.
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
@@ -64,7 +70,7 @@ const AXE: &str = "target/tools/node/node_modules/axe-core/axe.min.js";
 const RUN_AXE: &str = "
 const folded = [...document.querySelectorAll('details:not([open])')];
 folded.forEach((details) => (details.open = true));
-return axe.run(document, arguments[0]).then(({ violations }) => {
+return axe.run(document, { resultTypes: ['violations'], ...arguments[0] }).then(({ violations }) => {
   folded.forEach((details) => (details.open = false));
   return violations
     .filter(({ impact }) => ['serious', 'critical'].includes(impact))

@@ -696,15 +696,19 @@ pub async fn eventually<T, F: Future<Output = anyhow::Result<Option<T>>>>(
 ) -> anyhow::Result<T> {
     let until = Instant::now() + patience;
     loop {
-        let is_last = Instant::now() >= until;
+        let begun = Instant::now();
+        let is_last = begun >= until;
         match look().await {
             Ok(Some(found)) => return Ok(found),
             other if is_last => {
                 other.with_context(|| format!("waited for {what}"))?;
                 anyhow::bail!("waited for {what}");
             }
-            _ => tokio::time::sleep(Duration::from_millis(50)).await,
+            _ => {}
         }
+        // A look that loads a page or starts a program must leave the processors to the awaited work.
+        let pause = (begun.elapsed() * 3).clamp(Duration::from_millis(50), Duration::from_secs(1));
+        tokio::time::sleep(pause).await;
     }
 }
 
