@@ -28,6 +28,8 @@ from publishing import check_publishing
 REPOSITORY = Path(__file__).resolve().parents[3]
 UNITS = REPOSITORY / "deploy/systemd"
 PROGRAM, WORK = (Path(argument).resolve() for argument in sys.argv[1:3])
+# A package has these programs beside the large one. The tests' own program contains them.
+KEY_HOLDER = [PROGRAM.with_name(name) for name in ["bailiwick-keyholder", "bailiwick-sandbox"]] if PROGRAM.name == "bailiwick" else []
 WEED = shutil.which("weed", path=f"{REPOSITORY}/target/tools/seaweedfs/bin:{os.environ['PATH']}")
 
 ADMINS = ["provider", "counsel"]
@@ -69,11 +71,16 @@ def require(condition, message):
         raise AssertionError(message)
 
 
+def pause(began):
+    """Sleeps between two attempts. The pause grows, because each attempt takes processor time from the awaited work."""
+    time.sleep(min(0.3 + (time.monotonic() - began) / 5, 2))
+
+
 def wait_for(condition, message):
-    until = time.monotonic() + PATIENCE
+    began = time.monotonic()
     while not condition():
-        require(time.monotonic() < until, message)
-        time.sleep(0.5)
+        require(time.monotonic() < began + PATIENCE, message)
+        pause(began)
 
 
 def ip(arguments, prefix=()):
@@ -93,6 +100,8 @@ class Host:
         self.login = 0
         self.home = "/var/lib/bailiwick-org" if name in ADMINS else f"/home/{name}"
         self.install(authority, program[0])
+        self.has_key_holder = bool(KEY_HOLDER) and program[1] == PROGRAM and name.startswith(("legal-", "workflow-"))
+        self.replace_key_holder()
         mounts = f"mount --bind \"$0\" home/bin/{program[0]} && for d in etc run var/lib home; do mount --rbind $d /$d || exit; done"
         self.holder = subprocess.Popen(
             ["unshare", "--net", "--mount", "sh", "-c", f"{mounts}; echo up; exec cat", program[1]],
@@ -122,6 +131,11 @@ class Host:
         shutil.copytree(REPOSITORY / "config/policies", self.path("/home/config/policies"))
         if self.name.startswith(("legal-", "desk-")):
             self.issue_console_certificate("desk.example.org" if self.name == "desk-1" else f"{self.name}.counsel.example")
+
+    def replace_key_holder(self):
+        for source in KEY_HOLDER if self.has_key_holder else []:
+            self.path(f"/home/bin/{source.name}").unlink(missing_ok=True)
+            shutil.copy(source, self.path("/home/bin"))
 
     def issue_console_certificate(self, name):
         subprocess.run(
@@ -183,8 +197,9 @@ class Host:
             return
         if unit.startswith("bailiwick-approver@"):
             text += (UNITS / "bailiwick-approver-keyholder.conf").read_text()
-        # With the variable below, the tests' program runs the key holder in place of `bailiwick approver`.
-        text = text.replace("/usr/bin/bailiwick-keyholder", "/usr/bin/bailiwick approver")
+        if not self.has_key_holder:
+            # With the variable below, the tests' program runs the key holder in place of `bailiwick approver`.
+            text = text.replace("/usr/bin/bailiwick-keyholder", "/usr/bin/bailiwick approver")
         text = text.replace("%i", instance[1] if instance else "").replace("/usr/bin/bailiwick", "/home/bin/bailiwick")
         settings = dict(re.findall(r"^(\w+)=(.*)", text, re.M))
         self.make_folder(f"/var/lib/{settings['StateDirectory']}", 0o700, settings["User"], settings["Group"])
@@ -247,7 +262,7 @@ class Reader:
             began, shown = time.monotonic(), step.output if name == step.hosts[0] else []
             code, output = host.run(command)
             while command.startswith(REPEATED) and (code or not self.match(shown, output)) and time.monotonic() < began + PATIENCE:
-                time.sleep(0.3)
+                pause(began)
                 code, output = host.run(command)
             print(f"[{time.monotonic() - began:.1f} s] {name}$ {command}\n{output}", end="", flush=True)
             require(code == 0, f"{name}$ {command}\nended with {code}:\n{output[-2000:]}")

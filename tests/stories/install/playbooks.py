@@ -118,7 +118,9 @@ def check_unchanged(output):
 
 def check_one_at_a_time(output):
     """Checks that each service is restarted, and found ready, before anything happens on the next one."""
-    for batch in output.split("PLAY [Upgrade the remaining machines]")[0].split("PLAY [Upgrade the services]")[1:]:
+    batches = output.split("PLAY [Upgrade the remaining machines]")[0].split("PLAY [Upgrade the services]")[1:]
+    require(any("TASK [Restart the units]" in batch for batch in batches), "the output shows no restart")
+    for batch in batches:
         names = set(re.findall(r"^(?:ok|changed): \[([\w-]+)", batch, re.M))
         require(len(names) == 1, f"{names} were upgraded together")
         is_awaited = "TASK [Wait until the service is ready]" in batch.split("TASK [Restart the units]")[-1]
@@ -144,6 +146,7 @@ def replace_program(host):
     subprocess.run([*host.enter, "umount", "--quiet", "/home/bin/bailiwick"])
     host.path("/home/bin/bailiwick").unlink()
     os.link(WORK / "program", host.path("/home/bin/bailiwick"))
+    host.replace_key_holder()
 
 
 def main(hosts):
