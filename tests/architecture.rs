@@ -403,6 +403,24 @@ fn openraft_stays_in_one_crate() {
     }
 }
 
+#[test]
+fn debug_assertions_are_on_in_the_crates_that_have_them() {
+    let manifest = std::fs::read_to_string(root().join("Cargo.toml")).unwrap();
+    let manifest: toml::Table = manifest.parse().unwrap();
+    let crates = root().join("crates");
+    for file in sources(&crates) {
+        let code = std::fs::read_to_string(&file).unwrap();
+        if code.contains("debug_assert!") || code.contains("debug_assert_") {
+            let folder = file.strip_prefix(&crates).unwrap().iter().next().unwrap();
+            let package = format!("bailiwick-{}", folder.display());
+            let setting = manifest["profile"]["dev"]["package"]
+                .get(&package)
+                .and_then(|profile| profile.get("debug-assertions")?.as_bool());
+            assert_eq!(setting, Some(true), "debug-assertions of {package}");
+        }
+    }
+}
+
 /// A vault must have only one path into a Raft log, so that every proposed command passes the
 /// version check.
 #[test]

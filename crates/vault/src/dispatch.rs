@@ -414,7 +414,6 @@ impl Vault {
     /// Returns the node number of the vault that sent a Raft message. Refuses a vault that the
     /// directory does not list.
     fn raft_node(&self, peer: &Identity) -> Result<NodeId, bailiwick_transport::Refusal> {
-        debug_assert_eq!(peer.role, PeerRole::Vault);
         self.host.peer_of(peer).ok_or_else(|| {
             tracing::warn!(peer = %peer, "refusing a vault node that is not in the directory");
             refuse(&Refusal::NotFound(

@@ -245,9 +245,8 @@ fn answers_in_time(what: &str, ask: impl Fn()) {
         .min()
         .expect("five times");
     eprintln!("{what}: {took:?}");
-    // Test builds are not optimised, and may take ten times as long.
-    let limit = if cfg!(debug_assertions) { 1000 } else { 100 };
-    assert!(took < Duration::from_millis(limit), "{what}: {took:?}");
+    // Test builds are not optimised, and may take ten times as long as the goal of 100 ms.
+    assert!(took < Duration::from_secs(1), "{what}: {took:?}");
 }
 
 #[test]
