@@ -78,6 +78,8 @@ const REQUEST: &str = "a[href*='/requests/']";
 const ENTERED: &str = "#entered a[href*='/requests/']";
 /// The selector of a request in the clerk's to-do table.
 const TASK: &str = "table.cases a[href*='/requests/']";
+/// The selector of the start page's button that sends the court's e-mail.
+const SEND_ORDER: &str = "form[action='/order'] button";
 /// The selector of the start page's button that approves the clerk's case. The page then links to
 /// the request.
 const APPROVE_ENTERED: &str = "form[action='/approvals'] button";
@@ -163,6 +165,9 @@ async fn in_a_browser(
     let binary = env!("CARGO_BIN_EXE_bailiwick-process");
     let (cluster, browser) =
         tokio::try_join!(Development::start_with(binary, variables), Browser::start())?;
+    // The start page still reloads itself for a moment after the services have become ready.
+    browser.open(&cluster.address).await?;
+    browser.find(SEND_ORDER).await?;
     let mut story = Story {
         browser: &browser,
         faults: Vec::new(),
