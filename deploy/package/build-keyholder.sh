@@ -18,7 +18,7 @@ done
 CARGO_ENCODED_RUSTFLAGS=$(IFS=$'\x1f' && echo "${rust_flags[*]}")
 export CARGO_ENCODED_RUSTFLAGS CFLAGS="${c_flags[*]}" CC_SHELL_ESCAPED_FLAGS=1
 export CARGO_INCREMENTAL=0 SOURCE_DATE_EPOCH=0 LC_ALL=C
-unset "${!AWS_LC_@}"
+unset "${!AWS_LC_@}" CARGO_BUILD_BUILD_DIR
 
 # Cargo merges the features of all packages in one build, which would add libraries to the key holder.
 for program in bailiwick-keyholder bailiwick-sandbox; do

@@ -35,6 +35,6 @@ END
 ln -s ../check.service "$system/etc/systemd/system/multi-user.target.wants/"
 # The system has no network except its own loopback, and is stopped after five minutes.
 timeout --kill-after 5 300 unshare --mount systemd-nspawn --quiet --directory "$system" --machine bailiwick-check --boot \
-    --private-network --register=no --keep-unit --resolv-conf=off --link-journal=no --console=pipe </dev/null >/dev/null 2>&1 || true
-cat "$system/root/check.out"
+    --private-network --register=no --keep-unit --resolv-conf=off --link-journal=no --console=pipe </dev/null >"$work/boot.log" 2>&1 || true
+cat "$system/root/check.out" || tail "$work/boot.log"
 [ "$(tail -n 1 "$system/root/check.out")" = "all checks passed" ]
