@@ -7,7 +7,7 @@
 name: bailiwick
 
 x-service: &service
-  image: bailiwick:1.0.0
+  image: bailiwick:1.2.0
   build:
     context: ../..
     dockerfile: deploy/container/Containerfile
