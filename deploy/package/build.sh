@@ -64,7 +64,8 @@ lay_out() {
     install -D -m 0644 deploy/systemd/bailiwick.sysusers "$root/usr/lib/sysusers.d/bailiwick.conf"
     install -D -m 0644 deploy/systemd/bailiwick.tmpfiles "$root/usr/lib/tmpfiles.d/bailiwick.conf"
     install -D -m 0644 -t "$share/bailiwick/systemd" deploy/systemd/*-console.conf
-    cp -r config deploy/{prometheus,grafana,shippers,desktop,mail} "$share/bailiwick"
+    cp -r config deploy/{prometheus,grafana,shippers,desktop,mail,ansible,kubernetes,certificates} "$share/bailiwick"
+    (cd deploy && cp --parents README.md {systemd,container,package}/README.md "$share/bailiwick")
 
     "$program" manual-pages "$share/man/man1"
     cp "$here/bailiwick-keyholder.1" "$share/man/man1"
@@ -77,6 +78,9 @@ lay_out() {
 
     mkdir -p "$docs"
     cp -r README.md SECURITY.md docs "$docs"
+    # The manual links to these two folders.
+    ln -s ../../bailiwick "$docs/deploy"
+    ln -s ../../bailiwick/config "$docs/config"
     install -m 0644 "$here/debian/copyright" "$docs/copyright"
     python3 "$here/bill.py" "$docs/bill-of-materials.cdx.json" "$docs/libraries.txt"
     cp "$docs/bill-of-materials.cdx.json" "$out/$name.cdx.json"

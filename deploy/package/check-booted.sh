@@ -4,6 +4,7 @@
 set -euo pipefail
 dpkg --install /root/bailiwick.deb >/dev/null
 getent passwd bailiwick bailiwick-console bailiwick-mail
+ls /usr/share/doc/bailiwick/{deploy/ansible/install.yml,deploy/kubernetes/Chart.yaml,config/vault.toml}
 mkdir -p /root/provider /root/counsel /root/hosts
 echo "127.0.0.1 localhost" vault-{1..3}.example.org {edge,desk}-1.example.org >/etc/hosts
 
