@@ -1,6 +1,6 @@
 //! Measures how long one core takes to turn 1,000 records from JSON into pseudonymised plaintexts.
 //!
-//! Run it with `cargo run --release -p bailiwick-client --example normalise_speed`. The goal is
+//! Run it with `cargo run --release -p bailiwick-client --features programs --example normalise_speed`. The goal is
 //! under 15 ms.
 #![allow(
     clippy::print_stdout,

@@ -1,7 +1,7 @@
 //! Measures how many records per second an edge can send to a mock vault that stores
 //! nothing. The figure covers sealing, encoding, TLS and framing at both ends, all on one machine.
 //!
-//! `cargo run --release -p bailiwick-client --example sealing_speed`
+//! `cargo run --release -p bailiwick-client --features programs --example sealing_speed`
 #![allow(
     clippy::print_stdout,
     reason = "an example shows its figures to whoever runs it"

@@ -1,5 +1,5 @@
 //! Measures the record store and the log on this machine's disk:
-//! `cargo run --release -p bailiwick-storage --example storage_speed`.
+//! `cargo run --release -p bailiwick-storage --features programs --example storage_speed`.
 
 #![allow(clippy::print_stdout, reason = "a measurement prints its figures")]
 

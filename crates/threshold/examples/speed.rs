@@ -1,5 +1,5 @@
 //! Measures the speed of the threshold encryption on one core:
-//! `cargo run --release --example speed`.
+//! `cargo run --release --features programs --example speed`.
 //!
 //! Each figure is the median of 9 rounds with blocks of 4,096 records. On Linux it uses the
 //! thread's CPU time, to reduce noise from other processes. Comparisons with other systems are in
