@@ -55,7 +55,7 @@ impl ReleasedCluster {
         let folder = tempfile::tempdir()?;
         let archive = format!("fixtures/released/{release}.tar.xz");
         let unpacked = Command::new("tar")
-            .arg("-xJf")
+            .args(["--xattrs", "-xJf"])
             .arg(Path::new(env!("CARGO_MANIFEST_DIR")).join(archive))
             .arg("-C")
             .arg(folder.path())
@@ -239,6 +239,14 @@ async fn the_cluster_of_a9c62c2a_opens_whole() -> anyhow::Result<()> {
         ReleasedCluster::open("a9c62c2a", Timestamp::from_seconds(1_798_585_500)).await?;
     // Thirty records were stored besides `records.ndjson`.
     continues_where_it_stopped(&released, 3030)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_cluster_of_70d12863_opens_whole() -> anyhow::Result<()> {
+    let released =
+        ReleasedCluster::open("70d12863", Timestamp::from_seconds(1_798_754_760)).await?;
+    // Thirty-one records were stored besides `records.ndjson`.
+    continues_where_it_stopped(&released, 3031)
 }
 
 /// Checks the cluster of a release after the first. Those fixtures have the same records and

@@ -157,8 +157,13 @@ fn the_logs_of_7386823c_give_the_same_results() {
 
 #[test]
 fn the_logs_of_a9c62c2a_give_the_same_results() {
+    assert_same_results("a9c62c2a");
+}
+
+#[test]
+fn the_logs_of_70d12863_give_the_same_results() {
     if let Some(data_folder) = std::env::var_os("BAILIWICK_TESTS_RECORD_LOGS") {
         recording::record_vault(Path::new(&data_folder));
     }
-    assert_same_results("a9c62c2a");
+    assert_same_results("70d12863");
 }
