@@ -484,14 +484,33 @@ fn every_route_outside_the_gates_is_in_the_manual() {
 }
 
 #[test]
-fn the_architecture_page_names_every_crate() {
-    let section = section();
-    let named: BTreeSet<&str> = section
+fn the_map_names_every_crate() {
+    let map = std::fs::read_to_string(root().join("crates/README.md")).unwrap();
+    let named: BTreeSet<&str> = map
         .lines()
         .filter_map(|line| line.strip_prefix("| ")?.split_once('|'))
         .flat_map(|(_, names)| names.split('`').skip(1).step_by(2))
         .collect();
     assert_eq!(named, drawing().keys().map(String::as_str).collect());
+}
+
+#[test]
+fn each_crate_says_whether_it_is_offered_as_the_map_does() {
+    let map = std::fs::read_to_string(root().join("crates/README.md")).unwrap();
+    for name in drawing().keys() {
+        let folder = match name.as_str() {
+            "node" | "gateway" => "crates/compat",
+            _ => "crates",
+        };
+        let file = root().join(folder).join(name).join("src/lib.rs");
+        let claim = if map.contains(&format!("**`{name}`**")) {
+            "//! This crate is part of the offered library"
+        } else {
+            "//! This crate is internal"
+        };
+        let code = std::fs::read_to_string(file).unwrap();
+        assert!(code.contains(claim), "{name} must say: {claim}");
+    }
 }
 
 #[test]

@@ -3,6 +3,8 @@
 //! answer with its records ([`package`]). One letter can answer all requests of an [`order`]. All
 //! functions are pure.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! Every text is a draft that a lawyer may edit before it is sent. This crate does not make
 //! decisions, sign documents or send them.
 

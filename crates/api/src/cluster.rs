@@ -41,6 +41,7 @@ impl ClusterDescription {
 
     /// Returns the home shards of all jurisdictions.
     #[deprecated(note = "use `jurisdictions`")]
+    #[doc(hidden)]
     pub fn home_shards(&self) -> Vec<ShardId> {
         self.jurisdictions()
             .into_iter()

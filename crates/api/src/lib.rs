@@ -1,6 +1,8 @@
 //! The message types of Bailiwick's external APIs: the JSON of the HTTP services, and the messages
 //! that clients, approvers and vaults exchange as bincode over `bailiwick-transport`.
 //!
+//! This crate is part of the offered library: its released items are never removed or changed.
+//!
 //! This crate only defines the types. `bailiwick_client::calls` pairs each operation with its
 //! request and reply. Signed objects are sent as their canonical bytes.
 
@@ -44,6 +46,7 @@ pub use refusal::Refusal;
 
 /// The types of holds and authorities, under the module name of release 8ef5708.
 #[deprecated(note = "use `desk`")]
+#[doc(hidden)]
 pub mod keeping {
     pub use crate::desk::{
         AuthorityDetail, AuthorityList, ChangeDetail, ChangeList, ChangeTaken, HoldDetail,

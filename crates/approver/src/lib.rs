@@ -1,6 +1,8 @@
 //! The parts of an approver that need none of its keys: the routes for its reviewers' console, and
 //! the rest of `bailiwick order read`. Everything else is re-exported from `bailiwick-keyholder`.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! ```text
 //! bailiwick console    (pages, routes) --questions--> bailiwick-keyholder
 //! bailiwick console    (pages)         --routes-----> bailiwick approver (routes, key holder)

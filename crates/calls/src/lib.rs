@@ -2,6 +2,8 @@
 //! library. It is a crate of its own so that the key holder does without the rest of that library.
 //! Other programs use `bailiwick-client`, which re-exports what they need.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! ```text
 //! cluster, calls   finding a group's leader, and the typed calls that it answers
 //! proxy            a cluster whose calls another process makes

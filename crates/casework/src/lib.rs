@@ -1,6 +1,8 @@
 //! The steps of a legal case, from the order to the answer. The command line, the intake desk and
 //! the console call these functions, which return values and print nothing.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! ```text
 //! order_file      reading the file of an order
 //! target_line     an address with its port and time, as courts write it

@@ -1,6 +1,8 @@
 //! The set-up of a cluster by two organisations that do not trust each other. It follows
 //! docs/explanation/cryptography.md section 18, and docs/install.md shows the commands.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! ```text
 //! card     a host's or person's public keys, signed by its owner       -> its own organisation
 //! roster   the cards that an organisation vouches for                  -> the other organisation

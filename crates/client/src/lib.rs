@@ -2,6 +2,8 @@
 //! operators and auditors use it to talk to a cluster. It verifies the vaults' answers against the
 //! caller's own trust file.
 //!
+//! This crate is part of the offered library: its released items are never removed or changed.
+//!
 //! # Store a record
 //! A backend needs only its client certificate and the address of an edge. The edge derives a
 //! record's id from its content, so it is safe to send a record again after any failure.

@@ -1,6 +1,8 @@
 //! The commands that people run against a cluster. A command parses its options, calls
 //! `bailiwick-casework`, `bailiwick-import` or `bailiwick-client`, and prints the result.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! Each top-level command has its own module. The following modules are shared by several commands:
 //!
 //! ```text

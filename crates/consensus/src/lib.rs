@@ -1,6 +1,8 @@
 //! Replicates a vault's data with Raft. There is one Raft group for each partition of a
 //! jurisdiction and one for the directory, and all groups share the same connections.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! [`Host`] runs all groups of one node. It proposes commands, serves linearizable reads, transfers
 //! leadership, changes members, and answers other nodes' Raft calls. The [`StateMachine`]s of
 //! `bailiwick-shard` interpret the commands, and `bailiwick-storage` defines the formats on disk.

@@ -1,5 +1,7 @@
 //! The console: a web server through which people work in a browser.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! An approver's console lets that approver's reviewers see waiting requests, read a case, and sign
 //! a decision with their own passkey. An intake desk's console lets clerks enter orders from files
 //! and sign statements, and also serves the rights panel.

@@ -1,6 +1,8 @@
 //! What every service needs in order to run. The key holder uses only this crate, and the other
 //! services reach it through `bailiwick-service`, which re-exports all of it.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! ```text
 //! access         the people of a trust file, and the log of who read what
 //! config         the parts that all configurations share

@@ -3,6 +3,8 @@
 //! decisions that people signed on their own devices. The desk makes no decisions, and every
 //! approver checks its input independently.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! The `routes` module has the table of all calls, and docs/reference/desk-api.md describes them.
 
 mod access;

@@ -1,5 +1,7 @@
 //! `bailiwick dev`: runs a whole cluster on one machine, for development only.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! Keys are generated once and kept, and TLS certificates are renewed halfway through their
 //! validity. Every server is a child process that exits with this one. For a real cluster, see
 //! deploy/: there, no single machine ever holds all the secrets that the development folder holds.

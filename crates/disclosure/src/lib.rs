@@ -2,6 +2,8 @@
 //! section 8). In this crate an approver is usually called a *member* of its committee, its shares
 //! are its *values*, and a signed, encrypted message with values is a *partial*.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! An approver follows each of its jurisdictions' logs in full ([`LogFollower`]). It *folds* every
 //! leaf, which means that it applies the leaf to its own state and recomputes the log's root. It
 //! therefore knows about inclusion, recalls, freezes and consistency without trusting a vault.

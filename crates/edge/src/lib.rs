@@ -2,6 +2,8 @@
 //! normalises each record, chooses its jurisdiction, pseudonymises it and seals it. It acknowledges
 //! a record once a majority of the group's vaults has it on disk.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! The edge is the only process that sees a record's phone number or IP address before a recipient
 //! does.
 

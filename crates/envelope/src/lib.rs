@@ -1,6 +1,8 @@
 //! The data formats that Bailiwick signs or hashes, such as key certificates, blocks of records,
 //! requests, approvals and leaves of the audit log, each with its verification.
 //!
+//! This crate is part of the offered library: its released items are never removed or changed.
+//!
 //! The crate also has their canonical encoding, the domain separation tags, and the forms in which
 //! vaults present these objects together ([`evidence`], [`case`]). It follows docs/explanation/cryptography.md
 //! sections 3 to 8, 10 and 11. In this crate an approver is often called a member, and its

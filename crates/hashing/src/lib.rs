@@ -1,5 +1,7 @@
 //! SHA-256 (FIPS 180-4) and HMAC-SHA256 (RFC 2104) of several messages at once.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! Sealing a record takes about a hundred compressions of SHA-256, and each round of a compression
 //! waits for the round before. The functions named `_each` therefore hash up to eight independent
 //! messages in step. They take any number of messages of any length, and do not allocate.

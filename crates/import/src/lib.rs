@@ -1,5 +1,7 @@
 //! Reads the files that a service exports, and stores their records through the edge.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! The file is read twice. The first pass ([`mod@survey`]) finds everything that is ambiguous, and
 //! refuses the file before anything is sent. The second pass ([`mod@transfer`]) sends the rows in
 //! batches of 1,000, several at once. The edge derives the id of a record from its content, so rows

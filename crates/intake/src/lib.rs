@@ -1,6 +1,8 @@
 //! Parses orders in the formats that authorities send into one neutral description, and drafts an
 //! order in Bailiwick's own format from it.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! ```text
 //! a file -> tree of named values -> Received -> Draft -> the order's JSON, as `bailiwick_policy::Order` reads it
 //! ```

@@ -3,6 +3,8 @@
 //! verified itself. It listens only on its health port, and on a local socket for its own
 //! reviewers' console.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! ```text
 //! follow       folds, stores and cosigns the audit logs of its jurisdictions
 //! orders       decrypts and assesses orders, and shows them to its reviewers

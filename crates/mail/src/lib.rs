@@ -1,6 +1,8 @@
 //! `bailiwick mail`, which connects an intake desk to the provider's mail system. It reads a Maildir
 //! and runs a `sendmail` command. It listens on no port, has no key, and stores nothing of its own.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! ```text
 //! MAILDIR/new/    delivered, and not yet at the desk
 //! MAILDIR/cur/    at the desk

@@ -1,6 +1,8 @@
 //! Parses a jurisdiction's policy, and checks requests against its rules (docs/reference/legal-process.md).
 //! All functions are pure.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! [`Policy::parse`] reads the TOML file for one jurisdiction and version. [`evaluate`] applies
 //! every enabled rule to typed facts, and returns each outcome with its evidence. The default is to
 //! deny: missing rules, a missing quorum or an empty allow-list permit nothing.

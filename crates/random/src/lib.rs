@@ -1,6 +1,8 @@
 //! The product's source of randomness. Every draw is a call to the operating system, and this
 //! process keeps no generator state.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! # Security
 //! A generator inside the process, such as the thread-local one of the `rand` crate, uses one key
 //! for many outputs. A copy of the memory would then yield session keys and period seeds that were

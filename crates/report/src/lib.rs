@@ -1,6 +1,8 @@
 //! The quarterly transparency report (docs/auditors/reports.md), as pure functions. This crate opens a
 //! quarter's leaves, counts them, builds tables from the counts, and renders the published files.
 //!
+//! This crate is part of the offered library: its released items are never removed or changed.
+//!
 //! ```text
 //! log -> openings -> counts -> tables -> report.csv, report.json, short.csv, index.html
 //!           ^ checked against a checkpoint         ^ verify: rebuilt and compared cell by cell

@@ -1,6 +1,8 @@
 //! Starts the child process that reads strangers' files, and checks its answers. It contains no
 //! parser: those are in `bailiwick-sandbox`, which the key holder does not link.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! [`parent`] starts a child and judges how it ended, and `verdicts` lets callers go on with other
 //! work in the meantime.
 

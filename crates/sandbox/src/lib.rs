@@ -1,6 +1,8 @@
 //! Reads strangers' signed files, e-mails and faxes in a child process, so that a fault in a parser
 //! cannot reach the keys of an approver or a console, or stop the service.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! The child is a fresh start of the same program, or of the small program `bailiwick-sandbox` for
 //! a key holder. `child` confines it, and `bailiwick-sandbox-client` starts it.
 //!

@@ -1,6 +1,8 @@
 //! The infrastructure that all services and commands share. It depends on none of them. It
 //! re-exports all of `bailiwick-daemon`, and adds the parts that the key holder does without:
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! ```text
 //! access         who may use which route and page
 //! backup_key     the keys that write and read backups

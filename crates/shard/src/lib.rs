@@ -2,6 +2,8 @@
 //! records, requests and audit log, and the cluster's [`directory`]. They follow
 //! docs/explanation/cryptography.md sections 4 to 8.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! Applying a command is deterministic. It reads only the group's own store, the leader's timestamp
 //! and the command. Replicas therefore agree byte for byte, and a snapshot plus the commands after
 //! it equals a full replay. A command's key makes it idempotent.

@@ -1,6 +1,8 @@
 //! Verifies the electronic signatures and seals with which authorities sign documents, against
 //! certificates that the operator trusts.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! ```text
 //! CAdES   a CMS message (RFC 5652) for any document, in a separate file (.p7s) or around it (.p7m)
 //! PAdES   a CMS message inside a PDF, covering the rest of the file as it was when signed;

@@ -1,5 +1,7 @@
 //! A vault's storage on disk: the write-ahead log, the record store, snapshots and backups.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! - [`disk`]: the trait for file access. [`OsDisk`] is the real disk, and [`SimulatedDisk`] loses
 //!   unsynced writes for tests.
 //! - [`wal`]: one write-ahead log per node, shared by all its Raft groups, with one `fdatasync` per

@@ -2,6 +2,8 @@
 //! Only build scripts use this crate, so the program contains neither the files nor a parser for
 //! them.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! The part of an id before its first hyphen names a module. A text without values becomes a
 //! constant with one string for each language. A text with values becomes a function, whose
 //! parameters are declared in the comment of the English text:

@@ -2,6 +2,8 @@
 //! opening. It follows docs/explanation/cryptography.md sections 3 to 11. The construction has been neither
 //! proven nor audited.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! This crate is pure. It uses no clock, socket or source of randomness, and takes `now` and `rng`
 //! as arguments. The signed objects are in `bailiwick-envelope`, and `bailiwick-disclosure` decides
 //! whether a member may release anything.

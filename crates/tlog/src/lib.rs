@@ -1,5 +1,7 @@
 //! Merkle log, checkpoints, proofs and cosignatures of one transparency log.
 //!
+//! This crate is part of the offered library: its released items are never removed or changed.
+//!
 //! | module | specification |
 //! |---|---|
 //! | [`hash`], [`log`], [`verify`] | RFC 6962 section 2.1; verification as in RFC 9162 sections 2.1.3.2 and 2.1.4.2 |

@@ -1,6 +1,8 @@
 //! The network layer between Bailiwick's processes: mutual TLS, peer identities and roles,
 //! authorisation of operations, framing and deadlines.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! A [`Connection`] is one TLS 1.3 connection that carries many calls and streams. A [`Server`]
 //! accepts connections, checks that the peer's role may call the operation before its [`Handler`]
 //! runs, and limits all memory that a peer could make it hold. This crate does not interpret

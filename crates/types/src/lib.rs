@@ -2,6 +2,8 @@
 //! times, limits and the states of a request. This crate also has the bincode codec, and the traits
 //! of the ordered store on which the state machines run.
 //!
+//! This crate is part of the offered library: its released items are never removed or changed.
+//!
 //! Signing, hashing and encryption are in `bailiwick-envelope`. This crate uses no clock, socket,
 //! file or source of randomness.
 

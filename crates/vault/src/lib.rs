@@ -2,6 +2,8 @@
 //! answers the calls of all other services. It holds ciphertext and orders the audit log. It has no
 //! key that opens a record, and makes no decision about a disclosure.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! ```text
 //! dispatch      routes each call to its handler
 //! calls         declares the few calls whose messages are not in `bailiwick-api`

@@ -2,6 +2,8 @@
 //! checkpoint only if it extends the previous one. It follows C2SP `tlog-witness`, so it also works
 //! with other transparency logs.
 //!
+//! This crate is internal. Other programs should use `bailiwick-client`.
+//!
 //! ```text
 //! POST /add-checkpoint                old size, proof, checkpoint -> cosignature
 //! GET  /<hash of origin>/checkpoint   the latest cosigned checkpoint, for monitors

@@ -32,6 +32,7 @@ impl Sealing {
     ///
     /// # Errors
     /// As [`Sealing::put`].
+    #[doc(hidden)]
     pub async fn put_tagged(
         &self,
         records: Vec<RecordToSeal>,
@@ -50,6 +51,7 @@ impl Sealing {
     ///
     /// # Errors
     /// As [`Sealing::put`].
+    #[doc(hidden)]
     pub async fn put_searchable(
         &self,
         records: Vec<RecordToSeal>,
@@ -69,6 +71,7 @@ impl Sealing {
     ///
     /// # Errors
     /// As [`Sealing::put`].
+    #[doc(hidden)]
     pub async fn put_numbered(
         &self,
         records: Vec<RecordToSeal>,
@@ -91,6 +94,7 @@ impl Sealing {
     ///
     /// # Errors
     /// As [`Sealing::put`].
+    #[doc(hidden)]
     pub async fn put_ranked(
         &self,
         records: Vec<RecordToSeal>,

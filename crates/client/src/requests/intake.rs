@@ -345,6 +345,7 @@ impl Intake {
     /// # Errors
     /// Returns [`CallFailure`].
     #[deprecated(note = "use `look_up`")]
+    #[doc(hidden)]
     pub fn labels(
         &self,
         jurisdiction: Jurisdiction,

@@ -36,6 +36,7 @@ use crate::trust::TrustFile;
 
 /// A release that was found in the log.
 #[deprecated(note = "use `receipt::Step`")]
+#[doc(hidden)]
 pub type LoggedRelease = Step;
 
 /// The longest time that one call waits for more partials.

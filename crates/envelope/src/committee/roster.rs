@@ -163,6 +163,7 @@ impl Roster {
     /// # Errors
     /// [`NotInForce::Vacant`] if a slot has no member.
     #[deprecated(note = "use `seated_at`")]
+    #[doc(hidden)]
     pub fn certificate_at(&self, now: Timestamp) -> Result<VerifiedCertificate, NotInForce> {
         let seated = self.seated_at(now);
         let is_full = Role::ALL.into_iter().all(|role| {

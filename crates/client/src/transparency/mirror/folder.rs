@@ -179,6 +179,7 @@ impl LogFolder {
     /// # Errors
     /// [`FolderError`].
     #[deprecated(note = "checking a mirror reports these checkpoints")]
+    #[doc(hidden)]
     pub fn offers(&self) -> Result<Vec<SignedCheckpoint>, FolderError> {
         self.notes(&self.offered_files()?)
     }
@@ -188,6 +189,7 @@ impl LogFolder {
     /// # Errors
     /// [`FolderError`].
     #[deprecated(note = "checking a mirror verifies these checkpoints")]
+    #[doc(hidden)]
     pub fn remembered(&self) -> Result<Vec<SignedCheckpoint>, FolderError> {
         self.notes(&self.remembered_files()?)
     }
@@ -372,6 +374,7 @@ impl<T: Tiles> TileTree<T> {
 
     /// Returns the number of leaves.
     #[deprecated(note = "keep the size that you passed to `new`")]
+    #[doc(hidden)]
     pub fn size(&self) -> u64 {
         self.size
     }
