@@ -81,6 +81,7 @@ lay_out() {
     # The manual links to these two folders.
     ln -s ../../bailiwick "$docs/deploy"
     ln -s ../../bailiwick/config "$docs/config"
+    python3 "$here/links.py" "$root"
     install -m 0644 "$here/debian/copyright" "$docs/copyright"
     python3 "$here/bill.py" "$docs/bill-of-materials.cdx.json" "$docs/libraries.txt"
     cp "$docs/bill-of-materials.cdx.json" "$out/$name.cdx.json"
