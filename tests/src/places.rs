@@ -6,12 +6,17 @@
 //! asked.
 
 use std::cell::RefCell;
+use std::io::Write;
 use std::sync::LazyLock;
+use std::time::Instant;
 
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 /// The environment variable that sets how many clusters may run at once.
 const CLUSTERS: &str = "BAILIWICK_TESTS_CLUSTERS";
+
+/// The environment variable that names a file for the seconds during which each story had a place.
+const TIMES: &str = "BAILIWICK_TESTS_TIMES";
 
 /// The number of places. By default there is one more than there are processors, and at most six.
 static COUNT: LazyLock<u32> = LazyLock::new(|| {
@@ -25,7 +30,29 @@ static COUNT: LazyLock<u32> = LazyLock::new(|| {
 static PLACES: LazyLock<Semaphore> = LazyLock::new(|| Semaphore::new(*COUNT as usize));
 
 thread_local! {
-    static TAKEN: RefCell<Option<SemaphorePermit<'static>>> = const { RefCell::new(None) };
+    static TAKEN: RefCell<Option<Taken>> = const { RefCell::new(None) };
+}
+
+/// The places that one story has. The test runner's own time for a story includes the wait for them.
+struct Taken {
+    places: SemaphorePermit<'static>,
+    story: String,
+    since: Instant,
+}
+
+impl Drop for Taken {
+    fn drop(&mut self) {
+        let Some(path) = std::env::var_os(TIMES) else {
+            return;
+        };
+        let line = format!("{} {}\n", self.since.elapsed().as_secs(), self.story);
+        let file = std::fs::File::options()
+            .create(true)
+            .append(true)
+            .open(path);
+        // A missing time must not fail a story.
+        let _ = file.and_then(|mut file| file.write_all(line.as_bytes()));
+    }
 }
 
 /// Blocks until this test has a place. Returns at once if it already has one.
@@ -42,7 +69,7 @@ fn take(count: u32) {
     TAKEN.with_borrow_mut(|taken| {
         if taken
             .as_ref()
-            .is_some_and(|places| places.num_permits() >= count as usize)
+            .is_some_and(|taken| taken.places.num_permits() >= count as usize)
         {
             return;
         }
@@ -50,7 +77,16 @@ fn take(count: u32) {
         *taken = None;
         // The thread may be inside a Tokio task, whose budget must not make this future yield.
         let places = tokio::task::unconstrained(PLACES.acquire_many(count));
-        *taken = futures::executor::block_on(places).ok();
+        *taken = futures::executor::block_on(places)
+            .ok()
+            .map(|places| Taken {
+                places,
+                story: std::thread::current()
+                    .name()
+                    .unwrap_or("a thread")
+                    .to_owned(),
+                since: Instant::now(),
+            });
     });
 }
 
