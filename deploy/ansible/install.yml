@@ -69,4 +69,5 @@
         msg: >-
           {{ 'Send ' ~ exchange ~ '/out/' ~ bailiwick_organisation ~ '.roster to the other organisation.' if must_send else '' }}
           {{ 'Your machines have their bundle. Give it, and the code ' ~ organisation_code ~ ', to everybody who sent you a card.'
+             ~ ' They also need the digest ' ~ organisation_digest ~ '.'
              if has_bundle else 'Put their next roster into ' ~ exchange ~ '/in, and run this playbook again.' }}

@@ -109,6 +109,7 @@ pub(crate) enum Job {
     },
     AcceptEndings(Timestamp),
     ConfirmEndings,
+    RefuseOldEndings,
     CountBlocks,
     IndexPeriods,
     LogLookups {
@@ -238,6 +239,7 @@ impl Job {
                 | Self::KeepEndings { .. }
                 | Self::AcceptEndings(_)
                 | Self::ConfirmEndings
+                | Self::RefuseOldEndings
                 | Self::Decide(_)
                 | Self::RecordRelease(_)
                 | Self::RefuseRelease(..)

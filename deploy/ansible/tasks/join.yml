@@ -35,6 +35,7 @@
           {{ '--console ' ~ bailiwick_console | quote if bailiwick_console is defined else '' }}
       ansible.builtin.shell: |
         [ "$(cat {{ member_folder }}/joined 2>/dev/null)" = {{ join | quote }} ] && exit
-        {{ join }} --code {{ hostvars[administrator].organisation_code }} && echo {{ join | quote }} >{{ member_folder }}/joined
+        {{ join }} --code {{ hostvars[administrator].organisation_code }} --digest {{ hostvars[administrator].organisation_digest }} &&
+          echo {{ join | quote }} >{{ member_folder }}/joined
       register: joining
       changed_when: joining.stdout | length > 0

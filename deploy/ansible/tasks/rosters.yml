@@ -40,9 +40,10 @@
   changed_when: false
   failed_when: shown.stdout | length == 0
 
-- name: Remember the code for the machines that join
+- name: Remember the code and the digest for the machines that join
   ansible.builtin.set_fact:
     organisation_code: "{{ (shown.stdout | from_json).code }}"
+    organisation_digest: "{{ (shown.stdout | from_json).digest | default('') }}"
     has_bundle: "{{ shown.rc == 0 }}"
 
 - name: Fetch the roster

@@ -16,7 +16,7 @@ use super::system::{self, CONFIGURATION};
 use crate::confirmation::ensure_yes;
 use crate::org::folder::{refusal, write_public};
 use crate::org::read;
-use crate::output::Output;
+use crate::output::{Output, note};
 
 /// The address on which a console listens by default, for a proxy with TLS on the same machine.
 const CONSOLE_LISTEN: &str = "127.0.0.1:7443";
@@ -30,9 +30,12 @@ pub struct JoinOptions {
     /// Your organisation's code, from `bailiwick org show`. You are not asked then.
     #[arg(long)]
     pub code: Option<String>,
-    /// The digest from `bailiwick org show`, for a machine that has lost its accepted bundle.
+    /// The digest from `bailiwick org show`, which also covers the other organisation.
     #[arg(long)]
     pub digest: Option<String>,
+    /// With --digest: accept a first bundle that lacks the other organisation's signed roster.
+    #[arg(long, requires = "digest")]
+    pub accept: bool,
     /// Do not ask for confirmation.
     #[arg(long)]
     pub yes: bool,
@@ -85,6 +88,9 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
     // With --code, this is a first join again.
     if (has_lost_bundle && options.code.is_none()) || options.digest.is_some() {
         compare_digest(&bundle, options, &what)?;
+    }
+    if has_lost_bundle || joined.node.organisation.is_none() {
+        check_encloses_roster(&bundle, options, &what)?;
     }
     (bundle.check_dates(None, bailiwick_client::now())).map_err(refusal(&what))?;
     // The bundle must follow the accepted one, which may be signed by the former key.
@@ -223,6 +229,32 @@ fn compare_digest(bundle: &Bundle, options: &JoinOptions, what: &str) -> Result<
             ensure_yes(options.yes, &question, what, remedy)
         }
     }
+}
+
+/// Stops or warns at a first bundle that lacks the other organisation's signed roster. The machine
+/// could not check what later bundles of that form say about the other committee.
+fn check_encloses_roster(
+    bundle: &Bundle,
+    options: &JoinOptions,
+    what: &str,
+) -> Result<(), Failure> {
+    if bundle.peer_file.is_some() {
+        return Ok(());
+    }
+    let (own, peer) = (&bundle.own.organisation, &bundle.peer.organisation);
+    let why = format!(
+        "the bundle lacks the signed roster of {peer}, so the key of {own} alone could replace \
+         the approvers of {peer} on this machine"
+    );
+    if options.digest.is_some() && !options.accept {
+        let remedy = format!(
+            "have your administrator run `bailiwick org trust {peer}.roster` once more, and use \
+             the new bundle; or add --accept to take this one"
+        );
+        return Err(Failure::refused(what, why, remedy));
+    }
+    note(&format!("warning: {why}"));
+    Ok(())
 }
 
 /// Writes the console's configuration, and adds its socket to the service's configuration. Existing

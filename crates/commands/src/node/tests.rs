@@ -86,6 +86,31 @@ fn set_up_with_vaults_at(root: &Path, address: &str) {
 }
 
 #[test]
+fn a_first_join_by_digest_needs_the_other_organisations_signed_roster() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    let read = |file: &str| std::fs::read_to_string(root.join(file)).unwrap();
+    let bundle = Bundle::verify(&read("p/p.bundle"), None).unwrap();
+    let digest = bundle.rosters().digest();
+    let join = |more: &str| command(root, &format!("node join @p/p.bundle --yes {more}"));
+    join(&format!("--digest {digest} --dir @v1")).unwrap();
+
+    // A copy of the provider's folder can sign a bundle without counsel's roster.
+    let mut state: toml::Table = read("p/state.toml").parse().unwrap();
+    state.remove("peer_file").unwrap();
+    std::fs::write(root.join("p/state.toml"), state.to_string()).unwrap();
+    command(root, "org renew --dir @p").unwrap();
+    let refused = join(&format!("--digest {digest} --dir @v2")).unwrap_err();
+    assert!(refused.why.contains("lacks the signed roster of c"));
+    assert!(!root.join("v2/vault.toml").exists());
+    join(&format!("--digest {digest} --accept --dir @v2")).unwrap();
+    join("--dir @v3").unwrap();
+    // The option does not help on a machine that has seen the signed roster.
+    assert!(join(&format!("--digest {digest} --accept --dir @v1")).is_err());
+}
+
+#[test]
 fn a_joined_machine_accepts_only_newer_bundles_of_its_organisation() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();

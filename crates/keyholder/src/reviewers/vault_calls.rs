@@ -102,6 +102,7 @@ fn access_entry(call: &ProxiedCall) -> Result<Option<(&'static str, String)>, Co
             WhichHolds::One(hold) => ("read-hold", format!("{place}/{hold}")),
             WhichHolds::After(_) => ("list-holds", place.to_string()),
         },
+        Procedure::ReadOpenHolds => ("list-holds", place.to_string()),
         _ => return Ok(None),
     }))
 }
@@ -179,6 +180,8 @@ mod tests {
             let read = call(Procedure::ReadHolds, shard, &ReadHolds { shard, which });
             assert_eq!(access_entry(&read).expect("a request"), Some(expected));
         }
+        let open = access_entry(&call(Procedure::ReadOpenHolds, shard, &shard));
+        assert_eq!(open.expect("a request"), Some(("list-holds", "FR".into())));
         for procedure in [
             Procedure::Decide,
             Procedure::DecideHoldByPasskey,

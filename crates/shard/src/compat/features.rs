@@ -40,7 +40,7 @@ impl CommandVersion {
     /// The first version, which every build supports.
     pub const FIRST: Self = Self(1);
     /// The newest version that this build supports.
-    pub const NEWEST: Self = Self(18);
+    pub const NEWEST: Self = Self(19);
 }
 
 // Releases have the versions 7, 13, 16 and 17, and a released feature never changes its version.
@@ -282,4 +282,7 @@ features! {
     /// end was backdated is selected until its deletion is due. A theft takes back the copies that
     /// other edges may have made of the thief's endings.
     DoubtfulRecords = 18,
+
+    /// A new group rejects the first command for endings, which deletes without a delay.
+    OldEndingsRefused = 19,
 }

@@ -171,6 +171,7 @@ impl CommandBody {
             Self::EnterExtended(_) | Self::NoteRequest(..) | Self::PublishExtendedSigners(_) => {
                 Feature::Extensions
             }
+            Self::RefuseOldEndings => Feature::OldEndingsRefused,
             Self::RecordLoss { .. } => Feature::Losses,
             Self::KeepObjection { .. } => Feature::SealedObjections,
         }
