@@ -467,7 +467,7 @@ impl Handler for Vault {
                 Operation::Attend => self.attend(&peer, &header, sender, receiver).await,
                 Operation::Relay => self.relay(&peer, &header, sender, receiver).await,
                 Operation::SaveSnapshot => match decode_message(&header) {
-                    Ok(asked) => self.save_snapshot(asked, sender).await,
+                    Ok(asked) => self.save_snapshot(&peer, asked, sender).await,
                     Err(refusal) => Err(refusal),
                 },
                 _ => Err(Refusal::NotFound(format!(

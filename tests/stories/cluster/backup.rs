@@ -124,11 +124,13 @@ async fn everything_is_lost_and_comes_back() -> anyhow::Result<()> {
     desk.run("save")?.done()?;
     put(&running, "late", 30).await?;
     ensure!(disclose(&running, "early", "case-1").await?.len() == 40);
-    let leaves = at_rest(&running).await?;
+    at_rest(&running).await?;
     let records = stored(&running).await?;
     ensure!(records == 70, "{records}");
     desk.set("BACKUPS", new.display());
     desk.run("save")?.done()?;
+    // The download has a leaf of its own.
+    let leaves = at_rest(&running).await?;
     let said = desk.run("verify")?;
     ensure!(said.done()?.contains("US"), "{}", said.text);
 

@@ -44,6 +44,8 @@ async fn an_import_goes_on_through_a_restore_and_loses_nothing() -> anyhow::Resu
     let saved = desk.folder.join("saved");
     desk.set("BACKUPS", saved.display());
     desk.run("save")?.done()?;
+    // The checkpoint must cover the download's own leaf.
+    at_rest(&running).await?;
     let approver = running.root().join("legal-1/legal-1.toml");
     desk.set("APPROVER", approver.display());
     desk.run("checkpoint")?.done()?;

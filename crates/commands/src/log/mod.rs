@@ -18,7 +18,7 @@ use bailiwick_client::{CallFailure, SendError, TrustFile, calls};
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::continuation::Continuation;
 use bailiwick_envelope::ending::EndingAcceptance;
-use bailiwick_envelope::event::LoggedEvent;
+use bailiwick_envelope::event::{LoggedEvent, SNAPSHOT_CASE};
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::tally::CaseEvent;
 use bailiwick_envelope::theft::TheftDeclaration;
@@ -523,6 +523,10 @@ fn describe(content: &LeafContent) -> String {
         }
         LeafContent::Tombstones(tombstones) => {
             format!("{} indexed records were erased", tombstones.records)
+        }
+        LeafContent::Lookup { by, case } if case.starts_with(SNAPSHOT_CASE) => {
+            let group = &case[SNAPSHOT_CASE.len()..];
+            format!("{by} downloaded a snapshot of {group}")
         }
         LeafContent::Lookup { by, case } if case.is_empty() => {
             format!("{by} looked up a person without a case")

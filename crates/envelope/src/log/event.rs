@@ -4,6 +4,9 @@ use crate::ending::EndingAcceptance;
 use crate::leaf::LeafContent;
 use crate::theft::TheftDeclaration;
 
+/// The start of the case of a look-up that stands for the download of a snapshot. The group follows it.
+pub const SNAPSHOT_CASE: &str = "bailiwick:snapshot of ";
+
 /// The event that a leaf records. Unlike [`LeafContent`], this list may grow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]

@@ -13,6 +13,7 @@ use bailiwick_api::request::{
 };
 use bailiwick_client::calls;
 use bailiwick_envelope::Encoder;
+use bailiwick_envelope::event::SNAPSHOT_CASE;
 use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, Feature};
 use bailiwick_transport::Operation;
@@ -35,6 +36,15 @@ fn key(by: &Name, operation: Operation, question: impl FnOnce(&mut Encoder)) -> 
             .u64(clock::now().seconds() / REPEAT_SECONDS);
         question(e);
     })
+}
+
+/// Refuses a case that would make a look-up appear as the download of a snapshot.
+fn check_case(case: &str) -> Result<(), Refusal> {
+    if case.starts_with(SNAPSHOT_CASE) {
+        let reason = format!("case: it must not start with {SNAPSHOT_CASE:?}");
+        return Err(Refusal::Malformed(reason));
+    }
+    Ok(())
 }
 
 impl Vault {
@@ -62,6 +72,7 @@ impl Vault {
                 .u32(list.to.0)
                 .text(&case);
         });
+        check_case(&case)?;
         if self
             .versions
             .all_vaults_support(Feature::LoggedLookups.version())
@@ -138,6 +149,7 @@ impl Vault {
         case: String,
         accounts: usize,
     ) -> Result<Accepted, Refusal> {
+        check_case(&case)?;
         let home = ShardId::home(shard.jurisdiction);
         let lookups = LogLookups {
             look: LogLookup {
@@ -183,7 +195,7 @@ impl Vault {
 
     /// Writes to the audit log that a caller is looking up one subject, or the given number of
     /// `accounts`.
-    async fn enter_lookup(
+    pub(crate) async fn enter_lookup(
         &self,
         lookup: LogLookup,
         accounts: Option<u32>,

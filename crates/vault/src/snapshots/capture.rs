@@ -13,7 +13,7 @@ use bailiwick_storage::StoreView;
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_transport::StreamSender;
 use bailiwick_types::store::StoreError;
-use bailiwick_types::{ClusterId, Digest, GroupId, RejectionCode, ShardId, Timestamp};
+use bailiwick_types::{ClusterId, Digest, GroupId, Identity, RejectionCode, ShardId, Timestamp};
 
 use super::file::FilePieces;
 use super::space;
@@ -34,12 +34,14 @@ impl Vault {
     /// Streams a snapshot to an operator.
     pub(crate) async fn save_snapshot(
         &self,
+        peer: &Identity,
         asked: SaveSnapshot,
         mut sender: StreamSender,
     ) -> Result<(), Refusal> {
         let Ok(_permit) = self.snapshots.permits.try_acquire() else {
             return Err(Refusal::Overloaded);
         };
+        self.log_download(peer, &asked).await?;
         let (saved, header) = self.write_snapshot(asked).await?;
         let mut pieces =
             FilePieces::new(saved, &header, MESSAGE_BYTES).map_err(|_| Refusal::Store)?;

@@ -7,6 +7,7 @@
 //! `backup::header`.
 
 pub(super) mod capture;
+mod downloads;
 pub(super) mod file;
 pub(super) mod folder;
 mod progress;
@@ -24,6 +25,7 @@ use prometheus_client::registry::{Registry, Unit};
 use tokio::sync::Semaphore;
 
 use crate::group_labels::GroupLabels;
+use downloads::Downloads;
 use progress::Progress;
 
 /// The maximum number of snapshots written or streamed at once. Each uses the disk's bandwidth, and
@@ -35,6 +37,7 @@ pub(super) struct Snapshots {
     pub(super) permits: Semaphore,
     number: AtomicU64,
     progress: Progress,
+    downloads: Downloads,
     size: Family<GroupLabels, Gauge>,
     streamed: Counter,
 }
@@ -47,6 +50,7 @@ impl Snapshots {
             permits: Semaphore::new(MAX_CONCURRENT),
             number: AtomicU64::new(0),
             progress: Progress::default(),
+            downloads: Downloads::default(),
             size: measured(
                 own,
                 "snapshot_size",

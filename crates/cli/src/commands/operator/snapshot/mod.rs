@@ -4,6 +4,7 @@
 pub mod from_backup;
 pub mod restore;
 
+use std::collections::BTreeMap;
 use std::fs::OpenOptions;
 use std::io::{BufWriter, Write};
 use std::os::unix::fs::OpenOptionsExt;
@@ -34,7 +35,7 @@ use restore::RestoreArguments;
 /// `bailiwick operator snapshot`.
 #[derive(Debug, Subcommand)]
 pub enum SnapshotVerb {
-    /// Stream snapshots from the cluster into files, and verify them.
+    /// Stream snapshots from the cluster into files, and verify them. The audit log records it.
     Save(SaveOptions),
     /// Verify snapshot files, offline: every byte, every row, the log's root, the checkpoint.
     ///
@@ -206,11 +207,15 @@ pub fn save<'a>(
                 return Err(Failure::refused(what, why, "`bailiwick status` lists them"));
             }
         }
-        let mut lines = Vec::new();
-        for shard in shards {
-            lines.push(save_one(cluster, options, shard).await?);
+        // Each download adds a leaf to its home group's log. The home groups come last, so that their
+        // snapshots have all those leaves.
+        let mut shards: Vec<_> = shards.into_iter().enumerate().collect();
+        shards.sort_by_key(|(_, shard)| shard.is_some_and(|shard| shard.partition == 0));
+        let mut lines = BTreeMap::new();
+        for (place, shard) in shards {
+            lines.insert(place, save_one(cluster, options, shard).await?);
         }
-        Ok(lines)
+        Ok(lines.into_values().collect())
     })
 }
 
