@@ -17,6 +17,7 @@ mod new_origin;
 mod placement;
 mod quorum;
 mod restore_import;
+#[cfg(feature = "tools")]
 mod retire;
 mod rolling;
 #[cfg(feature = "tools")]

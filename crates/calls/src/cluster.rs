@@ -19,7 +19,7 @@ use bailiwick_transport::{
     CallError, ConnectError, ConnectOptions, Connection, ExpectedPeer, Operation, Pool,
     PoolOptions, Procedure, Purpose, TlsIdentity,
 };
-use bailiwick_types::{Name, NodeId, RejectionCode, ShardId, codec};
+use bailiwick_types::{Name, NodeId, Region, RejectionCode, ShardId, codec};
 use bytes::Bytes;
 use futures::StreamExt;
 use futures::future::BoxFuture;
@@ -179,6 +179,8 @@ struct Inner {
 pub struct Cluster {
     inner: Arc<Inner>,
     signing_key: Option<Arc<SigningKey>>,
+    /// The only regions whose vaults get this client's calls, if there is such a limit.
+    regions: Option<Arc<[Region]>>,
 }
 
 enum Attempt {
@@ -221,6 +223,7 @@ impl Cluster {
                 signing_origins: Mutex::default(),
             }),
             signing_key: None,
+            regions: None,
         }
     }
 
@@ -245,6 +248,17 @@ impl Cluster {
     pub fn with_signing_key(mut self, key: SigningKey) -> Self {
         self.signing_key = Some(Arc::new(key));
         self
+    }
+
+    /// Returns a clone that calls only vaults whose certificates name one of these regions. It still asks
+    /// any vault to describe the cluster.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn within_regions(&self, regions: Option<Vec<Region>>) -> Self {
+        Self {
+            regions: regions.map(Arc::from),
+            ..self.clone()
+        }
     }
 
     pub(crate) fn signing_key(&self) -> Option<&SigningKey> {
@@ -803,6 +817,13 @@ impl Cluster {
     ) -> Result<(Name, Bytes), AskError> {
         let begun = Instant::now();
         let connection = self.connect(address, deadline).await?;
+        let region = connection.peer().region.as_ref();
+        if let Some(regions) = &self.regions
+            && procedure != Procedure::Directory
+            && !region.is_some_and(|region| regions.contains(region))
+        {
+            return Err(AskError::Connect("its region is not allowed".to_owned()));
+        }
         let left = deadline
             .saturating_sub(begun.elapsed())
             .max(Duration::from_millis(1));

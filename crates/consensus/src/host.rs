@@ -111,6 +111,7 @@ impl Host {
             tasks: Mutex::default(),
             myself: myself.clone(),
         });
+        host.load_regions();
         let maintenance = tokio::spawn(maintain(host.myself.clone()));
         let idle = tokio::spawn(crate::leadership::idle_groups::watch(
             host.myself.clone(),
@@ -315,10 +316,27 @@ impl Host {
         payload: Bytes,
         deadline: Duration,
     ) -> BoxFuture<'_, Result<Bytes, AskError>> {
+        // Every vault has the directory, so this sets no limit.
+        self.ask_member(GroupId::DIRECTORY, to, procedure, payload, deadline)
+    }
+
+    /// Works like [`Host::ask`], for a message with a group's data. It reaches only a vault in one of that
+    /// group's regions.
+    ///
+    /// # Errors
+    /// [`AskError`].
+    pub fn ask_member(
+        &self,
+        group: GroupId,
+        to: NodeId,
+        procedure: impl Into<Procedure>,
+        payload: Bytes,
+        deadline: Duration,
+    ) -> BoxFuture<'_, Result<Bytes, AskError>> {
         let procedure = procedure.into();
         Box::pin(async move {
             self.links
-                .call(to, procedure, payload, deadline)
+                .call(group, to, procedure, payload, deadline)
                 .await
                 .map_err(|error| match error {
                     LinkError::Call(CallError::Refused { message, .. }) => {
@@ -385,6 +403,7 @@ impl Host {
                         &spec,
                     );
                     let group = Arc::new(group.await?);
+                    self.refresh_regions(&group).await;
                     write(&self.groups).insert(spec.id, group.clone());
                     group
                 }
@@ -472,6 +491,7 @@ impl Host {
                 abandoned.await.map_err(HostError::storage)?;
             }
             write_durably(|done| self.wal.group(id).remove(done)).await?;
+            self.links.regions().forget(id);
             let disk = self.options.disk.clone();
             run_blocking(move || {
                 let directory = group_directory(id);
@@ -694,6 +714,9 @@ async fn maintain(host: Weak<Host>) {
         }
         host.limit_backup_entries();
         for group in host.all() {
+            if host.find_group(group.id).is_some() {
+                host.refresh_regions(&group).await;
+            }
             group.trim_log().await;
             host.remove_replaced_members(&group);
             let patience = 2 * timings.keep_for_absent;

@@ -45,6 +45,7 @@ pub use host::Host;
 pub use measure::{GroupMeasures, LATENCY_BOUNDS_US, Latencies};
 pub use membership::report::{GroupReport, MemberReport};
 pub use membership::steps::{Judge, Step, Wanted, next_step};
+pub use network::regions::REGIONS_FILE;
 pub use options::{Clock, Fatal, HostOptions, Incarnations, Placement, RaftTimings, SystemClock};
 pub use raft::command_of_record;
 pub use repair::dropped_entries::DROPPED_NOTE;

@@ -5,14 +5,14 @@ use std::sync::Arc;
 
 pub use bailiwick_shard::history::Fit;
 use bailiwick_shard::history::{self, Head};
-use bailiwick_shard::query::{adopted_version, losses};
+use bailiwick_shard::query::{adopted_version, losses, residency};
 use bailiwick_shard::version::{too_new, version_of};
 use bailiwick_shard::{
     Command, CommandBody, CommandVersion, Feature, LARGE_LOOKED_UP, LARGE_QUEUES, LARGE_SCANNED,
 };
 use bailiwick_storage::{Access, Layout};
 use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
-use bailiwick_types::{CommandKey, GroupId, Name, Timestamp, codec};
+use bailiwick_types::{CommandKey, GroupId, Name, Region, Timestamp, codec};
 
 use crate::group::GroupKind;
 
@@ -58,6 +58,15 @@ pub trait StateMachine: Send + Sync + 'static {
     /// Returns the access to the state's history, if it has one.
     fn history(&self) -> Option<&dyn History> {
         None
+    }
+
+    /// Returns the only regions whose vaults may have the group, with a number that grows whenever they
+    /// change. Returns `None` if there is no limit.
+    ///
+    /// # Errors
+    /// [`StoreError`] when the disk fails.
+    fn regions(&self, _store: &dyn ReadStore) -> Result<Option<(u32, Vec<Region>)>, StoreError> {
+        Ok(None)
     }
 
     /// Returns the tables that the group's store should keep in segment files. Returns `None` while
@@ -161,6 +170,11 @@ impl StateMachine for Shard {
 
     fn history(&self) -> Option<&dyn History> {
         Some(self)
+    }
+
+    fn regions(&self, store: &dyn ReadStore) -> Result<Option<(u32, Vec<Region>)>, StoreError> {
+        let row = residency(store)?.binding();
+        Ok(row.map(|row| (row.revision, row.admitted())))
     }
 
     fn layout(&self, store: &dyn ReadStore, group: GroupId) -> Result<Option<Layout>, StoreError> {
@@ -278,6 +292,10 @@ impl StateMachine for EarlierBuild {
 
     fn is_small_block(&self, command: &[u8]) -> bool {
         self.machine.is_small_block(command)
+    }
+
+    fn regions(&self, store: &dyn ReadStore) -> Result<Option<(u32, Vec<Region>)>, StoreError> {
+        self.machine.regions(store)
     }
 
     fn layout(&self, store: &dyn ReadStore, group: GroupId) -> Result<Option<Layout>, StoreError> {

@@ -31,8 +31,8 @@ pub use bailiwick_hashing::{Message, SecretDigests};
 // Earlier releases called this module `former`.
 pub use committee::departed_members as former;
 pub use committee::{
-    authorisation, certificate, departed_members, enrolment, offer, people, reserve, resupply,
-    roster, schedule, signers, trust_table,
+    authorisation, certificate, departed_members, enrolment, offer, people, reserve, residency,
+    resupply, roster, schedule, signers, trust_table,
 };
 pub use encoding::{Canonical, DecodeError, Decoder, Encoder};
 pub use fields::Field;

@@ -9,7 +9,7 @@ use bailiwick_types::store::{StoreError, WriteStore};
 use bailiwick_types::{CommandKey, Name, Timestamp, codec};
 
 use crate::administration::{changes, consents, freeze, genesis, passkey_changes, root, signed};
-use crate::administration::{enrolment, thefts};
+use crate::administration::{enrolment, residency, thefts};
 use crate::clock_jump::ClockJump;
 use crate::compat::adopted::adopted;
 use crate::compat::adoption::{ShardHead, adopt, check_undecodable};
@@ -245,6 +245,7 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
         Job::Unfreeze => consents::unfreeze(machine),
         Job::PublishSigners(roster) => root::publish(machine, *roster),
         Job::ConsentToDeletion => consents::consent_to_deletion(machine),
+        Job::Residency(step) => residency::apply(machine, step),
         Job::DeclareTheft(theft) => thefts::declare(machine, theft),
         Job::Adopt(version) => adopt(machine, version),
 

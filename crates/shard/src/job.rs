@@ -36,6 +36,7 @@ use bailiwick_types::{
 use bytes::Bytes;
 
 use crate::administration::enrolment::Kind;
+use crate::administration::residency::ResidencyStep;
 use crate::command_version::CommandVersion;
 use crate::compat::StatementRules;
 use crate::partitions::growth::CopiedLayout;
@@ -77,6 +78,7 @@ pub(crate) enum Job {
     Unfreeze,
     PublishSigners(Box<ExtendedRoster>),
     ConsentToDeletion,
+    Residency(ResidencyStep),
     DeclareTheft(Theft),
     Adopt(CommandVersion),
 
@@ -229,6 +231,7 @@ impl Job {
             Self::Genesis { .. }
                 | Self::PublishSigners(_)
                 | Self::ConsentToDeletion
+                | Self::Residency(_)
                 | Self::DeclareTheft(_)
                 | Self::Adopt(_)
                 | Self::ShredPeriod(_, Groups::Several)

@@ -50,6 +50,9 @@ pub mod view;
 
 pub use administration::authorities::AuthorityRow;
 pub use administration::changes::{CONFIRM_WITHIN, COOL_DOWN, ChangeRow, Confirmation};
+pub use administration::residency::{
+    ResidencyRow, ResidencyStatus, ResidencyStep, WaitingResidency,
+};
 pub use administration::signed::Proof;
 pub use apply::apply;
 pub use command::{

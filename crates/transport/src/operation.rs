@@ -501,6 +501,14 @@ operations! {
     Grow = 0x0750, "grow", OPERATORS => Vault;
     /// Read every number of partitions that a jurisdiction has had.
     ReadLayout = 0x0751, "read-layout", &[Vault, Edge, Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
+    /// Change a group's regions or number of replicas, retire it, or agree to such a change.
+    ChangeResidency = 0x0770, "change-residency", OPERATORS => Vault;
+    /// Read those rules from a vault's own replica.
+    ReadResidency = 0x0771, "read-residency", &[Vault, Operator, Auditor] => Vault;
+    /// Make the directory take over the rules that a jurisdiction's groups have.
+    FollowResidency = 0x0772, "follow-residency", &[Vault, Operator] => Vault;
+    /// Read the latest events of those rules, whose hashes the audit log has.
+    ReadResidencyEvents = 0x0773, "read-residency-events", &[Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
     /// Tell a partition that its jurisdiction has grown.
     CopyLayout = 0x0752, "copy-layout", VAULTS => Vault;
     /// Look up a subject in one of its several partitions. The caller asks the others too.

@@ -3,12 +3,13 @@
 //! [`bailiwick_service::calls`].
 
 use bailiwick_api::cluster::Accepted;
-use bailiwick_client::calls::Call;
+use bailiwick_client::calls::{Call, SignedCall};
 use bailiwick_consensus::{GroupReport, ReplicaComparison};
-use bailiwick_shard::CopiedLayout;
+use bailiwick_envelope::residency::Residency;
 use bailiwick_shard::directory::DirectoryCommandBody;
+use bailiwick_shard::{CopiedLayout, ResidencyRow, ResidencyStatus};
 use bailiwick_transport::Procedure;
-use bailiwick_types::{CommandKey, ShardId};
+use bailiwick_types::{CommandKey, Jurisdiction, ShardId};
 
 /// The call of [`Procedure::ChangeDirectory`].
 pub const CHANGE_DIRECTORY: Call<(CommandKey, DirectoryCommandBody), Accepted> =
@@ -20,3 +21,10 @@ pub const READ_REPLICAS: Call<(), Vec<ReplicaComparison>> = Call::new(Procedure:
 /// The call of [`Procedure::CopyLayout`].
 pub(crate) const COPY_LAYOUT: Call<(ShardId, CopiedLayout), Accepted> =
     Call::new(Procedure::CopyLayout);
+/// The call of [`Procedure::ChangeResidency`].
+pub const CHANGE_RESIDENCY: SignedCall<(ShardId, Residency), ResidencyRow> =
+    SignedCall::new(Procedure::ChangeResidency);
+/// The call of [`Procedure::ReadResidency`].
+pub const READ_RESIDENCY: Call<ShardId, ResidencyStatus> = Call::new(Procedure::ReadResidency);
+/// The call of [`Procedure::FollowResidency`].
+pub const FOLLOW_RESIDENCY: Call<Jurisdiction, Accepted> = Call::new(Procedure::FollowResidency);

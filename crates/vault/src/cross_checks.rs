@@ -107,9 +107,11 @@ impl Vault {
     /// own replica. It first waits briefly for its audit log to be as long as the caller's.
     pub(super) async fn confirm_closing(
         &self,
+        peer: &Identity,
         asked: ConfirmClosing,
     ) -> Result<ClosedPeriod, Refusal> {
         let ConfirmClosing { shard, kid, .. } = asked;
+        self.check_resident(peer, shard.jurisdiction)?;
         let closing = self.read_own_closing(asked).await?;
         let is_closed_at_home = shard.partition == 0 && closing.closed.is_some();
         if is_closed_at_home && !self.may_close_in_partitions(shard, kid).await? {

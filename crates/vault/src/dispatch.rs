@@ -29,7 +29,10 @@ use tokio::time::Instant;
 
 use super::Vault;
 use super::access::root::COPY_SIGNERS;
-use super::calls::{CHANGE_DIRECTORY, COPY_LAYOUT, READ_REPLICAS, REPORT_GROUPS};
+use super::calls::{
+    CHANGE_DIRECTORY, CHANGE_RESIDENCY, COPY_LAYOUT, FOLLOW_RESIDENCY, READ_REPLICAS,
+    READ_RESIDENCY, REPORT_GROUPS,
+};
 use super::cluster::services::check_report_size;
 use super::confirmation::REPEAT_READING;
 use super::messages::{decode_message, encode_message};
@@ -148,6 +151,10 @@ impl Vault {
             answer_signed(calls::CONSENT_TO_DELETION, |m, p| self.consent_to_deletion(call, m, p));
             reply(READ_DIRECTORY, || self.linearizable_directory());
             answer(CHANGE_DIRECTORY, |m| self.change_directory(call, m));
+            answer_signed(CHANGE_RESIDENCY, |m, p| self.change_residency(call, m, p));
+            answer(READ_RESIDENCY, |m| self.read_residency(m));
+            answer(FOLLOW_RESIDENCY, |m| self.follow_residency(m));
+            answer(calls::READ_RESIDENCY_EVENTS, |m| self.query(m, |store| bailiwick_shard::query::residency_events(store)));
             answer(calls::BEGIN_NODE, |m| self.begin_node(call, m));
             answer(calls::REPORT_COMMANDS, |m| self.report_commands(peer, m));
             answer(calls::NAME_VOTERS, |m| self.name_voters(peer, m));
@@ -222,7 +229,7 @@ impl Vault {
             answer(calls::RECORD_ERASURE, |m| self.record_erasure(call, m));
             answer(calls::READ_ERASURES, |m| self.read_erasures(peer, m));
             answer(calls::READ_HELD, |m| self.read_held(peer, m));
-            answer(calls::CONFIRM_CLOSING, |m| self.confirm_closing(m));
+            answer(calls::CONFIRM_CLOSING, |m| self.confirm_closing(peer, m));
             answer(calls::CHANGE_ROSTER, |m| self.change_roster(call, m));
             answer(calls::RESUPPLY, |m| self.resupply(peer, m));
             answer(calls::READ_ROSTERS, |m| self.read_rosters(peer, m));

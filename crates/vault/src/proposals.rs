@@ -23,6 +23,7 @@ use bailiwick_api::Refusal;
 use bailiwick_client::{VaultRefusal, calls};
 use bailiwick_consensus::{Leader, ProposeError};
 use bailiwick_envelope::{Encoder, HashTag, hash};
+use bailiwick_shard::directory::DirectoryRejection;
 use bailiwick_shard::rejection::RequestRejection;
 use bailiwick_shard::{Command, CommandBody, Entry, Outcome, Rejection};
 use bailiwick_transport::Procedure;
@@ -200,6 +201,14 @@ pub(super) fn shard_rejection(rejection: &Rejection) -> Refusal {
     if let Rejection::Request(RequestRejection::OverCap { found, cap }) = *rejection {
         return VaultRefusal::OverCap { found, cap }.into();
     }
+    Refusal::Rejected {
+        code: rejection.code(),
+        message: rejection.to_string(),
+    }
+}
+
+/// Converts a rejection by the directory into a `Refusal` with a stable code.
+pub(super) fn directory_rejection(rejection: &DirectoryRejection) -> Refusal {
     Refusal::Rejected {
         code: rejection.code(),
         message: rejection.to_string(),

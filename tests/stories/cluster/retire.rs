@@ -1,17 +1,19 @@
-//! Tests the end of a jurisdiction. Once retired, it accepts no new data. Its data can be deleted
-//! only while it is frozen, and only a day after two operators have stated the exact number of
-//! remaining records.
+//! Tests the changes that take two operators and a day: a new region, retirement and deletion. A retired
+//! jurisdiction accepts no new data. Its data can be deleted only while it is frozen, and only after both
+//! operators have stated the exact number of remaining records.
 
 use anyhow::{Context, ensure};
 use bailiwick_api::cluster::Accepted;
 use bailiwick_cli::dev::layout::{OPERATOR, SECOND_OPERATOR};
 use bailiwick_cli::dev::stage::home;
 use bailiwick_client::operator::Operator;
-use bailiwick_shard::directory::{ClusterView, DirectoryCommandBody};
+use bailiwick_envelope::residency::Residency;
+use bailiwick_shard::directory::{ChangeJurisdiction, ClusterView, DirectoryCommandBody};
 use bailiwick_tests::joiner::{done_as, operate, operated, refused};
 use bailiwick_tests::{Running, cluster, eventually};
 use bailiwick_transport::Operation;
-use bailiwick_types::CommandKey;
+use bailiwick_types::{CommandKey, ShardId};
+use bailiwick_vault::calls::CHANGE_RESIDENCY;
 
 use super::binary;
 use super::desk::{RETURN, put, stored};
@@ -33,16 +35,32 @@ async fn not_deleted(cluster: &Running, more: &[&str], why: &str) -> anyhow::Res
 #[tokio::test(flavor = "multi_thread")]
 async fn a_jurisdiction_with_records_is_deleted_only_frozen_and_by_their_count()
 -> anyhow::Result<()> {
-    // The end of the delay can be tested only if the processes' clocks can be moved.
-    #[cfg(feature = "tools")]
     let (clocks, program) = bailiwick_tests::clocks::Clocks::around(binary())?;
-    #[cfg(not(feature = "tools"))]
-    let program = binary().to_owned();
     let mut cluster = cluster(&program, &[]).await?;
     put(&cluster, "resident", RECORDS).await?;
     not_deleted(&cluster, &["--yes"], "FR is serving").await?;
     let retire = ["operator", "jurisdiction", "retire", "FR", "--yes"];
-    operated(&cluster, binary(), &retire).await?;
+    let widen = "operator jurisdiction change DE --region eu --region us --replicas 5 --yes";
+    let widen: Vec<&str> = widen.split(' ').collect();
+    for command in [&retire[..], &widen[..]] {
+        for _ in 0..2 {
+            let said = refused(&cluster, binary(), command).await?;
+            ensure!(said.contains("another operator must run"), "{said}");
+        }
+        let second = done_as(&cluster, binary(), SECOND_OPERATOR, command).await?;
+        ensure!(
+            second["state"] == "serving" && second["regions"] == "eu",
+            "{second}"
+        );
+    }
+    one_operator_changes_no_directory(&cluster).await?;
+    clocks.forward(25)?;
+    germany_enters_a_region(&cluster, &program).await?;
+    eventually("the retirement", RETURN, || async {
+        let list = operated(&cluster, binary(), &["operator", "jurisdiction", "list"]).await?;
+        Ok(list.to_string().contains("retired").then_some(()))
+    })
+    .await?;
     // The edge gets no more sessions for the retired jurisdiction, but still becomes ready for the
     // others.
     cluster.restart("edge-1").await?;
@@ -79,20 +97,103 @@ async fn a_jurisdiction_with_records_is_deleted_only_frozen_and_by_their_count()
     let said = format!("{:#}", second.err().context("deleted without a delay")?);
     ensure!(said.contains("can be deleted from"), "{said}");
     the_directory_refuses(&cluster).await?;
-    #[cfg(feature = "tools")]
-    {
-        clocks.forward(25)?;
-        eventually("the deletion", RETURN, || async {
-            let ran = operate(&cluster, binary(), &delete).await?;
-            Ok(ran.status.success().then_some(()))
-        })
-        .await?;
-        eventually("nothing left of it", RETURN, || async {
-            Ok((stored(&cluster).await? == 0).then_some(()))
-        })
-        .await?;
-    }
+    clocks.forward(50)?;
+    eventually("the deletion", RETURN, || async {
+        let ran = operate(&cluster, binary(), &delete).await?;
+        Ok(ran.status.success().then_some(()))
+    })
+    .await?;
+    eventually("nothing left of it", RETURN, || async {
+        Ok((stored(&cluster).await? == 0).then_some(()))
+    })
+    .await?;
     Ok(())
+}
+
+/// Checks that an operator can neither skip the groups, nor consent without a signing key.
+async fn one_operator_changes_no_directory(cluster: &Running) -> anyhow::Result<()> {
+    let reach = cluster.as_peer(cluster.tls(OPERATOR)?);
+    let view: ClusterView = reach.call(None, Operation::ReadDirectory, &()).await?;
+    let jurisdiction = home();
+    let expected = view.jurisdiction(home()).context("it is listed")?.version;
+    let abroad = vec!["us".parse()?];
+    let change = ChangeJurisdiction {
+        jurisdiction,
+        expected,
+        allowed_regions: Some(abroad.clone()),
+        replicas: None,
+        policy: None,
+    };
+    for body in [
+        DirectoryCommandBody::ChangeJurisdiction(change),
+        DirectoryCommandBody::RetireJurisdiction {
+            jurisdiction,
+            expected,
+        },
+    ] {
+        let message = (CommandKey([2; 16]), body);
+        let sent: Result<Accepted, _> =
+            reach.call(None, Operation::ChangeDirectory, &message).await;
+        let refused = sent.err().context("changed without the groups")?;
+        ensure!(refused.code() == Some("change-two-persons"), "{refused}");
+    }
+    let shard = ShardId::home(jurisdiction);
+    let message = (shard, Residency::new(abroad, 3, false));
+    let sent = reach.send(shard, CHANGE_RESIDENCY.unsigned(), &message);
+    let said = sent
+        .await
+        .err()
+        .context("agreed without a key")?
+        .to_string();
+    ensure!(said.contains("`signing_key`"), "{said}");
+    Ok(())
+}
+
+/// Checks that the confirmed change of DE takes effect by itself, and that the audit log has
+/// each of its steps, and the download of a snapshot.
+async fn germany_enters_a_region(cluster: &Running, program: &str) -> anyhow::Result<()> {
+    let explain = ["operator", "placement", "explain", "--jurisdiction", "DE"];
+    eventually("five voters", RETURN * 2, || async {
+        let replicas = operated(cluster, binary(), &explain).await?;
+        let replicas = replicas.as_array().context("a list")?.iter();
+        let voters = replicas.filter(|it| it["role"] == "voter" || it["role"] == "leader");
+        Ok((voters.count() == 5).then_some(()))
+    })
+    .await?;
+    let narrow = "operator jurisdiction change DE --region eu --yes";
+    let said = refused(cluster, binary(), &narrow.split(' ').collect::<Vec<_>>()).await?;
+    ensure!(
+        said.contains("3 nodes are in the allowed regions"),
+        "{said}"
+    );
+    let folder = cluster.root().join("saved").display().to_string();
+    let save = [
+        "operator",
+        "snapshot",
+        "save",
+        "--jurisdiction",
+        "DE",
+        "--node",
+        "2",
+        "--out",
+        &folder,
+    ];
+    operated(cluster, program, &save).await?;
+    eventually("the leaves", RETURN, || async {
+        let log = operated(cluster, program, &["log", "tail", "DE", "-n", "1000"]).await?;
+        let log = log.to_string();
+        for said in [
+            "adopts: regions eu; replicas 3",
+            "operator-1 proposes: regions eu, us; replicas 5",
+            "operator-2 confirms: regions eu, us; replicas 5",
+            "applies: regions eu, us; replicas 5",
+            "operator-1 downloaded a snapshot of DE/0",
+        ] {
+            ensure!(log.contains(said), "{said}: {log}");
+        }
+        Ok(Some(()))
+    })
+    .await
 }
 
 /// Checks that an operator's TLS certificate alone does not end a freeze.

@@ -121,7 +121,9 @@ impl<Request, Reply> fmt::Debug for Call<Request, Reply> {
 pub struct SignedCall<Request, Reply>(Call<Request, Reply>);
 
 impl<Request, Reply> SignedCall<Request, Reply> {
-    pub(crate) const fn new(procedure: Procedure) -> Self {
+    /// Declares a call. Nothing checks the types here.
+    #[doc(hidden)]
+    pub const fn new(procedure: Procedure) -> Self {
         Self(Call::new(procedure))
     }
 

@@ -21,6 +21,7 @@ use bailiwick_envelope::loss::Loss;
 use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_envelope::pseudonym_keys::ScheduledKey;
 use bailiwick_envelope::reserve::{AbsentMember, KeyReserve, ReserveSummary};
+use bailiwick_envelope::residency::ResidencyEvent;
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_envelope::theft::{DeclaredTheft, Theft, TheftDeclaration, TheftPreview};
 use bailiwick_transport::Procedure;
@@ -78,6 +79,7 @@ calls! {
     PUBLISH_EXTENDED_SIGNERS = PublishExtendedSigners: Call<(ShardId, ExtendedRoster), Accepted>;
     GROW = Grow: SignedCall<(ShardId, u16), bool>;
     READ_LAYOUT = ReadLayout: Call<ShardId, LayoutHistory>;
+    READ_RESIDENCY_EVENTS = ReadResidencyEvents: Call<ShardId, Vec<ResidencyEvent>>;
     READ_LOSSES = ReadLosses: Call<ShardId, Vec<Loss>>;
     CONSENT_TO_DELETION = ConsentToDeletion: SignedCall<root::ConsentToDeletion, Accepted>;
     CHANGE_POLICY = ChangePolicy: Call<cluster::ChangePolicy, Accepted>;

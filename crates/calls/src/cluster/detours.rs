@@ -97,6 +97,7 @@ async fn keep_detour(inner: Weak<Inner>, address: String) {
         let cluster = Cluster {
             inner,
             signing_key: None,
+            regions: None,
         };
         let kept = cluster.detour(&address);
         let detour = if cluster.connect_and_probe(&address).await.is_some() {

@@ -20,6 +20,7 @@ use bailiwick_envelope::continuation::Continuation;
 use bailiwick_envelope::ending::EndingAcceptance;
 use bailiwick_envelope::event::{LoggedEvent, SNAPSHOT_CASE};
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_envelope::residency::ResidencyEvent;
 use bailiwick_envelope::tally::CaseEvent;
 use bailiwick_envelope::theft::TheftDeclaration;
 use bailiwick_service::failure::calls::verification_failure;
@@ -275,6 +276,7 @@ pub fn leaf_lines(leaves: &[(u64, OpenedLeaf)]) -> Vec<LeafLine> {
 struct HashedEvents {
     thefts: Vec<TheftDeclaration>,
     acceptances: Vec<EndingAcceptance>,
+    residency: Vec<ResidencyEvent>,
 }
 
 impl HashedEvents {
@@ -286,7 +288,12 @@ impl HashedEvents {
         let acceptances = cluster
             .send(home, calls::READ_ENDING_ACCEPTANCES, &home)
             .await;
+        let residency = cluster
+            .send(home, calls::READ_RESIDENCY_EVENTS, &home)
+            .await;
         Ok(Self {
+            residency: none_if_too_old(residency)
+                .or_fail(format!("could not read the regions of {jurisdiction}"))?,
             thefts: none_if_too_old(thefts)
                 .or_fail(format!("could not read the thefts of {jurisdiction}"))?,
             acceptances: none_if_too_old(acceptances).or_fail(format!(
@@ -306,8 +313,9 @@ fn none_if_too_old<T>(reply: Result<Vec<T>, SendError>) -> Result<Vec<T>, CallFa
 
 fn event_lines(leaves: &[(u64, OpenedLeaf)], events: &HashedEvents) -> Vec<LeafLine> {
     let line = |(index, leaf): &(u64, OpenedLeaf)| {
-        let event =
-            LoggedEvent::of(&leaf.content, &events.thefts).with_acceptances(&events.acceptances);
+        let event = LoggedEvent::of(&leaf.content, &events.thefts)
+            .with_acceptances(&events.acceptances)
+            .with_residency(&events.residency);
         LeafLine {
             index: *index,
             logged_at: leaf.logged_at.to_string(),
@@ -323,6 +331,8 @@ fn event_lines(leaves: &[(u64, OpenedLeaf)], events: &HashedEvents) -> Vec<LeafL
                 LoggedEvent::EndingsAccepted(EndingAcceptance { by, until, .. }) => {
                     format!("{by} accepts the endings that had arrived by {until}")
                 }
+                LoggedEvent::Residency(Some(event)) => event.to_string(),
+                LoggedEvent::Residency(None) => "regions, replicas or retirement".to_owned(),
                 LoggedEvent::TheftMarker => "a declared theft is in effect".to_owned(),
                 _ => describe(&leaf.content),
             },

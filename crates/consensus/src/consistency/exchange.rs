@@ -234,6 +234,7 @@ impl Host {
                 if self.find_group(target.group).is_some() || !self.is_listed(from, target.group) {
                     self.target(from, target)?;
                 }
+                self.check_region(from, target.group)?;
                 self.answer_entry(target, index).await.map_err(failed)
             }
         }

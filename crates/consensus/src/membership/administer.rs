@@ -228,6 +228,9 @@ impl Host {
             let group = self.led_group(id)?;
             check_serves(&group)?;
             check_is_member(&group)?;
+            if let Step::AddLearner(node) = step {
+                self.introduce(&group, node).await?;
+            }
             let seats = seats(&group);
             let change = match step {
                 Step::Transfer(to) => return self.transfer_leader(id, to).await,
@@ -309,7 +312,7 @@ impl Host {
         let patience = self.timings().election_max;
         let asked = self
             .links()
-            .call(node, Operation::RaftMember, question, patience);
+            .call(group.id, node, Operation::RaftMember, question, patience);
         let said: Presence = decode(&asked.await.ok()?).ok()?;
         group.known_members.note(node, said.member);
         Some(said)

@@ -177,7 +177,13 @@ impl Peer {
                 encode_addressed(self.addressee(), message).map_err(LinkError::Malformed)?;
             let links = &self.network.links;
             let reply = links
-                .call(self.to.node(), operation, payload, self.deadline(option))
+                .call(
+                    self.network.target.group,
+                    self.to.node(),
+                    operation,
+                    payload,
+                    self.deadline(option),
+                )
                 .await?;
             decode(&reply).map_err(LinkError::Malformed)
         };
@@ -211,7 +217,13 @@ impl Peer {
         let payload = crate::network::wire::join(&addressee, &append);
         let links = &self.network.links;
         let reply = links
-            .call(self.to.node(), Operation::RaftAppend, payload, deadline)
+            .call(
+                self.network.target.group,
+                self.to.node(),
+                Operation::RaftAppend,
+                payload,
+                deadline,
+            )
             .await;
         if let Err(LinkError::Call(CallError::Refused { code, message })) = &reply
             && *code == refusal::ADDRESSEE
@@ -401,6 +413,7 @@ impl Peer {
         self.network
             .links
             .open(
+                self.network.target.group,
                 self.to.node(),
                 Operation::RaftAppend,
                 header,

@@ -11,12 +11,13 @@ use bailiwick_transport::{
     CallError, ConnectError, Connection, ExpectedPeer, Operation, Pool, Procedure, Purpose,
     StreamError, StreamReceiver, StreamSender,
 };
-use bailiwick_types::{Identity, NodeId, PeerRole, VaultNode};
+use bailiwick_types::{GroupId, Identity, NodeId, PeerRole, Region, VaultNode};
 use bytes::Bytes;
 use futures::future::BoxFuture;
 
 use crate::group::Leader;
 use crate::locks::{read, write};
+use crate::network::regions::GroupRegions;
 
 /// Why another node did not answer.
 #[derive(Debug, thiserror::Error)]
@@ -24,6 +25,9 @@ pub(crate) enum LinkError {
     /// The directory has no address for the node.
     #[error("no known address for node {0}")]
     UnknownNode(NodeId),
+    /// The node's certificate names another region than the directory does, or than the group allows.
+    #[error("node {0} is outside the allowed regions")]
+    Region(NodeId),
     /// Connecting to the node failed.
     #[error("cannot connect")]
     Connect(#[from] ConnectError),
@@ -64,6 +68,7 @@ impl LinkError {
     pub(crate) fn is_unreachable(&self) -> bool {
         match self {
             Self::UnknownNode(_)
+            | Self::Region(_)
             | Self::Connect(_)
             | Self::Malformed(_)
             | Self::Differs
@@ -123,6 +128,16 @@ impl Connections {
         let connection = self.0.connection(&to.address, &expected, purpose).await?;
         Ok(connection)
     }
+
+    /// Works like [`Self::connection`], but also checks the region in the vault's certificate.
+    async fn in_region(&self, to: VaultNode, purpose: Purpose) -> Result<Connection, LinkError> {
+        let (node, region) = (to.id, to.region.clone());
+        let connection = self.connection(to, purpose).await?;
+        if connection.peer().region != Some(region) {
+            return Err(LinkError::Region(node));
+        }
+        Ok(connection)
+    }
 }
 
 impl Route for Connections {
@@ -134,7 +149,14 @@ impl Route for Connections {
         deadline: Duration,
     ) -> BoxFuture<'_, Result<Bytes, LinkError>> {
         Box::pin(async move {
-            let connection = self.connection(to, Purpose::Interactive).await?;
+            let connection = match procedure {
+                // A new vault makes these calls while it knows the others only from its configuration.
+                Procedure::BeginNode
+                | Procedure::Directory
+                | Procedure::ReportCommands
+                | Procedure::ReadVersions => self.connection(to, Purpose::Interactive).await?,
+                _ => self.in_region(to, Purpose::Interactive).await?,
+            };
             Ok(connection.call(procedure, payload, deadline).await?)
         })
     }
@@ -147,7 +169,7 @@ impl Route for Connections {
         purpose: Purpose,
     ) -> BoxFuture<'_, Result<(StreamSender, StreamReceiver), LinkError>> {
         Box::pin(async move {
-            let connection = self.connection(to, purpose).await?;
+            let connection = self.in_region(to, purpose).await?;
             Ok(connection.open(operation, header).await?)
         })
     }
@@ -165,6 +187,10 @@ impl Route for Connections {
 pub(crate) struct Links {
     route: Box<dyn Route>,
     peers: RwLock<BTreeMap<NodeId, VaultNode>>,
+    /// The region in the certificate with which each node first called. The directory must not be able to
+    /// change it between the identification of a caller and the check of its region.
+    certified: RwLock<BTreeMap<NodeId, Region>>,
+    regions: GroupRegions,
 }
 
 impl Links {
@@ -176,7 +202,19 @@ impl Links {
         Self {
             route,
             peers: RwLock::default(),
+            certified: RwLock::default(),
+            regions: GroupRegions::default(),
         }
+    }
+
+    pub(crate) fn regions(&self) -> &GroupRegions {
+        &self.regions
+    }
+
+    /// Returns the region of a node that has called this one.
+    pub(crate) fn region_of(&self, node: NodeId) -> Option<Region> {
+        let certified = read(&self.certified).get(&node).cloned();
+        certified.or_else(|| Some(self.peer(node)?.region))
     }
 
     pub(crate) fn set_peers(&self, peers: Vec<VaultNode>) {
@@ -196,14 +234,21 @@ impl Links {
     /// Returns the id of the vault with this certificate identity. The role, name and region must
     /// all match the directory's entry.
     pub(crate) fn node_with_identity(&self, identity: &Identity) -> Option<NodeId> {
-        read(&self.peers)
+        let region = identity.region.as_ref()?;
+        let node = read(&self.peers)
             .values()
             .find(|peer| {
                 identity.role == PeerRole::Vault
                     && identity.id == peer.name
-                    && identity.region.as_ref() == Some(&peer.region)
-            })
-            .map(|peer| peer.id)
+                    && peer.region == *region
+            })?
+            .id;
+        let is_same = read(&self.certified).get(&node).map(|it| it == region);
+        let is_same = is_same.unwrap_or_else(|| {
+            let mut certified = write(&self.certified);
+            certified.entry(node).or_insert_with(|| region.clone()) == region
+        });
+        is_same.then_some(node)
     }
 
     /// Builds a `Leader` for `node`, with its address if that is known.
@@ -218,37 +263,49 @@ impl Links {
         self.peer(node).ok_or(LinkError::UnknownNode(node))
     }
 
+    /// Returns a node that may have a group. The route then checks that its certificate names the same region.
+    fn peer_in(&self, group: GroupId, node: NodeId) -> Result<VaultNode, LinkError> {
+        let peer = self.known_peer(node)?;
+        if !self.regions.admits(group, &peer.region) {
+            return Err(LinkError::Region(node));
+        }
+        Ok(peer)
+    }
+
     /// Connects to another node, or reuses an open connection. Returns a future that resolves when
     /// the connection closes.
     pub(crate) async fn reach(&self, to: NodeId) -> Result<BoxFuture<'static, ()>, LinkError> {
         self.route.connect(self.known_peer(to)?).await
     }
 
-    /// Calls an operation on another node. The deadline includes the time to connect.
+    /// Calls an operation on another node for a group, if the node is in one of that group's regions. The
+    /// deadline includes the time to connect.
     pub(crate) async fn call(
         &self,
+        group: GroupId,
         to: NodeId,
         procedure: impl Into<Procedure>,
         payload: Bytes,
         deadline: Duration,
     ) -> Result<Bytes, LinkError> {
-        let to = self.known_peer(to)?;
+        let to = self.peer_in(group, to)?;
         let call = self.route.call(to, procedure.into(), payload, deadline);
         tokio::time::timeout(deadline, call)
             .await
             .map_err(|_| LinkError::Timeout)?
     }
 
-    /// Opens a stream to another node.
+    /// Opens a stream to another node for a group, if the node is in one of that group's regions.
     pub(crate) async fn open(
         &self,
+        group: GroupId,
         to: NodeId,
         operation: Operation,
         header: Bytes,
         purpose: Purpose,
         deadline: Duration,
     ) -> Result<(StreamSender, StreamReceiver), LinkError> {
-        let to = self.known_peer(to)?;
+        let to = self.peer_in(group, to)?;
         let open = self.route.open(to, operation, header, purpose);
         tokio::time::timeout(deadline, open)
             .await

@@ -1,7 +1,7 @@
 //! Serves the Raft calls and streams that other vaults send to this one.
 //!
 //! A message reaches openraft only after these checks: the group runs on this node and is allowed
-//! here, the sender is a member of it, the sender is the node that the message names, and no
+//! here, the sender is a member in one of its regions, the sender is the node that the message names, and no
 //! timestamp would move log time too far ahead of this node's clock.
 
 use std::io;
@@ -189,6 +189,7 @@ impl Host {
         to: Addressee,
     ) -> Result<Arc<HostedGroup>, Refusal> {
         let group = self.target(from, to.target())?;
+        self.note_source(from, group.id);
         if to.member_on(self.node()) != group.member {
             return Err(refuse(refusal::ADDRESSEE, group.member.0.to_string()));
         }
@@ -210,6 +211,7 @@ impl Host {
     }
 
     fn check_member(&self, from: NodeId, group: &HostedGroup) -> Result<(), Refusal> {
+        self.check_region(from, group.id)?;
         if self.is_member(from, group) {
             Ok(())
         } else {

@@ -218,6 +218,7 @@ async fn open_transfer(
     let until = Instant::now() + SNAPSHOT_STALL;
     loop {
         let opened = network.links.open(
+            network.target.group,
             to.node(),
             Operation::RaftSnapshot,
             header.clone(),

@@ -206,7 +206,7 @@ impl Host {
             Some(self.answer_entry(target, index).await.ok()?)
         } else {
             let call = encode(&DigestCall::Entry(target, index)).ok()?;
-            self.ask_for_repair(node, call).await.ok()?
+            self.ask_for_repair(target.group, node, call).await.ok()?
         };
         let copy = reply.map_or(Ok(EntryCopy::default()), |reply| decode(&reply));
         copy.ok().filter(|copy| !copy.is_starting)
@@ -357,7 +357,7 @@ impl LogRepair<'_> {
         loop {
             let mut calls = Vec::new();
             for voter in &self.voters {
-                calls.push(host.ask_for_repair(*voter, call.clone()));
+                calls.push(host.ask_for_repair(self.target.group, *voter, call.clone()));
             }
             let mut copies: Vec<EntryCopy> = Vec::new();
             for reply in join_all(calls).await.into_iter().flatten() {

@@ -592,9 +592,13 @@ impl Inquirer {
     async fn ask(&self, voter: NodeId, own: &Position) -> io::Result<Option<(NodeId, Position)>> {
         let (target, patience) = (self.question.target, self.timings.election_min);
         let payload = encode(&self.question)?;
-        let asked = self
-            .links
-            .call(voter, Operation::RaftMember, payload, patience);
+        let asked = self.links.call(
+            target.group,
+            voter,
+            Operation::RaftMember,
+            payload,
+            patience,
+        );
         let answer: Option<Position> = match asked.await {
             Ok(answer) => decode(&answer).ok(),
             // An earlier release can never answer, and waiting for it would stop an upgrade.

@@ -16,6 +16,7 @@ use crate::consistency::exchange::DigestCall;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
 use crate::network::links::{LinkError, Links};
+use crate::network::regions::RegionList;
 use crate::network::wire::{Target, refusal, refuse};
 use crate::raft::{LogId, Vote, decode, encode};
 use crate::repair::lost_entries::LossClaim;
@@ -47,6 +48,9 @@ pub(crate) enum MemberCall {
     Refuses(Vote),
     /// The leader says that the group's backup has the entries up to this index.
     BackedUp(u64),
+    /// The leader names the group's regions before it adds the receiver. The answer is a `bool`: whether
+    /// the receiver keeps to them.
+    Regions(RegionList),
 }
 
 impl MemberCall {
@@ -59,7 +63,7 @@ impl MemberCall {
         deadline: Duration,
     ) -> Result<T, LinkError> {
         let payload = encode(&DigestCall::Member(target, self)).map_err(LinkError::Malformed)?;
-        let answer = links.call(to, Operation::RaftDigest, payload, deadline);
+        let answer = links.call(target.group, to, Operation::RaftDigest, payload, deadline);
         decode(&answer.await?).map_err(LinkError::Malformed)
     }
 }
@@ -86,6 +90,7 @@ impl Host {
                 MemberCall::LacksSpace(space) => encode(&self.note_shortage(from, group, space)),
                 MemberCall::CannotLead => encode(&group.cannot_lead()),
                 MemberCall::Refuses(leader) => encode(&group.refusals.is_refused(leader)),
+                MemberCall::Regions(list) => encode(&self.accept_regions(from, group, list).await),
                 MemberCall::BackedUp(last) => {
                     group.note_backup(from, last);
                     encode(&())

@@ -15,8 +15,8 @@ use std::time::Duration;
 
 use bailiwick_storage::{Corrections, Salvage};
 use bailiwick_transport::{CallError, Operation};
-use bailiwick_types::NodeId;
 use bailiwick_types::store::StoreError;
+use bailiwick_types::{GroupId, NodeId};
 use bytes::Bytes;
 use futures::future::join_all;
 
@@ -124,12 +124,13 @@ impl Host {
     /// Calls another node on behalf of a repair. Returns `Ok(None)` if it runs an earlier release.
     pub(super) async fn ask_for_repair(
         &self,
+        group: GroupId,
         node: NodeId,
         call: Bytes,
     ) -> Result<Option<Bytes>, LinkError> {
         let links = self.links();
         match links
-            .call(node, Operation::RaftDigest, call, ANSWER_DEADLINE)
+            .call(group, node, Operation::RaftDigest, call, ANSWER_DEADLINE)
             .await
         {
             Err(LinkError::Call(CallError::Refused { code, .. })) if code == refusal::MALFORMED => {
@@ -280,7 +281,7 @@ impl TableRepair<'_> {
         voters.remove(&host.node());
         let mut calls = Vec::new();
         for voter in voters {
-            calls.push(host.ask_for_repair(voter, call.clone()));
+            calls.push(host.ask_for_repair(self.group.id, voter, call.clone()));
         }
         let mut answers = Vec::new();
         for reply in join_all(calls).await.into_iter().flatten() {

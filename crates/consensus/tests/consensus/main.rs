@@ -14,6 +14,7 @@ mod losses;
 mod members;
 mod offline;
 mod quorum;
+mod regions;
 mod repair;
 mod replicas;
 mod slow_receiver;

@@ -289,7 +289,8 @@ pub fn steady() -> RaftTimings {
     }
 }
 
-fn certificates(directory: &Path, size: u64) {
+/// Issues the nodes' certificates. They are all for the region `eu`, except that of the node `abroad`.
+fn certificates(directory: &Path, size: u64, abroad: Option<u64>) {
     use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair, SanType};
     let mut authority = CertificateParams::default();
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
@@ -299,7 +300,8 @@ fn certificates(directory: &Path, size: u64) {
     let issuer = Issuer::new(authority, key);
     for id in 1..=size {
         let mut params = CertificateParams::default();
-        let uri = format!("spiffe://test.example/vault/eu/v{id}");
+        let region = if abroad == Some(id) { "us" } else { "eu" };
+        let uri = format!("spiffe://test.example/vault/{region}/v{id}");
         params.subject_alt_names = vec![SanType::URI(uri.try_into().unwrap())];
         let key = KeyPair::generate().unwrap();
         let certificate = params.signed_by(&key, &issuer).unwrap();
@@ -312,7 +314,7 @@ impl Cluster {
     /// Creates a cluster of up to `size` nodes, without starting any.
     pub async fn new(size: u64, timings: RaftTimings, direct: bool) -> Self {
         let directory = tempfile::tempdir().unwrap();
-        certificates(directory.path(), size);
+        certificates(directory.path(), size, None);
         let mut links = BTreeMap::new();
         for (from, to) in (1..=size).flat_map(|from| (1..=size).map(move |to| (from, to))) {
             links.insert((from, to), Link::start().await);
@@ -333,6 +335,11 @@ impl Cluster {
             size,
             ports: Vec::new(),
         }
+    }
+
+    /// Gives one node a certificate for the region `us`. No node may have started yet.
+    pub fn certify_abroad(&self, id: u64) {
+        certificates(self.directory.path(), self.size, Some(id));
     }
 
     /// Starts a cluster of three voters and waits for a leader. A fourth node can be started later.

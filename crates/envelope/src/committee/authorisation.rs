@@ -17,6 +17,7 @@ use crate::ending::Ending;
 use crate::enrolment::Enrolment;
 use crate::keys::{IdentityKey, Signature, SignatureError, SigningKey, sign};
 use crate::rank::EventTime;
+use crate::residency::Residency;
 use crate::tags::SignatureTag;
 use crate::theft::Theft;
 
@@ -71,6 +72,8 @@ pub enum Action {
     KeepEndings(Option<Name>, Vec<Ending>),
     /// Accepts the unconfirmed endings that had arrived by this log time.
     AcceptEndings(Timestamp),
+    /// Agrees to these regions, this number of replicas, and retirement if they say so.
+    ChangeResidency(Residency),
 }
 
 impl Action {
@@ -84,6 +87,7 @@ impl Action {
             Self::Propose(change) => e.text("propose").digest(change),
             Self::Confirm(change) => e.text("confirm").digest(change),
             Self::DeclareTheft(theft) => theft.encode(e),
+            Self::ChangeResidency(rules) => rules.encode(e),
             Self::Grow(count) => e.text("grow").u16(*count),
             Self::DeleteGroup => e.text("delete-group"),
             Self::Erase(subject) => e.text("erase").bytes(&subject.0),

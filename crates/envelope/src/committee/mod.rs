@@ -10,6 +10,7 @@ pub(crate) mod extended_roster;
 pub mod offer;
 pub mod people;
 pub mod reserve;
+pub mod residency;
 pub mod resupply;
 pub mod roster;
 pub(crate) mod roster_error;

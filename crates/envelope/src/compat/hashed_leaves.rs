@@ -1,4 +1,4 @@
-//! The leaves of a declared theft and of accepted endings. Released approvers stop cosigning at a kind
+//! The leaves of a declared theft, of accepted endings and of residency. Released approvers stop cosigning at a kind
 //! of leaf that they do not know, and released auditors could never read that log again. The log
 //! therefore has only the hash of such an event, in the form of an enrolment.
 //!
@@ -9,11 +9,14 @@ use bailiwick_types::Digest;
 
 use crate::ending::EndingAcceptance;
 use crate::leaf::LeafContent;
+use crate::residency::ResidencyEvent;
 use crate::tags::{HashTag, hash};
 use crate::theft::{DeclaredTheft, TheftDeclaration};
 
 /// The first bytes of a marker's digest. The rest is from the hash of the declared theft.
 const MARKER_PREFIX: &[u8; 12] = b"theft notice";
+/// The first bytes of the digest of a [`ResidencyEvent`], by which a reader knows that there was one.
+const RESIDENCY_PREFIX: &[u8; 9] = b"residency";
 
 impl DeclaredTheft {
     /// Returns the digest of this theft's marker.
@@ -32,7 +35,24 @@ impl DeclaredTheft {
     }
 }
 
+impl ResidencyEvent {
+    /// Returns the content of the leaf that logs this event.
+    pub fn leaf(&self) -> LeafContent {
+        let mut digest = hash(HashTag::CommandKey, |e| {
+            let rules = self.rules.encode(e);
+            rules.text(self.act.as_str()).text(self.by.as_str());
+        });
+        digest.0[..RESIDENCY_PREFIX.len()].copy_from_slice(RESIDENCY_PREFIX);
+        LeafContent::Enrolment { digest }
+    }
+}
+
 impl LeafContent {
+    /// Returns whether this is the leaf of a [`ResidencyEvent`].
+    pub(crate) fn is_about_residency(&self) -> bool {
+        matches!(self, Self::Enrolment { digest } if digest.0.starts_with(RESIDENCY_PREFIX))
+    }
+
     /// Returns the result of [`DeclaredTheft::marker`], if this leaf announces a theft.
     pub fn theft_marker(&self) -> Option<Digest> {
         match self {

@@ -2,6 +2,7 @@
 
 use crate::ending::EndingAcceptance;
 use crate::leaf::LeafContent;
+use crate::residency::ResidencyEvent;
 use crate::theft::TheftDeclaration;
 
 /// The start of the case of a look-up that stands for the download of a snapshot. The group follows it.
@@ -19,6 +20,8 @@ pub enum LoggedEvent<'a> {
     EndingsAccepted(&'a EndingAcceptance),
     /// A theft that two operators have declared is in effect.
     TheftMarker,
+    /// A group's regions, replicas or retirement had an event, which is given if a vault still has it.
+    Residency(Option<&'a ResidencyEvent>),
 }
 
 impl<'a> LoggedEvent<'a> {
@@ -46,11 +49,23 @@ impl<'a> LoggedEvent<'a> {
             .map_or(self, Self::EndingsAccepted)
     }
 
+    /// Recognises a leaf about residency, and leaves any other event as it is.
+    #[must_use]
+    pub fn with_residency(self, events: &'a [ResidencyEvent]) -> Self {
+        match self {
+            Self::Plain(content) if content.is_about_residency() => {
+                Self::Residency(events.iter().find(|event| event.leaf() == *content))
+            }
+            other => other,
+        }
+    }
+
     /// Returns the name of the event's kind, such as `theft`.
     pub fn kind(self) -> &'static str {
         match self {
             Self::Plain(content) => content.kind().as_str(),
             Self::EndingsAccepted(_) => "endings-accepted",
+            Self::Residency(_) => "residency",
             Self::Theft(_) | Self::TheftMarker => "theft",
         }
     }

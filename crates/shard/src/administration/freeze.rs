@@ -10,7 +10,7 @@
 
 use bailiwick_envelope::leaf::LeafContent;
 
-use super::consents;
+use super::{consents, residency};
 use crate::machine::{Machine, Stop, check_text};
 use crate::outcome::Outcome;
 use crate::rejection::TextField;
@@ -21,6 +21,7 @@ pub(crate) fn freeze(machine: &mut Machine<'_>, reason: String) -> Result<Outcom
         let by = machine.by.clone();
         machine.state.frozen = Some((reason.clone(), by.clone()));
         machine.log(LeafContent::Freeze { reason, by })?;
+        residency::cancel(machine)?;
     }
     Ok(Outcome::Accepted)
 }

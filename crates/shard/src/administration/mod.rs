@@ -10,6 +10,7 @@ pub(crate) mod freeze;
 pub(crate) mod genesis;
 pub(crate) mod passkey_changes;
 pub(crate) mod pseudonym_keys;
+pub(crate) mod residency;
 pub(crate) mod root;
 pub(crate) mod signed;
 pub(crate) mod theft_preview;

@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::changes::CONFIRM_WITHIN;
 use super::enrolment::{Kind, edge_key, find, panel_seat};
+use super::residency::ResidencyStep;
 use super::root::root;
 use crate::compat::wire::CommandBody;
 use crate::machine::{Machine, Stop};
@@ -130,6 +131,9 @@ impl CommandBody {
             Self::Unfreeze => (Action::Unfreeze, OPERATOR),
             Self::DeclareTheft(theft) => (Action::DeclareTheft(theft.clone()), OPERATOR),
             Self::Grow { count, .. } => (Action::Grow(*count), OPERATOR),
+            Self::Residency(ResidencyStep::Consent(rules)) => {
+                (Action::ChangeResidency(rules.clone()), OPERATOR)
+            }
             Self::ConsentToDeletion => (Action::DeleteGroup, OPERATOR),
             Self::ProposeChange(change) | Self::ProposeSeals(change) => {
                 (Action::Propose(change.id()), PERSON)

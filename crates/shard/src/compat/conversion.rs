@@ -237,6 +237,7 @@ pub(crate) fn into_job(machine: &Machine<'_>, body: CommandBody) -> Result<Job, 
         // `apply` has already handled this command, unless it came inside a signed one.
         Wire::RecordLoss { .. } => return Err(Rejection::Malformed.into()),
         Wire::ConsentToDeletion => Job::ConsentToDeletion,
+        Wire::Residency(step) => Job::Residency(step),
         Wire::Adopt(version) => Job::Adopt(version),
         Wire::CallForKeys(plan) => Job::CallForKeys(plan, Vec::new()),
         Wire::CallWithReserves(plan, absent) => Job::CallForKeys(plan, absent),

@@ -285,4 +285,6 @@ features! {
 
     /// A new group rejects the first command for endings, which deletes without a delay.
     OldEndingsRefused = 19,
+    /// A group keeps its own regions, number of replicas and retirement.
+    Residency = 19,
 }

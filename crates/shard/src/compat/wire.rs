@@ -43,6 +43,7 @@ use bailiwick_types::{
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
+use crate::administration::residency::ResidencyStep;
 use crate::administration::signed::Proof;
 use crate::command_version::CommandVersion;
 use crate::partitions::growth::CopiedLayout;
@@ -659,6 +660,8 @@ pub enum CommandBody {
     AppendBlocks(Vec<ListedBlock>),
     /// The group rejects [`CommandBody::EndNumbers`] from now on.
     RefuseOldEndings,
+    /// A step in adopting or changing the group's regions, number of replicas or retirement.
+    Residency(ResidencyStep),
 }
 
 impl CommandBody {

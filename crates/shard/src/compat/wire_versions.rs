@@ -173,6 +173,7 @@ impl CommandBody {
             }
             Self::RefuseOldEndings => Feature::OldEndingsRefused,
             Self::RecordLoss { .. } => Feature::Losses,
+            Self::Residency(_) => Feature::Residency,
             Self::KeepObjection { .. } => Feature::SealedObjections,
         }
     }

@@ -12,9 +12,9 @@ use super::state::DirectoryState;
 /// The maximum number of groups in a jurisdiction.
 const PARTITION_LIMIT: u16 = 64;
 /// The maximum number of voters in a group.
-const REPLICA_LIMIT: u8 = 7;
+pub(crate) const REPLICA_LIMIT: u8 = 7;
 /// The maximum number of regions that a jurisdiction may allow.
-const REGION_LIMIT: usize = 64;
+pub(crate) const REGION_LIMIT: usize = 64;
 
 /// A change to a jurisdiction's rules. Fields that are `None` stay unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -26,3 +26,5 @@ pub use jurisdictions::ChangeJurisdiction;
 pub use restore::{RelocateError, relocate};
 pub use state::{NODE_LIMIT, apply, description};
 pub use versions::{CommandVersions, command_versions};
+
+pub(crate) use jurisdictions::{REGION_LIMIT, REPLICA_LIMIT};

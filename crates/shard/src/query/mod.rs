@@ -47,6 +47,7 @@ pub use crate::administration::changes::{
 pub use crate::administration::consents::{deletion_obstacle, unfreeze_obstacle};
 pub use crate::administration::enrolment::all_enrolments as enrolments;
 pub use crate::administration::pseudonym_keys::schedule as pseudonym_keys;
+pub use crate::administration::residency::{events as residency_events, status as residency};
 pub use crate::administration::root::{extended_rosters, root, rosters as signer_rosters};
 pub use crate::administration::theft_preview::preview as preview_theft;
 pub use crate::administration::thefts::{declarations as theft_declarations, declared as thefts};

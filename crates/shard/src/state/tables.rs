@@ -127,6 +127,7 @@
 //! 131   -    ROOT              (empty)                                      Root
 //! 132   -    USED_SIGNATURES   expiry u64 | hash of the signature 32        (empty)
 //! 133   -    CONSENTS          topic                                        names with log times
+//! 145   -    RESIDENCY         "rules" or "events"                          ResidencyRow, or a list of ResidencyEvent
 //! 134   -    COPIED_ROSTERS    certificate u32 | update u32                 LoggedUpdate
 //! 135   -    MIRRORED_AT       (empty)                                      Timestamp
 //! 136   -    HOME_PROOFS       "u" | operator's name                        Proof, or UnfreezeRow in a further partition
@@ -245,6 +246,7 @@ pub(crate) const ROSTER_EXTENSIONS: Table = Table::new(141);
 pub(crate) const ROOT: Table = Table::new(131);
 pub(crate) const USED_SIGNATURES: Table = Table::new(132);
 pub(crate) const CONSENTS: Table = Table::new(133);
+pub(crate) const RESIDENCY: Table = Table::new(145);
 pub(crate) const COPIED_ROSTERS: Table = Table::new(134);
 pub(crate) const MIRRORED_AT: Table = Table::new(135);
 pub(crate) const HOME_PROOFS: Table = Table::new(136);

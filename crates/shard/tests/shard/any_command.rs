@@ -342,6 +342,7 @@ fn stories() -> Vec<World> {
         crate::signed::history(),
         crate::block_lists::history(),
         crate::reserves::history(),
+        crate::residency::history(),
         crate::extensions::history(),
         crate::home_proofs::history(),
     ];

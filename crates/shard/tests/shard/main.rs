@@ -56,6 +56,7 @@ mod replay;
 mod reports;
 mod requests;
 mod reserves;
+mod residency;
 mod retention;
 mod rosters;
 mod sealed;

@@ -234,7 +234,7 @@ impl Vault {
         let region = self.backup_region(section);
         let view = self.local_directory().ok_or(Refusal::Unavailable)?;
         ensure!(
-            view.may_hold(jurisdiction, region),
+            view.may_hold(jurisdiction, region) && self.host.admits(header.group, region),
             "{jurisdiction} may not be in region {region}, where this vault's backups are"
         );
         Ok(())

@@ -9,14 +9,13 @@ use bailiwick_api::cluster::{
 };
 use bailiwick_service::calls::READ_DIRECTORY;
 use bailiwick_shard::directory::{
-    self, ClusterView, DirectoryCommand, DirectoryCommandBody, DirectoryOutcome,
-    DirectoryRejection, GroupEntry,
+    self, ClusterView, DirectoryCommand, DirectoryCommandBody, DirectoryOutcome, GroupEntry,
 };
 use bailiwick_types::{CommandKey, GroupId, Name, NodeId};
 
 use crate::Vault;
 
-use crate::proposals::CallContext;
+use crate::proposals::{CallContext, directory_rejection};
 use crate::queries::{read_blocking, read_inline, read_refusal};
 
 /// The timeout for an answer from the directory's leader.
@@ -80,6 +79,7 @@ impl Vault {
         if let DirectoryCommandBody::DeleteJurisdiction { jurisdiction, .. } = body {
             self.check_deletable(jurisdiction).await?;
         }
+        self.check_directory_decides(&body).await?;
         tracing::info!(by = %call.peer, change = ?body, "an operator is changing the directory");
         self.propose_to_directory(call, body).await
     }
@@ -190,14 +190,6 @@ impl Vault {
         read_blocking(move || directory::description(&store))
             .await?
             .ok_or_else(|| Refusal::NotFound("the cluster".to_owned()))
-    }
-}
-
-/// Converts a rejection by the directory into a `Refusal` with a stable code.
-fn directory_rejection(rejection: &DirectoryRejection) -> Refusal {
-    Refusal::Rejected {
-        code: rejection.code(),
-        message: rejection.to_string(),
     }
 }
 

@@ -2,7 +2,7 @@
 //! versions, and reporting readiness.
 
 mod differing_replicas;
-mod directory;
+pub(crate) mod directory;
 pub(crate) mod disk_file;
 mod joining;
 mod peers;

@@ -40,12 +40,28 @@ impl Vault {
         request: &Request,
         deadline: Duration,
     ) -> Option<Result<Reply, Refusal>> {
+        self.ask_member(GroupId::DIRECTORY, to, call, request, deadline)
+            .await
+    }
+
+    /// Works like [`Self::ask_node_within`], but reaches only a vault in one of the group's own regions.
+    pub(crate) async fn ask_member<Request: Serialize, Reply: DeserializeOwned>(
+        &self,
+        group: GroupId,
+        to: NodeId,
+        call: Call<Request, Reply>,
+        request: &Request,
+        deadline: Duration,
+    ) -> Option<Result<Reply, Refusal>> {
         let procedure = call.procedure();
         let payload = match encode_message(request) {
             Ok(payload) => payload,
             Err(refusal) => return Some(Err(refusal)),
         };
-        match self.host.ask(to, procedure, payload, deadline).await {
+        let asked = self
+            .host
+            .ask_member(group, to, procedure, payload, deadline);
+        match asked.await {
             Ok(reply) => Some(decode_message(&reply)),
             Err(AskError::Refused(refusal)) => {
                 Some(Err(codec::decode(&refusal).unwrap_or(Refusal::Unavailable)))

@@ -141,9 +141,15 @@ impl Vault {
         call: &'a RepeatReading,
     ) -> BoxFuture<'a, Result<VoterResult, Refusal>> {
         Box::pin(async move {
-            self.ask_node_within(voter, REPEAT_READING, call, PATIENCE)
-                .await
-                .unwrap_or(Err(Refusal::Unavailable))
+            self.ask_member(
+                self.group(call.shard)?,
+                voter,
+                REPEAT_READING,
+                call,
+                PATIENCE,
+            )
+            .await
+            .unwrap_or(Err(Refusal::Unavailable))
         })
     }
 

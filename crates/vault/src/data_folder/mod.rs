@@ -15,7 +15,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use bailiwick_api::placement::{FolderReport, Violation};
-use bailiwick_consensus::{DAMAGE_NOTE, DROPPED_NOTE, FORMER_STORE, INCOMING_PREFIX, SPARE_FILE};
+use bailiwick_consensus::{
+    DAMAGE_NOTE, DROPPED_NOTE, FORMER_STORE, INCOMING_PREFIX, REGIONS_FILE, SPARE_FILE,
+};
 use bailiwick_service::files;
 use bailiwick_shard::audit::ShardAudit;
 use bailiwick_shard::directory::{self, ClusterView};
@@ -302,7 +304,7 @@ impl Inspection {
     }
 
     fn group_file(&mut self, name: &str, group: GroupId, file: &str, stopped: bool) {
-        if [DAMAGE_NOTE, DROPPED_NOTE].contains(&file) {
+        if [DAMAGE_NOTE, DROPPED_NOTE, REGIONS_FILE].contains(&file) {
             return;
         }
         let stores = ["records.redb", FORMER_STORE];

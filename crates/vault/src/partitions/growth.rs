@@ -32,11 +32,14 @@ impl Vault {
             // Requests will need the new groups, so each of them must be running first.
             let mut first_at = None;
             for partition in present..count {
-                if let Some(lost) = self.growth_known_to(ShardId { partition, ..home }).await? {
+                let added = ShardId { partition, ..home };
+                if let Some(lost) = self.growth_known_to(added).await? {
                     if lost.count != count {
                         return Err(lost_growth(home, &lost));
                     }
                     first_at = Some(lost.at);
+                } else if !self.has_inherited(added).await? {
+                    return Ok(false);
                 }
             }
             self.propose_repeatable(call, home, CommandBody::Grow { count, first_at }, proof)

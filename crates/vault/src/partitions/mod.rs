@@ -3,8 +3,8 @@
 //! audit log. The other partitions have only records.
 //!
 //! Leaders of different groups call each other as clients, with their own vault certificates. Such
-//! a message changes a group only through a command, and is accepted only from the regions that the
-//! directory allows.
+//! a message changes a group only through a command, and travels only within the regions that both the
+//! directory and the groups allow.
 
 mod growth;
 pub(super) mod keep_lists;
@@ -18,7 +18,7 @@ use bailiwick_client::calls::Call;
 use bailiwick_client::cluster::CallFailure;
 use bailiwick_envelope::layout::Layout;
 use bailiwick_shard::query;
-use bailiwick_types::{Identity, Jurisdiction, PeerRole, RejectionCode, ShardId};
+use bailiwick_types::{Identity, Jurisdiction, PeerRole, Region, RejectionCode, ShardId};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -53,24 +53,51 @@ impl Vault {
         request: &Request,
     ) -> Result<Reply, Refusal> {
         self.peers
+            .within_regions(self.own_regions(shard.jurisdiction))
             .send(shard, call, request)
             .await
             .map_err(|error| call_refusal(error.into()))
+    }
+
+    /// Returns the regions that all of this vault's replicas of a jurisdiction admit, if any has a list.
+    fn own_regions(&self, jurisdiction: Jurisdiction) -> Option<Vec<Region>> {
+        let groups = self.groups.load();
+        groups
+            .iter()
+            .filter(|(shard, _)| shard.jurisdiction == jurisdiction)
+            .filter_map(|(_, group)| self.host.regions(*group))
+            .reduce(|mut common, regions| {
+                common.retain(|region| regions.contains(region));
+                common
+            })
+    }
+
+    /// Refuses a vault whose certificate names none of the regions that the jurisdiction's groups keep.
+    pub(crate) fn check_resident(
+        &self,
+        peer: &Identity,
+        jurisdiction: Jurisdiction,
+    ) -> Result<(), Refusal> {
+        let admits = |regions: Vec<Region>| peer.region.iter().any(|own| regions.contains(own));
+        let is_resident =
+            peer.role != PeerRole::Vault || self.own_regions(jurisdiction).is_none_or(admits);
+        refuse_unless(is_resident, RejectionCode::Region, || {
+            format!("{} may not hold records of {jurisdiction}", peer.id)
+        })
     }
 
     /// Refuses a caller unless it is a vault in a region that may hold the jurisdiction's records.
     fn check_region(&self, peer: &Identity, jurisdiction: Jurisdiction) -> Result<(), Refusal> {
         let view = self.local_directory().ok_or(Refusal::Unavailable)?;
         let node = view.nodes.iter().find(|node| node.name == peer.id);
-        let rules = view.jurisdiction(jurisdiction);
-        let allowed = node.zip(rules).is_some_and(|(node, rules)| {
-            peer.region.as_ref() == Some(&node.region)
-                && rules.allowed_regions.contains(&node.region)
+        let allowed = node.is_some_and(|node| {
+            peer.region.as_ref() == Some(&node.region) && view.may_hold(jurisdiction, &node.region)
         });
         let may_hold = peer.role == PeerRole::Vault && allowed;
         refuse_unless(may_hold, RejectionCode::Region, || {
             format!("{} may not hold records of {jurisdiction}", peer.id)
-        })
+        })?;
+        self.check_resident(peer, jurisdiction)
     }
 
     /// Refuses vault nodes that have no group of the jurisdiction.
@@ -82,7 +109,8 @@ impl Vault {
         let has_group = self.has_group(peer, |shard| shard.jurisdiction == jurisdiction)?;
         refuse_unless(has_group, RejectionCode::Region, || {
             format!("{} has no group of {jurisdiction}", peer.id)
-        })
+        })?;
+        self.check_resident(peer, jurisdiction)
     }
 
     /// Refuses vaults outside the jurisdiction's home group. Only that group may authorise
@@ -95,7 +123,8 @@ impl Vault {
         let is_home = self.has_group(peer, |shard| shard == ShardId::home(jurisdiction))?;
         refuse_unless(is_home, RejectionCode::NotInHomeGroup, || {
             format!("{} is not in {jurisdiction}'s home group", peer.id)
-        })
+        })?;
+        self.check_resident(peer, jurisdiction)
     }
 
     /// Returns whether the directory places a group that matches `is_wanted` on the calling vault.

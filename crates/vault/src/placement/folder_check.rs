@@ -44,6 +44,13 @@ impl Vault {
             let GroupKind::Shard(shard) = status.kind else {
                 continue;
             };
+            let region = &self.config.region;
+            if !self.host.admits(status.id, region) {
+                report.violations.push(Violation {
+                    file: format!("groups/{}", status.id),
+                    reason: format!("the own regions of {shard} do not include {region}"),
+                });
+            }
             let Ok(store) = self.host.inspect(status.id) else {
                 continue;
             };

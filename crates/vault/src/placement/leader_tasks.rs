@@ -23,6 +23,7 @@ impl Vault {
                 tokio::select! {
                     () = self.drive_cosigning(&cosigning, shard, group) => {}
                     () = self.mirror_to_partitions(shard, group) => {}
+                    () = self.tend_residency(shard, group) => {}
                     () = self.watch_timers(shard, group) => {}
                     () = self.run_maintenance(shard, group) => {}
                     () = self.collect_witness_signatures(&cosigning, shard) => {}

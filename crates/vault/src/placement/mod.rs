@@ -8,3 +8,4 @@ mod leader_tasks;
 pub(super) mod leadership;
 mod own_groups;
 pub(super) mod reconciler;
+mod residency;

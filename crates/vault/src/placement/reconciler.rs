@@ -5,9 +5,9 @@
 //! It stores nothing. Each step follows from the directory and from the reports of the groups'
 //! leaders, so a new leader continues where the old one stopped. A pure function in
 //! `bailiwick-consensus` chooses the steps. The group's own leader carries out each step, after
-//! checking it against its own replica of the directory.
+//! checking it against its own replica of the directory, and against the group's own rules.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -19,6 +19,7 @@ use bailiwick_consensus::{
 };
 use bailiwick_service::clock;
 use bailiwick_shard::directory::{Autopilot, ClusterView, DirectoryCommandBody, GroupEntry};
+use bailiwick_shard::{ResidencyRow, query};
 use bailiwick_transport::Procedure;
 use bailiwick_types::{GroupId, Identity, NodeId, RejectionCode};
 use futures::StreamExt;
@@ -29,6 +30,7 @@ use super::group_reports::credible_reports;
 use crate::Vault;
 use crate::calls::REPORT_GROUPS;
 use crate::proposals::{not_leader, refuse_unless};
+use crate::queries::{read_inline, read_refusal};
 
 /// The delay between two checks of all groups' membership while some group is gaining or losing
 /// replicas.
@@ -72,7 +74,7 @@ struct MemberHealth<'a> {
     group: GroupId,
 }
 
-fn is_in_contact(autopilot: &Autopilot, member: &MemberReport) -> bool {
+pub(super) fn is_in_contact(autopilot: &Autopilot, member: &MemberReport) -> bool {
     let limit = autopilot.last_contact_threshold_ms;
     member.silent_ms.is_some_and(|silent| silent <= limit)
 }
@@ -341,7 +343,7 @@ impl Vault {
     }
 
     /// Refuses a change of membership that adds a vault which this vault's replica of the directory
-    /// does not place in the group.
+    /// does not place in the group, or that breaks the group's own rules.
     fn check_step(&self, group: GroupId, step: &Step) -> Result<(), Refusal> {
         let view = self.local_directory().ok_or(Refusal::Unavailable)?;
         let come: &[NodeId] = match step {
@@ -364,6 +366,15 @@ impl Vault {
         // Vaults that are already in the group are exempt. They were checked when they joined, and
         // may have to stay until they can be replaced.
         let report = self.host.group_report(group).ok_or(Refusal::Unavailable)?;
+        if group != GroupId::DIRECTORY {
+            let store = self.host.read_local(group).map_err(read_refusal)?;
+            if let Some(own) = read_inline(|| query::residency(&store))?.row
+                && let Some(message) = objection(&own, &view, &report, step)
+            {
+                let code = RejectionCode::Placement;
+                return Err(Refusal::Rejected { code, message });
+            }
+        }
         let stranger = come
             .iter()
             .find(|node| report.member(**node).is_none() && !belongs(node));
@@ -398,6 +409,47 @@ impl ReconcilerState {
             }
         }
         self.healthy_since = healthy_since;
+    }
+}
+
+/// Returns the reason that a group's own rules forbid a step, if they do.
+fn objection(
+    own: &ResidencyRow,
+    view: &ClusterView,
+    report: &GroupReport,
+    step: &Step,
+) -> Option<String> {
+    match step {
+        Step::SetVoters(voters) if *voters != report.changing_to => {
+            let floor = usize::from(own.rules.replicas).min(report.voters().len());
+            let different: BTreeSet<_> = voters.iter().collect();
+            (different.len() < floor).then(|| format!("the group keeps {floor} voters"))
+        }
+        Step::AddLearner(node) => {
+            let region = &view.node(*node)?.region;
+            if !own.admitted().contains(region) {
+                return Some(format!("the group's own regions do not include {region}"));
+            }
+            let is_there = |member: &MemberReport| {
+                view.node(member.node)
+                    .is_some_and(|node| node.region == *region)
+            };
+            if own.revision == 0 || report.members.iter().any(is_there) {
+                return None;
+            }
+            // A member that has missed the change of regions would refuse a leader from the new one.
+            let staying = &view.groups.iter().find(|it| it.id == report.group)?.voters;
+            let absent = report.members.iter().find(|member| {
+                member.node != report.leader
+                    && staying.contains(&member.node)
+                    && !is_in_contact(&view.autopilot, member)
+            })?;
+            Some(format!(
+                "node {} must be back before the group enters {region}",
+                absent.node
+            ))
+        }
+        _ => None,
     }
 }
 
@@ -442,5 +494,77 @@ pub(crate) fn administer_refusal(error: AdministerError) -> Refusal {
         AdministerError::Refused(reason) => rejected(RejectionCode::Membership, reason),
         AdministerError::Unknown => Refusal::Unknown,
         AdministerError::ShuttingDown => Refusal::Unavailable,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::residency::Residency;
+    use bailiwick_types::{ClusterId, ShardId, VaultNode};
+
+    use super::*;
+
+    fn nodes(ids: &[u64]) -> Vec<NodeId> {
+        ids.iter().copied().map(NodeId).collect()
+    }
+
+    /// Nodes 1 to 3 are in `eu`, and have the group. Node 4 is in `us`.
+    #[test]
+    fn the_directory_can_neither_move_nor_shrink_a_group() {
+        let name = |text: &str| text.parse().expect("a name");
+        let node = |id| VaultNode {
+            id: NodeId(id),
+            name: name("vault"),
+            region: name(if id < 4 { "eu" } else { "us" }),
+            address: String::new(),
+        };
+        let home = ShardId::home("DE".parse().expect("a code"));
+        let view = ClusterView {
+            cluster: ClusterId([1; 16]),
+            trust_domain: name("bailiwick.example"),
+            version: 1,
+            nodes: (1..=4).map(node).collect(),
+            standings: Vec::new(),
+            removed: Vec::new(),
+            directory_voters: nodes(&[4]),
+            directory_members: nodes(&[4]),
+            jurisdictions: Vec::new(),
+            groups: vec![GroupEntry::new(GroupId(1), home, nodes(&[1, 2, 4]))],
+            autopilot: Autopilot::default(),
+        };
+        let member = |node| MemberReport {
+            node,
+            voter: true,
+            trailing: Some(0),
+            silent_ms: Some(0),
+        };
+        let mut report = GroupReport {
+            group: GroupId(1),
+            leader: NodeId(1),
+            term: 1,
+            membership: None,
+            settled: true,
+            changing_to: Vec::new(),
+            members: nodes(&[1, 2, 3]).into_iter().map(member).collect(),
+        };
+        let mut own = ResidencyRow {
+            rules: Residency::new(vec![name("eu")], 3, false),
+            leaving: Vec::new(),
+            revision: 0,
+            waiting: None,
+        };
+        let abroad = Step::AddLearner(NodeId(4));
+        assert!(objection(&own, &view, &report, &abroad).is_some());
+        for (voters, is_allowed) in [(&[1][..], false), (&[1, 1, 2], false), (&[1, 2, 5], true)] {
+            let step = Step::SetVoters(nodes(voters));
+            assert_eq!(objection(&own, &view, &report, &step).is_none(), is_allowed);
+        }
+
+        // After the operators' change, only an absent member that is to stay delays the move.
+        (own.rules.regions, own.revision) = (vec![name("eu"), name("us")], 1);
+        report.members[2].silent_ms = None;
+        assert_eq!(objection(&own, &view, &report, &abroad), None);
+        report.members[1].silent_ms = None;
+        assert!(objection(&own, &view, &report, &abroad).is_some());
     }
 }

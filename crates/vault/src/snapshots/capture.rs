@@ -13,7 +13,9 @@ use bailiwick_storage::StoreView;
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_transport::StreamSender;
 use bailiwick_types::store::StoreError;
-use bailiwick_types::{ClusterId, Digest, GroupId, Identity, RejectionCode, ShardId, Timestamp};
+use bailiwick_types::{
+    ClusterId, Digest, GroupId, Identity, Region, RejectionCode, ShardId, Timestamp,
+};
 
 use super::file::FilePieces;
 use super::space;
@@ -168,7 +170,8 @@ impl Vault {
     ) -> Result<SnapshotHeader, Refusal> {
         let jurisdiction = asked.shard.map(|shard| shard.jurisdiction);
         let cluster = self.local_directory().ok_or(Refusal::Unavailable)?;
-        let rules = jurisdiction.and_then(|of| cluster.jurisdiction(of));
+        let listed = jurisdiction.and_then(|of| cluster.jurisdiction(of));
+        let listed = listed.map_or(Vec::new(), |rules| rules.allowed_regions.clone());
         Ok(SnapshotHeader {
             program: env!("CARGO_PKG_VERSION").to_owned(),
             cluster: facts.cluster.ok_or(Refusal::Unavailable)?,
@@ -176,7 +179,7 @@ impl Vault {
             group,
             jurisdiction,
             partition: asked.shard.map_or(0, |shard| shard.partition),
-            allowed_regions: rules.map_or(Vec::new(), |rules| rules.allowed_regions.clone()),
+            allowed_regions: facts.regions.unwrap_or(listed),
             node: self.config.node,
             taken_at: Timestamp::from_seconds(taken_at.seconds()).to_string(),
             linearizable: asked.linearizable,
@@ -199,6 +202,8 @@ pub(crate) struct ViewFacts {
     pub(crate) leaves: u64,
     pub(crate) root: Digest,
     origin: String,
+    /// The regions that the group itself admits, if it has a list.
+    regions: Option<Vec<Region>>,
     root_at_checkpoint: Option<Digest>,
 }
 
@@ -222,6 +227,7 @@ pub(crate) fn read_facts(
         leaves: info.leaves,
         root: Digest(query::log_root(view, info.leaves)?.unwrap_or_default()),
         origin: info.origin,
+        regions: query::residency(view)?.binding().map(|row| row.admitted()),
         root_at_checkpoint: query::log_root(view, checkpoint_size)?.map(Digest),
     })
 }

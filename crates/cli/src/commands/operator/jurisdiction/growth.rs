@@ -11,6 +11,7 @@ use bailiwick_envelope::partition::PARTITIONS;
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_shard::directory::DirectoryCommandBody;
 use bailiwick_types::{Jurisdiction, ShardId};
+use bailiwick_vault::calls::READ_RESIDENCY;
 
 use super::{Admin, entry_of};
 
@@ -60,6 +61,16 @@ impl Admin<'_> {
             return Ok(());
         }
         if groups < count {
+            // The home group would refuse to grow, and unused groups make some look-ups wait.
+            let status = self.cluster.send(home, READ_RESIDENCY, &home).await;
+            let row = status.ok().and_then(|status| status.row);
+            if row.is_some_and(|row| row.waiting_at(bailiwick_client::now()).is_some()) {
+                return Err(Failure::refused(
+                    what,
+                    "a change of its regions or replicas is waiting",
+                    "try again once that change has taken effect or is cancelled",
+                ));
+            }
             let expected = expected.unwrap_or(entry.version);
             self.change(
                 &what,

@@ -2,6 +2,7 @@
 
 mod deletion;
 mod growth;
+mod residency;
 
 use std::path::PathBuf;
 
@@ -12,16 +13,18 @@ use bailiwick_client::{CallFailure, calls};
 use bailiwick_commands::confirmation::ConfirmOptions;
 use bailiwick_commands::options::GlobalOptions;
 use bailiwick_commands::setup::{command_key, read_new_policy};
+use bailiwick_envelope::residency::Residency;
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_shard::directory::{
     ChangeJurisdiction, ClusterView, DirectoryCommandBody, JurisdictionEntry, JurisdictionState,
 };
-use bailiwick_types::{Jurisdiction, Region, RejectionCode, ShardId};
+use bailiwick_types::{Jurisdiction, Region, RejectionCode, ShardId, Timestamp};
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
 use super::admin::Admin;
 use deletion::RemainingData;
+use residency::TWO_OPERATORS;
 
 /// `bailiwick operator jurisdiction`.
 #[derive(Debug, Subcommand)]
@@ -31,6 +34,8 @@ pub enum JurisdictionVerb {
     /// List the jurisdictions and their rules.
     List,
     /// Change a jurisdiction's rules. Replicas then move automatically.
+    ///
+    /// Once it has keys, a new region or fewer replicas take two operators and a day.
     Change {
         /// The jurisdiction.
         code: Jurisdiction,
@@ -55,6 +60,8 @@ pub enum JurisdictionVerb {
     },
     /// Stop accepting records and requests of a jurisdiction; with `--delete-data`, delete a
     /// retired one from all nodes.
+    ///
+    /// Once it has keys, each of the two takes two operators and a day.
     Retire {
         /// The jurisdiction.
         code: Jurisdiction,
@@ -293,13 +300,36 @@ impl Admin<'_> {
                 "give --region, --replicas, --policy or --partitions",
             ));
         }
+        let what = format!("could not change {jurisdiction}");
+        let mut rules = None;
+        if (change.allowed_regions.is_some() || change.replicas.is_some())
+            && let Some(kept) = self.kept_rules(&what, &view, entry).await?
+        {
+            let regions = change.allowed_regions.take();
+            let new = Residency::new(
+                regions.unwrap_or_else(|| kept.regions.clone()),
+                change.replicas.take().unwrap_or(kept.replicas),
+                kept.is_retired,
+            );
+            consequences.extend(new.needs_consent(&kept).then(|| TWO_OPERATORS.to_owned()));
+            rules = Some(new);
+        }
         if !self.confirm(confirm, &consequences)? {
             return Ok(());
         }
-        let body = DirectoryCommandBody::ChangeJurisdiction(change);
-        self.change(&format!("could not change {jurisdiction}"), body)
+        let mut from = None;
+        if let Some(rules) = rules {
+            from = self
+                .ask_for_rules(&what, &view, entry, expected, rules)
+                .await?;
+            if change.policy.is_none() {
+                return self.show(jurisdiction, from).await;
+            }
+            change.expected = entry_of(&self.view().await?, jurisdiction)?.version;
+        }
+        self.change(&what, DirectoryCommandBody::ChangeJurisdiction(change))
             .await?;
-        self.show(jurisdiction).await
+        self.show(jurisdiction, from).await
     }
 
     async fn retire(
@@ -310,20 +340,27 @@ impl Admin<'_> {
     ) -> Result<(), Failure> {
         let view = self.view().await?;
         let entry = entry_of(&view, jurisdiction)?;
-        let consequences = format!(
+        let what = format!("could not retire {jurisdiction}");
+        let kept = self.kept_rules(&what, &view, entry).await?;
+        let mut consequences = vec![format!(
             "{jurisdiction} stops accepting records, keys and requests, for good. Its data stays \
              readable, and approved requests are still released."
-        );
-        if !self.confirm(confirm, &[consequences])? {
+        )];
+        consequences.extend(kept.is_some().then(|| TWO_OPERATORS.to_owned()));
+        if !self.confirm(confirm, &consequences)? {
             return Ok(());
+        }
+        if let Some(kept) = kept {
+            let rules = Residency::new(kept.regions, kept.replicas, true);
+            let from = self.ask_for_rules(&what, &view, entry, expected, rules);
+            return self.show(jurisdiction, from.await?).await;
         }
         let body = DirectoryCommandBody::RetireJurisdiction {
             jurisdiction,
             expected: expected.unwrap_or(entry.version),
         };
-        self.change(&format!("could not retire {jurisdiction}"), body)
-            .await?;
-        self.show(jurisdiction).await
+        self.change(&what, body).await?;
+        self.show(jurisdiction, None).await
     }
 
     /// Deletes all data of a retired jurisdiction. The jurisdiction must be frozen, and if it still
@@ -370,7 +407,7 @@ impl Admin<'_> {
             expected: expected.unwrap_or(entry.version),
         };
         self.change(&what, body).await?;
-        self.show(jurisdiction).await
+        self.show(jurisdiction, None).await
     }
 
     /// Records this operator's consent to deleting a jurisdiction in each of its groups, and
@@ -412,17 +449,24 @@ impl Admin<'_> {
             .collect()
     }
 
-    async fn show(&self, jurisdiction: Jurisdiction) -> Result<(), Failure> {
+    /// Prints a jurisdiction's present rules, and the time `from` which a confirmed change applies.
+    async fn show(
+        &self,
+        jurisdiction: Jurisdiction,
+        from: Option<Timestamp>,
+    ) -> Result<(), Failure> {
         let view = self.view().await?;
         let entry = entry_of(&view, jurisdiction)?;
-        self.output.fields(&[
+        let mut fields = vec![
             ("jurisdiction", jurisdiction.to_string()),
             ("state", entry.state.to_string()),
             ("regions", texts(&entry.allowed_regions).join(", ")),
             ("leaving", texts(&entry.leaving_regions).join(", ")),
             ("replicas", entry.replicas.to_string()),
             ("version", entry.version.to_string()),
-        ]);
+        ];
+        fields.extend(from.map(|from| ("changes at", from.to_string())));
+        self.output.fields(&fields);
         Ok(())
     }
 }

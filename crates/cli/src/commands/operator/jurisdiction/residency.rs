@@ -1,0 +1,125 @@
+//! Takes a change of regions or replicas, or a retirement, to each of a jurisdiction's groups. Running a
+//! command again completes an interrupted run.
+
+use std::time::{Duration, Instant};
+
+use bailiwick_client::SendError;
+use bailiwick_envelope::authorisation::Action;
+use bailiwick_envelope::residency::Residency;
+use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_shard::ResidencyRow;
+use bailiwick_shard::directory::{ClusterView, DirectoryRejection, JurisdictionEntry};
+use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
+use bailiwick_vault::calls::{CHANGE_RESIDENCY, FOLLOW_RESIDENCY, READ_RESIDENCY};
+
+use super::{Admin, entry_of};
+
+/// How long the command waits for the directory to have rules that are in force.
+const FOLLOWED_WITHIN: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+/// The consequence that a change which needs consent adds to its confirmation.
+pub(super) const TWO_OPERATORS: &str = "two operators must run this command within three days. It takes effect a day after the \
+     second, unless a freeze or another change cancels it";
+
+impl Admin<'_> {
+    /// Returns the rules that a jurisdiction's home group keeps. Returns `None` if the directory alone
+    /// decides, because the jurisdiction has no keys or some vault is too old.
+    pub(super) async fn kept_rules(
+        &self,
+        what: &str,
+        view: &ClusterView,
+        entry: &JurisdictionEntry,
+    ) -> Result<Option<Residency>, Failure> {
+        let home = ShardId::home(entry.jurisdiction);
+        if view.group_of(home).is_none_or(|group| !group.begun) {
+            return Ok(None);
+        }
+        let status = match self.cluster.send(home, READ_RESIDENCY, &home).await {
+            Err(SendError::TooOld(_)) => return Ok(None),
+            status => status.or_fail(what)?,
+        };
+        // A group that has not adopted its rules yet is about to take those of the directory.
+        let listed = || Residency::new(entry.allowed_regions.clone(), entry.replicas, false);
+        let rules = status.row.map_or_else(listed, |row| row.rules);
+        Ok(status.has_keys.then_some(rules))
+    }
+
+    /// Asks every group for new rules. Returns when they will take effect, or `None` if they have.
+    pub(super) async fn ask_for_rules(
+        &self,
+        what: &str,
+        view: &ClusterView,
+        entry: &JurisdictionEntry,
+        expected: Option<u64>,
+        rules: Residency,
+    ) -> Result<Option<Timestamp>, Failure> {
+        let (jurisdiction, found) = (entry.jurisdiction, entry.version);
+        if let Some(expected) = expected.filter(|expected| *expected != found) {
+            let stale = DirectoryRejection::Version {
+                jurisdiction,
+                expected,
+                found,
+            };
+            let remedy = "read the version with `bailiwick operator jurisdiction list`";
+            return Err(Failure::refused(what, stale.to_string(), remedy));
+        }
+        let mut waiting = Vec::new();
+        for partition in 0..view.group_count(jurisdiction) {
+            let shard = ShardId {
+                jurisdiction,
+                partition,
+            };
+            let status = self.cluster.send(shard, READ_RESIDENCY, &shard);
+            // A partition that is not in use yet copies its home group's rules.
+            if partition > 0 && !status.await.or_fail(what)?.has_keys {
+                continue;
+            }
+            let action = Action::ChangeResidency(rules.clone());
+            let row: ResidencyRow = self
+                .cluster
+                .send_signed(shard, CHANGE_RESIDENCY, (shard, rules.clone()), action)
+                .await
+                .or_fail(what)?;
+            if row.rules != rules {
+                waiting.push(
+                    row.waiting
+                        .filter(|it| it.rules == rules && it.is_confirmed),
+                );
+            }
+        }
+        if waiting.contains(&None) {
+            return Err(Failure::refused(
+                what,
+                "your consent is recorded, but nothing has changed yet",
+                "another operator must run the same command within three days",
+            ));
+        }
+        if waiting.is_empty() {
+            self.update_directory(what, jurisdiction, &rules).await?;
+        }
+        Ok(waiting.into_iter().flatten().map(|it| it.due_at).max())
+    }
+
+    /// Has the directory take over the rules. It asks the groups' followers too, which may be a moment behind.
+    async fn update_directory(
+        &self,
+        what: &str,
+        jurisdiction: Jurisdiction,
+        rules: &Residency,
+    ) -> Result<(), Failure> {
+        let until = Instant::now() + FOLLOWED_WITHIN;
+        loop {
+            let followed = self.cluster.send(None, FOLLOW_RESIDENCY, &jurisdiction);
+            let followed = followed.await;
+            let view = self.view().await?;
+            let entry = entry_of(&view, jurisdiction)?;
+            let is_listed =
+                entry.allowed_regions == rules.regions && entry.replicas == rules.replicas;
+            if is_listed || until < Instant::now() {
+                return followed.map(drop).or_fail(what);
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+}

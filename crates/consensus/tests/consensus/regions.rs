@@ -1,0 +1,184 @@
+//! Tests that a German group keeps its data from an American vault, whatever the directory says. The
+//! tests play the directory's leader, which decides each node's list of peers and members, and asks for
+//! the steps of a move.
+#![allow(clippy::unwrap_used)] // A test that cannot go on has failed.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bailiwick_consensus::{AdministerError, GroupKind, GroupSpec, StateMachine, Step};
+use bailiwick_transport::Operation;
+use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
+use bailiwick_types::{NodeId, Region, ShardId, Timestamp, codec};
+use serde::Serialize;
+
+use crate::support::{Cluster, GROUP, Keeper, ROWS, steady, until};
+
+const AMERICAN: u64 = 4;
+const SPARE: u64 = 5;
+const SECRET: &[u8] = b"a German record";
+/// The numbers of `DigestCall::Member`, `DigestCall::Entry` and `MemberCall::Regions` on the wire.
+const MEMBER: u32 = 4;
+const ENTRY: u32 = 6;
+const REGIONS: u32 = 9;
+
+fn region(name: &str) -> Region {
+    name.parse().unwrap()
+}
+
+/// A [`Keeper`] that stays in `eu` once it has a row.
+struct German;
+
+impl StateMachine for German {
+    fn apply(
+        &self,
+        store: &mut dyn WriteStore,
+        stamp: Timestamp,
+        command: &[u8],
+    ) -> Result<Vec<u8>, StoreError> {
+        Keeper.apply(store, stamp, command)
+    }
+
+    fn regions(&self, store: &dyn ReadStore) -> Result<Option<(u32, Vec<Region>)>, StoreError> {
+        Ok(store.last(ROWS)?.map(|_| (0, vec![region("eu")])))
+    }
+}
+
+/// Starts the group on nodes 1 to 3 with one record, and opens it empty on the other two.
+async fn german_group() -> Cluster {
+    let mut cluster = Cluster::new(SPARE, steady(), false).await;
+    cluster.certify_abroad(AMERICAN);
+    cluster.kind = GroupKind::Shard(ShardId::home("DE".parse().unwrap()));
+    cluster.machine = Arc::new(German);
+    cluster.start_voters().await;
+    cluster.propose(SECRET).await;
+    for id in 1..=3 {
+        until("the regions", || cluster.host(id).regions(GROUP)).await;
+    }
+    for id in [AMERICAN, SPARE] {
+        cluster.start(id).await;
+        open(&cluster, id).await;
+    }
+    cluster
+}
+
+async fn open(cluster: &Cluster, id: u64) {
+    let begun = GroupSpec {
+        voters: Vec::new(),
+        ..cluster.spec()
+    };
+    cluster.host(id).ensure_group(begun).await.unwrap();
+}
+
+/// Tells every vault that all nodes are members, and that the American one is in the region `claimed`.
+fn lie(cluster: &Cluster, claimed: &str) {
+    for (id, node) in &cluster.nodes {
+        let mut peers = cluster.peers(*id);
+        peers[AMERICAN as usize - 1].region = region(claimed);
+        node.host.set_peers(peers);
+        let members = (1..=SPARE).map(NodeId).collect();
+        node.host.set_members(BTreeMap::from([(GROUP, members)]));
+    }
+}
+
+async fn add(cluster: &Cluster, node: u64) -> Result<(), AdministerError> {
+    let leader = cluster.host(cluster.leader_among(&[1, 2, 3]).await);
+    let report = until("a report", || leader.group_report(GROUP)).await;
+    let step = Step::AddLearner(NodeId(node));
+    leader.take_step(GROUP, report.membership, step).await
+}
+
+async fn ask(cluster: &Cluster, from: u64, to: u64, call: impl Serialize) -> Option<Vec<u8>> {
+    let (payload, patience) = (codec::encode(&call).unwrap(), Duration::from_secs(20));
+    let asked = cluster
+        .host(from)
+        .ask(NodeId(to), Operation::RaftDigest, payload.into(), patience);
+    asked.await.ok().map(|answer| answer.to_vec())
+}
+
+fn has_secret(bytes: &[u8]) -> bool {
+    bytes.windows(SECRET.len()).any(|window| window == SECRET)
+}
+
+/// Asks for the first entries of the log, as a repair does. Returns whether the record came back.
+async fn pulls_secret(cluster: &Cluster, from: u64, to: u64) -> bool {
+    let mut pulled = Vec::new();
+    for index in 0..20_u64 {
+        let entry = ask(cluster, from, to, (ENTRY, GROUP, cluster.kind, index)).await;
+        pulled.extend(entry.unwrap_or_default());
+    }
+    has_secret(&pulled)
+}
+
+fn stores_secret(path: &Path) -> bool {
+    match std::fs::read_dir(path) {
+        Ok(entries) => entries.flatten().any(|entry| stores_secret(&entry.path())),
+        Err(_) => std::fs::read(path).is_ok_and(|bytes| has_secret(&bytes)),
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_lying_directory_gets_no_byte_of_a_german_group_to_an_american_vault() {
+    let mut cluster = german_group().await;
+    for claimed in ["us", "eu"] {
+        lie(&cluster, claimed);
+        assert!(add(&cluster, AMERICAN).await.is_err(), "{claimed}");
+        assert!(!pulls_secret(&cluster, AMERICAN, 1).await, "{claimed}");
+        assert!(pulls_secret(&cluster, SPARE, 1).await, "a repair at home");
+    }
+
+    // The directory gives a follower's number to the American vault.
+    let leader = cluster.leader_among(&[1, 2, 3]).await;
+    let follower = leader % 3 + 1;
+    for claimed in ["us", "eu"] {
+        let mut peers = cluster.peers(leader);
+        let mut impostor = peers.remove(AMERICAN as usize - 1);
+        (impostor.id, impostor.region) = (NodeId(follower), region(claimed));
+        peers[follower as usize - 1] = impostor;
+        cluster.host(leader).set_peers(peers);
+        cluster.links[&(leader, follower)].cut();
+        cluster.propose_at(leader, SECRET).await;
+        tokio::time::sleep(cluster.timings.heartbeat * 8).await;
+        assert!(!pulls_secret(&cluster, AMERICAN, leader).await, "{claimed}");
+    }
+
+    // After a restart, the directory keeps a vault from opening the group, and so from reading its rows.
+    cluster.stop(follower).await;
+    cluster.start(follower).await;
+    lie(&cluster, "us");
+    let control = async {
+        while !pulls_secret(&cluster, leader, follower).await {
+            tokio::time::sleep(cluster.timings.heartbeat).await;
+        }
+    };
+    crate::support::within("a repair from an unopened log", control).await;
+    assert!(!pulls_secret(&cluster, AMERICAN, follower).await);
+
+    let american = &cluster.nodes[&AMERICAN];
+    assert!(american.last_append.lock().unwrap().is_none());
+    assert!(stores_secret(&cluster.data(leader)));
+    assert!(!stores_secret(&cluster.data(AMERICAN)));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_new_member_knows_the_regions_before_its_first_entry() {
+    let cluster = german_group().await;
+    lie(&cluster, "us");
+
+    // The American vault reaches the empty replica first, and names regions of its own.
+    let wider = (u32::MAX, vec![region("eu"), region("us")]);
+    let call = (MEMBER, GROUP, cluster.kind, REGIONS, wider);
+    assert!(ask(&cluster, AMERICAN, SPARE, &call).await.is_some());
+    let refused = add(&cluster, SPARE).await.unwrap_err().to_string();
+    assert!(refused.contains("open to another region"), "{refused}");
+
+    cluster.host(SPARE).remove_group(GROUP).await.unwrap();
+    open(&cluster, SPARE).await;
+    add(&cluster, SPARE).await.unwrap();
+    assert_eq!(cluster.host(SPARE).regions(GROUP), Some(vec![region("eu")]));
+    assert_eq!(ask(&cluster, AMERICAN, SPARE, &call).await, None);
+    let has_record = || (cluster.local_rows(SPARE) == [SECRET]).then_some(());
+    until("the record at home", has_record).await;
+}
