@@ -26,6 +26,9 @@ pub struct Cover {
     pub is_current: bool,
     /// The jurisdiction whose records were searched.
     pub custody: Option<Jurisdiction>,
+    /// When the request's records were selected.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub searched_at: Option<Timestamp>,
     /// The accounts, kinds and periods for which records were looked up.
     pub asked: Vec<Lookup>,
     /// The order's IP addresses that led to accounts.

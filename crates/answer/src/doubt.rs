@@ -14,7 +14,7 @@ pub struct DoubtfulEnd {
     pub doubtful_end: String,
     /// Why the end is doubtful.
     pub doubtful_because: Doubt,
-    /// The minute by which the number had certainly ended, if a later end is known.
+    /// The minute after which the number is certainly not on record, if a later end is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ended_by: Option<String>,
 }

@@ -101,32 +101,21 @@ impl FormerHolder {
 /// Returns the reservations that the look-up adds to a record.
 pub fn reservations(record: &AnswerRecord, language: Language) -> Vec<String> {
     let elsewhere = &record.elsewhere;
-    let confirmation = elsewhere.confirmation_time(language).map(|minute| {
-        if record.is_phone() {
-            language.of(text::PROVES_ONLY_THE_MINUTE).to_owned()
-        } else {
-            text::may_have_lost_number(language, &minute)
-        }
-    });
+    let confirmation = elsewhere
+        .confirmation_time(language)
+        .filter(|_| !record.is_phone())
+        .map(|minute| text::may_have_lost_number(language, &minute));
     let not_asked = elsewhere
         .not_asked_elsewhere
         .then(|| language.of(text::NOT_ASKED).to_owned());
     let late = elsewhere
         .confirmed_again_late
         .then(|| language.of(text::STORED_LATE).to_owned());
-    let unbroken_from = elsewhere.unbroken_from.as_deref().map(format_minute);
-    let latest_start = record
-        .from
-        .as_deref()
-        .filter(|_| elsewhere.may_start_earlier);
     let not_checked = elsewhere
         .period_not_checked
         .then(|| language.of(text::PERIOD_NOT_CHECKED).to_owned());
-    latest_start
-        .map(|from| text::may_start_earlier(language, &format_minute(from)))
+    confirmation
         .into_iter()
-        .chain(unbroken_from.map(|minute| text::may_be_interrupted(language, &minute)))
-        .chain(confirmation)
         .chain(late)
         .chain(not_asked)
         .chain(not_checked)

@@ -12,6 +12,7 @@ use crate::impossibility::Certificate;
 use crate::language::Language;
 use crate::language::Text;
 use crate::limits::Limits;
+use crate::readable::name_search;
 use crate::reasons::reason;
 use crate::texts::grounds as text;
 
@@ -44,6 +45,8 @@ pub struct Grounds {
     pub certificate: Option<Certificate>,
     /// The jurisdiction in which the records are kept.
     pub custody: Option<Jurisdiction>,
+    /// When the request looked for records, if it did so without opening any.
+    pub searched_at: Option<Timestamp>,
     /// The numbers of the rules under which approvers refused the order.
     pub rules: BTreeSet<u8>,
     /// The limits of those rules.
@@ -97,6 +100,10 @@ impl Grounds {
         let say = |texts: Text| language.of(texts).to_owned();
         if code == RefusalCode::Expired && self.is_unfinished {
             return say(text::UNFINISHED);
+        }
+        if code == RefusalCode::DataNotHeld && self.searched_at.is_some() {
+            let search = name_search(self.searched_at, language);
+            return crate::texts::reasons::not_found(language, &search);
         }
         let details = self.failed_rules(code).flat_map(|failed| {
             std::iter::once(say(failed.why))

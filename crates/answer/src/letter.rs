@@ -7,6 +7,7 @@ use crate::grounds::Grounds;
 use crate::heading::Heading;
 use crate::language::Language;
 use crate::language::Text;
+use crate::readable::name_search;
 use crate::texts::letter as text;
 pub(crate) use crate::texts::letter::{COVERED, SHARED_ADDRESS};
 use crate::unsearched;
@@ -86,6 +87,7 @@ impl Letter {
                 last.to_owned(),
             ]
         };
+        let search = name_search(grounds.searched_at, language);
         match self {
             Self::Refusal(code) => {
                 let disclosed = text::REFUSAL;
@@ -101,17 +103,17 @@ impl Letter {
                     .collect();
                 vec![say(asked), listed.join("\n"), say(kept)]
             }
-            Self::NoData => vec![say(text::NO_DATA)],
-            Self::NoDataForPart => vec![say(text::NO_DATA_FOR_PART)],
+            Self::NoData => vec![text::no_data(language, &search)],
+            Self::NoDataForPart => vec![text::no_data_for_part(language, &search)],
             Self::NobodyFound => {
-                let searched = say(text::NOBODY_FOUND);
+                let searched = text::nobody_found(language, &search);
                 let covers = language.of(text::COVERED);
                 let place = grounds
                     .custody
                     .map(|jurisdiction| format!("{covers} {jurisdiction}."));
                 std::iter::once(searched).chain(place).collect()
             }
-            Self::PossiblyLost => vec![say(text::POSSIBLY_LOST)],
+            Self::PossiblyLost => vec![text::possibly_lost(language, &search)],
             Self::NotSearched(gaps) => unsearched::paragraphs(gaps, language),
             Self::Answer {
                 records,

@@ -74,14 +74,14 @@ pub struct AnswerRecord {
     /// For an IP record, the possible error of the clock, in milliseconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub accuracy_ms: Option<u32>,
-    /// The first confirmation from which the records show the phone number without a break, in UTC.
+    /// The confirmation from which the phone number is on record without a break, in UTC.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
-    /// When the account stopped having the phone number. If `from` is set, but neither this field
-    /// nor `at_least_until`, no end was reported.
+    /// Until when the phone number is on record in this jurisdiction. If `from` is set, but neither
+    /// this field nor `at_least_until`, no end was reported.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until: Option<String>,
-    /// Until when the account is known to have had the number, if its end is not known. If the
+    /// Until when the number is certainly on record, if its end is not known. If the
     /// account confirmed a number again elsewhere, this is the minute of its last confirmation here.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at_least_until: Option<String>,

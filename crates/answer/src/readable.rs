@@ -17,6 +17,7 @@ use crate::record_words::{UNKNOWN, describe_end, describe_event, format_time};
 use crate::storage::format_storage;
 use crate::texts::annex as text;
 pub(crate) use crate::texts::annex::ESCAPES;
+use crate::texts::denial;
 use crate::users;
 
 /// The annex with the records of one request.
@@ -112,7 +113,8 @@ impl Annex<'_> {
             !counts.contains_key(&(lookup.account.as_str(), lookup.kind.as_str()))
         };
         if self.cover.asked.iter().any(is_missing) {
-            document.paragraph(self.say(text::WHERE_TABLE_SAYS_NONE));
+            let search = name_search(self.cover.searched_at, self.language);
+            document.paragraph(&text::where_table_says_none(self.language, &search));
         }
     }
 
@@ -142,12 +144,23 @@ impl Annex<'_> {
                 }
             });
         }
-        if self.records.iter().any(AnswerRecord::is_phone) {
-            document.paragraph(self.say(text::SERVICE_GAVE_TIMES_PHONE));
-        }
-        let has_error = |record: &AnswerRecord| record.accuracy_ms.is_some_and(|error| error > 0);
-        if self.records.iter().any(has_error) {
-            document.paragraph(self.say(text::VALUE_AFTER_POSSIBLE_ERROR));
+        let has = |applies: fn(&AnswerRecord) -> bool| self.records.iter().any(applies);
+        let has_error = has(|record| record.accuracy_ms.is_some_and(|error| error > 0));
+        // A stored record does not show whether the backend or the edge chose these values.
+        let has_default = has(|record| {
+            record.transport.as_deref() == Some("tcp") || record.event.as_deref() == Some("login")
+        });
+        let remarks: Vec<&str> = [
+            (has(AnswerRecord::is_phone), text::SERVICE_GAVE_TIMES_PHONE),
+            (has_error, text::VALUE_AFTER_POSSIBLE_ERROR),
+            (has_default, text::DEFAULTS),
+        ]
+        .into_iter()
+        .filter(|(applies, _)| *applies)
+        .map(|(_, remark)| self.say(remark))
+        .collect();
+        if !remarks.is_empty() {
+            document.paragraph(&remarks.join(" "));
         }
     }
 
@@ -314,6 +327,15 @@ pub(crate) fn format_account(account: &str, language: Language) -> String {
     match AccountName::from_listed(account) {
         AccountName::Unknown(subject) => format!("{unknown} ({subject})"),
         AccountName::Known(account) => account,
+    }
+}
+
+/// Returns the subject of a sentence which says that nothing was found. Records can be stored and
+/// deleted at any time, so such a sentence is true only of one search.
+pub(crate) fn name_search(searched_at: Option<Timestamp>, language: Language) -> String {
+    match searched_at {
+        Some(at) => denial::search_of(language, &format_minute(at.minute().start())),
+        None => language.of(denial::SEARCH).to_owned(),
     }
 }
 

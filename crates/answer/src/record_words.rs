@@ -32,7 +32,7 @@ pub(crate) fn describe_event(record: &AnswerRecord, language: Language) -> &str 
 /// Says what is known about the end of a phone number. A number without a reported end may have
 /// passed to somebody else, so it is never described as being in use.
 pub(crate) fn describe_end(record: &AnswerRecord, cover: &Cover, language: Language) -> String {
-    let mut end = match (&record.until, &record.at_least_until, &record.from) {
+    let end = match (&record.until, &record.at_least_until, &record.from) {
         (Some(until), ..) => format_briefly(until),
         (None, Some(until), _) => {
             let at_least = language.of(text::AT_LEAST);
@@ -42,12 +42,22 @@ pub(crate) fn describe_end(record: &AnswerRecord, cover: &Cover, language: Langu
         (None, None, None) => language.of(text::UNKNOWN).to_owned(),
     };
     let doubtful = record.doubt.as_ref().map(|doubt| doubt.mark(language));
-    end = match (record.elsewhere.end(language), doubtful) {
+    let end = match (record.elsewhere.end(language), doubtful) {
         (Some(again), Some(doubtful)) => format!("{again}{} {doubtful}", language.of(SEMICOLON)),
         (again, doubtful) => again.or(doubtful).unwrap_or(end),
     };
+    end + mark_uncertain(record, cover, language)
+}
+
+/// Returns the words that follow a number's end if a lost report could have changed it.
+pub(crate) fn mark_uncertain(
+    record: &AnswerRecord,
+    cover: &Cover,
+    language: Language,
+) -> &'static str {
     if record.has_uncertain_period(cover) {
-        end.push_str(language.of(text::UNCERTAIN));
+        language.of(text::UNCERTAIN)
+    } else {
+        ""
     }
-    end
 }

@@ -9,17 +9,12 @@ use crate::texts::reservations as text;
 
 /// Returns the reservations about a record, each as whole sentences.
 pub(crate) fn of_record(record: &AnswerRecord, cover: &Cover, language: Language) -> Vec<String> {
-    let has_no_end = record.from.is_some()
-        && record.until.is_none()
-        && record.at_least_until.is_none()
-        && record.elsewhere.confirmed_again.is_none();
     // A login that links an account to the order's address has the reservations of that link.
     let is_link = cover.addresses.iter().any(|search| {
         search.accounts.contains(&record.account) && search.is_login_of(&record.account, record)
     });
     let fixed = [
         (record.suspect && !is_link, text::MAY_BE_FORGED),
-        (has_no_end, text::NO_END),
         (record.may_be_shared() && !is_link, SHARED_ADDRESS),
     ];
     fixed

@@ -76,6 +76,27 @@ fn a_letter_about_part_of_an_order_speaks_of_that_part() {
 }
 
 #[test]
+fn a_letter_that_denies_records_has_the_time_of_its_search() {
+    let grounds = Grounds {
+        searched_at: Timestamp::parse_rfc3339("2026-12-21T08:15:59Z").ok(),
+        ..Grounds::default()
+    };
+    for language in Language::ALL {
+        for (letter, is_denial) in [
+            (Letter::NoData, true),
+            (Letter::NoDataForPart, true),
+            (Letter::NobodyFound, true),
+            (Letter::PossiblyLost, true),
+            (Letter::Refusal(RefusalCode::DataNotHeld), true),
+            (Letter::Refusal(RefusalCode::Overbroad), false),
+        ] {
+            let text = letter.write_with(&heading(), &grounds, language);
+            assert_eq!(text.contains("2026-12-21 08:15 UTC"), is_denial, "{text}");
+        }
+    }
+}
+
+#[test]
 fn questions_are_listed_as_they_were_asked() {
     let questions = vec!["Which port?".to_owned(), "Which time zone?".to_owned()];
     let letter = Letter::Questions(questions).write(&heading(), Language::German);
@@ -431,7 +452,7 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
         &format!("Period ordered (UTC):\n{searched}\n"),
         &format!("Иван\nIP addresses\n{searched}\n2\n"),
         &format!("Петр\nPhone numbers\n{searched}\nnone\n"),
-        "we found no such records",
+        "Our search found no such records",
         "does not cover:\nΝίκος\n",
         "\nŁukasz\nPhone number\n",
         "\nدمحم\nPhone number\n",
@@ -518,7 +539,6 @@ fn a_later_confirmation_is_stated_in_place_of_an_end() {
     );
     for sentence in [
         "the account confirmed a number again on 2026-12-02 09:41.",
-        "It may have been the same number or another one.",
         "We could not ask every other jurisdiction",
     ] {
         assert!(text.contains(sentence), "{sentence}: {text}");

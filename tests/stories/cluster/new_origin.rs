@@ -103,7 +103,8 @@ async fn the_loss_is_remembered(running: &Running, desk: &mut Desk) -> anyhow::R
     let letter = desk.shell(&command)?;
     let text = letter.done()?.replace('\n', " ");
     ensure!(
-        text.contains("but data may have been lost") && !text.contains("We hold no data"),
+        text.contains("but data may have been lost")
+            && !text.contains("found no data of the requested"),
         "{text}"
     );
     let refusal = desk.shell(&format!("{command} --code overbroad"))?;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use bailiwick_types::Category;
 
-use super::notes::Notes;
+use super::notes::{Notes, is_result};
 use super::summary::Summary;
 use super::{Enclosure, Outcome, Outline, Status, outcomes, single, words};
 use crate::cover::{AddressSearch, Cover};
@@ -16,7 +16,7 @@ use crate::language::Text;
 use crate::letter::{COVERED, Letter};
 use crate::package::{AnswerRecord, ListedFile};
 use crate::pdf::{Cell, Document, Paragraph, PrintedPdf};
-use crate::readable::{Annex, ESCAPES, format_account, format_period, order_facts};
+use crate::readable::{Annex, ESCAPES, format_account, format_period, name_search, order_facts};
 use crate::reservations;
 use crate::texts::order_letter as text;
 
@@ -105,6 +105,16 @@ impl<'a> OrderLetter<'a> {
         self.outcomes.iter().flatten().any(is_wanted)
     }
 
+    /// Returns whether the letter gives a phone number, or says whose a number in the order is.
+    fn has_numbers(&self) -> bool {
+        let mut records = self.annexes.iter().flat_map(|(_, annex)| &annex.records);
+        let mut targets = self.outline.targets.iter().zip(&self.outcomes);
+        records.any(AnswerRecord::is_phone)
+            || targets.any(|(target, outcomes)| {
+                target.kind == Some(Category::Phone) && outcomes.iter().any(is_result)
+            })
+    }
+
     /// Returns the enclosure of the part at this position.
     pub(super) fn enclosure(&self, part: usize) -> Option<&'a Enclosure> {
         let annex = self.annexes.iter().find(|(number, _)| *number == part);
@@ -152,6 +162,9 @@ impl<'a> OrderLetter<'a> {
             Some(_) => self.remarks_on_package(),
             None => self.remarks_on_order(is_partial),
         };
+        if self.has_numbers() {
+            remarks.insert(0, self.say(words::ON_RECORD).to_owned());
+        }
         let reasons = self.reasons();
         let sign = |document: &mut Document| {
             document.text(self.say(CLOSING));
@@ -314,6 +327,7 @@ impl<'a> OrderLetter<'a> {
                 );
                 let mut summary = Summary {
                     cover: &enclosure.cover,
+                    place: self.place(*part),
                     language,
                     notes: &mut shown.notes,
                     paragraphs: &mut paragraphs,
@@ -449,6 +463,11 @@ impl<'a> OrderLetter<'a> {
 
     fn not_held(&self, part: usize) -> String {
         let (language, place) = (self.outline.language, self.place(part));
+        let searched_at = match self.enclosure(part) {
+            Some(enclosure) => enclosure.cover.searched_at,
+            None => self.outline.parts[part].searched_at,
+        };
+        let search = name_search(searched_at, language);
         match &self.outline.parts[part].status {
             Status::NoData { kinds, period } => {
                 let name = |kind: &Category| {
@@ -458,10 +477,16 @@ impl<'a> OrderLetter<'a> {
                     })
                 };
                 let kinds: Vec<&str> = kinds.iter().map(name).collect();
-                words::no_data(language, place, &kinds.join(", "), &format_period(*period))
+                words::no_data(
+                    language,
+                    &search,
+                    place,
+                    &kinds.join(", "),
+                    &format_period(*period),
+                )
             }
-            Status::Searched(_) => words::nobody(language, place),
-            _ => words::none_in_annex(language, place, self.annex_number(part)),
+            Status::Searched(_) => words::nobody(language, &search, place),
+            _ => words::none_in_annex(language, &search, place, self.annex_number(part)),
         }
     }
 

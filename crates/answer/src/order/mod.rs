@@ -97,6 +97,9 @@ pub struct Part {
     /// The limits of retention that can affect its result. The list is written only if it has entries.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub retention: Vec<RetentionLimit>,
+    /// When it looked for records. It is written only if the letter can say that it found none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub searched_at: Option<Timestamp>,
     /// How far it has come.
     pub status: Status,
 }
@@ -216,6 +219,7 @@ impl Outline {
             is_narrower_repeat: false,
             is_compared: false,
             retention: Vec::new(),
+            searched_at: None,
             status: Status::Open,
         });
     }

@@ -70,7 +70,7 @@ impl Notes {
 }
 
 /// Returns whether a statement says anything about the records.
-fn is_result(outcome: &Outcome) -> bool {
+pub(super) fn is_result(outcome: &Outcome) -> bool {
     !matches!(
         outcome,
         Outcome::Open | Outcome::Refused | Outcome::NotSearched | Outcome::RestNotSearched

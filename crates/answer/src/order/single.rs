@@ -34,6 +34,7 @@ pub(super) fn describe(
         // Both committees have released the request, whichever of its accounts have records.
         is_compared: true,
         retention: Vec::new(),
+        searched_at: None,
         status: Status::Opened,
     });
     let outline = Outline {

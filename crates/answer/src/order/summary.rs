@@ -12,8 +12,8 @@ use crate::language::Language;
 use crate::language::Text;
 use crate::package::AnswerRecord;
 use crate::pdf::Paragraph;
-use crate::readable::{format_briefly, format_instant};
-use crate::record_words::{describe_end, describe_event, format_time};
+use crate::readable::{format_briefly, format_instant, name_search};
+use crate::record_words::{describe_end, describe_event, format_time, mark_uncertain};
 use crate::texts::order_summary as text;
 use crate::{reservations, users};
 
@@ -23,6 +23,8 @@ const ADDRESSES_LISTED: usize = 3;
 /// The paragraphs about one account, while they are collected.
 pub(super) struct Summary<'a> {
     pub(super) cover: &'a Cover,
+    /// The jurisdiction that keeps the records.
+    pub(super) place: &'a str,
     pub(super) language: Language,
     pub(super) notes: &'a mut Notes,
     pub(super) paragraphs: &'a mut Vec<Paragraph>,
@@ -46,15 +48,16 @@ impl Summary<'_> {
             let reservation = self.language.of(users::DIFFERENT_PEOPLE).to_owned();
             self.paragraphs.extend(self.notes.cite(vec![reservation]));
         }
+        let search = name_search(self.cover.searched_at, self.language);
         for (kind, none) in [
-            (Category::Phone, words::NO_NUMBER),
-            (Category::Ip, words::NO_ADDRESS),
+            (Category::Phone, words::no_number(self.language, &search)),
+            (Category::Ip, words::no_address(self.language, &search)),
         ] {
             let mut lookups = self.cover.asked.iter();
             if lookups.any(|lookup| lookup.account == account && lookup.kind == kind)
                 && records.iter().all(|record| record.kind != kind.as_str())
             {
-                self.add(self.language.of(none).to_owned());
+                self.add(none);
             }
         }
     }
@@ -96,7 +99,12 @@ impl Summary<'_> {
             _ if is_clause => end,
             (None, None, Some(_)) => end,
             (None, None, None) => words::end(self.language, &end),
-            _ => words::until(self.language, &end),
+            (Some(_), ..) => words::until(self.language, self.place, &end),
+            (None, Some(bound), _) => {
+                let bound =
+                    format_briefly(bound) + mark_uncertain(record, self.cover, self.language);
+                words::at_least_until(self.language, self.place, &bound)
+            }
         };
         let times = format!("{confirmed}{} {end}.", say(text::SEMICOLON));
         self.add_value(words::NUMBER, &record.value);

@@ -55,6 +55,7 @@ fn part(place: &str, targets: &[usize], status: Status) -> Part {
         is_narrower_repeat: false,
         is_compared: true,
         retention: Vec::new(),
+        searched_at: None,
         status,
     }
 }

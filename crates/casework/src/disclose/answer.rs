@@ -285,6 +285,7 @@ impl Answer {
                 legal_basis: Some(view.request.legal_basis.clone()),
                 issued_at: order.issued_at,
                 custody: Some(view.request.jurisdiction),
+                searched_at: Some(view.logged_at),
                 ordered: note.period.map(|(from, to)| Period { from, to }),
                 is_current,
                 asked: Vec::new(),

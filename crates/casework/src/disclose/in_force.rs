@@ -1,4 +1,4 @@
-//! Works out from when until when an account had each disclosed phone number.
+//! Works out from when until when each disclosed phone number is on record.
 //!
 //! The opened records take precedence, because they are authenticated and have exact times. The
 //! spans reported by the vault add what happened outside the request's window.
@@ -14,17 +14,17 @@ use serde::Serialize;
 
 use super::opened::DisclosedRecord;
 
-/// The period in which an account had a phone number, in whole minutes. If neither `until` nor
+/// The period in which a phone number is on record, in whole minutes. If neither `until` nor
 /// `at_least_until` is set, no end was reported, which does not prove that the account still has
 /// the number.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct InForce {
     /// The first confirmation from which the records show the phone number without a break.
     pub from: String,
-    /// When the account stopped having the phone number.
+    /// When the phone number ended in this jurisdiction. The account may have kept it after a move.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub until: Option<String>,
-    /// The time until which the account certainly had the phone number, if the exact end is not
+    /// The time until which the phone number is certainly on record, if the exact end is not
     /// known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub at_least_until: Option<String>,

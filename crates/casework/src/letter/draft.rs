@@ -172,6 +172,10 @@ impl Draft<'_> {
                 .and_then(Certificate::of),
             // Citing the law of the custody jurisdiction would reveal where the records are.
             custody: None,
+            searched_at: self
+                .view
+                .filter(|view| has_looked(view))
+                .map(|view| view.logged_at),
             rules: rules.collect(),
             limits: applied
                 .as_ref()

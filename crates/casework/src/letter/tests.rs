@@ -426,7 +426,11 @@ fn an_incomplete_search_names_what_was_not_searched() {
             text.contains("- IP addresses seen between 1970-01-01T01:00"),
             "{text}"
         );
-        for claim in ["We do not hold", "[x] it does not concern data"] {
+        for claim in [
+            "We do not hold",
+            "did not find the requested",
+            "[x] it does not concern data",
+        ] {
             assert!(!text.contains(claim), "{text}");
         }
     }
@@ -619,9 +623,9 @@ fn a_search_that_found_nobody_is_answered_and_not_refused() {
     assert_eq!(Reply::nobody_found(&search, Language::English), None);
     search.request.purpose = Purpose::Search;
     let said = [
-        "We have carried out your order and searched our records. They link no account",
-        "Nous avons exécuté votre injonction et effectué une recherche",
-        "Herren,\n\nwir haben Ihre Anordnung ausgeführt und unsere Daten durchsucht",
+        "We have carried out your order. Our search of ",
+        "Nous avons exécuté votre injonction. Notre recherche du ",
+        "Herren,\n\nwir haben Ihre Anordnung ausgeführt. Unsere Suche vom ",
     ];
     for language in Language::ALL {
         let text = at_desk(&search, Reply::nobody_found(&search, language), language);

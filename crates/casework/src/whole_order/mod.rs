@@ -302,6 +302,12 @@ impl WholeOrder<'_> {
             Status::Open | Status::Refused(_) => Vec::new(),
             _ => retention_of(self.policies, &view.request, ordered, view.logged_at),
         };
+        // The cover of opened records has their time.
+        let may_deny = match &status {
+            Status::NoData { .. } => true,
+            Status::Searched(report) => report.matches.values().any(|found| found.accounts == 0),
+            _ => false,
+        };
         // Opened records stay in the letter even if the search that led to them is not at hand.
         (!covered.is_empty() || status == Status::Opened).then(|| Part {
             jurisdiction: view.request.jurisdiction,
@@ -312,6 +318,7 @@ impl WholeOrder<'_> {
             is_narrower_repeat: false,
             is_compared: is_compared(view, &self.order.targets),
             retention,
+            searched_at: may_deny.then_some(view.logged_at),
             status,
         })
     }

@@ -14,16 +14,17 @@ annex-as-of-utc = Stand (UTC)
 annex-period-searched-utc = Durchsuchter Zeitraum (UTC)
 annex-records = Datensätze
 annex-none = keine
-annex-where-table-says-none = Wo die Tabelle „keine“ nennt, haben wir zu diesem Konto und Zeitraum keine solchen Daten gefunden.
+annex-where-table-says-none = { $search } hat keine solchen Daten ergeben, wo die Tabelle „keine“ nennt.
 annex-matched-logins = Weitere Datensätze, über die unsere Suche ein Konto gefunden hat: { $count }.
 annex-found-by = Gefunden über:
-annex-service-gave-times-phone = Die Zeiten einer Nummer hat unser Dienst angegeben. Beginn und Ende sind nur minutengenau bekannt.
+annex-service-gave-times-phone = Die Zeiten einer Nummer hat unser Dienst angegeben. Von wann bis wann sie erfasst war, ist nur minutengenau bekannt.
 annex-value-after-possible-error = Der Wert nach ± ist die mögliche Abweichung der Uhr, wie unser Dienst sie angegeben hat.
+annex-defaults = „tcp“ und „Anmeldung“ erfassen wir auch als Vorgabe, wenn unser Dienst kein Protokoll oder Ereignis nennt.
 annex-phone-number = Telefonnummer
-annex-from-utc = Von (UTC)
+annex-from-utc = Erfasst ab (UTC)
 annex-or-earlier = { $minute } oder früher
-annex-last-confirmed-utc = Zuletzt bestätigt (UTC)
-annex-until-utc = Bis (UTC)
+annex-last-confirmed-utc = Letzte Bestätigung in dieser Antwort (UTC)
+annex-until-utc = Erfasst bis (UTC)
 annex-last-confirmation = letzte Bestätigung:
 annex-ip-address = IP-Adresse
 annex-time-utc = Zeit (UTC)
@@ -184,29 +185,31 @@ date-month-october = Oktober
 date-month-november = November
 date-month-december = Dezember
 
+## denial: The subject of a sentence which says that nothing was found. It is the `$search` of other texts.
+
+denial-search-of = Unsere Suche vom { $minute } UTC
+denial-search = Unsere Suche
+
 ## doubt: States a reported end of a phone number that the provider does not rely on, and why.
 
 doubt-mark-unconfirmed = Ende gemeldet für { $minute } (unbestätigt)
 doubt-mark-unmatched = mögliches Ende gemeldet für { $minute } (betrifft möglicherweise eine andere Nummer)
 doubt-mark-other = Ende gemeldet für { $minute } (möglicherweise gefälscht)
-doubt-ended-latest = ; Ende spätestens { $minute }
-doubt-reservation-unconfirmed = Unser Dienst hat gemeldet, dass dieses Konto am { $minute } UTC eine Telefonnummer aufgegeben hat. Die Bestätigung dieser Meldung steht aus, weil ungewöhnlich viele solche Meldungen eingegangen sind. Möglicherweise hatte das Konto die Nummer seitdem nicht mehr.
+doubt-ended-latest = ; erfasst längstens bis { $minute }
+doubt-reservation-unconfirmed = Unser Dienst hat gemeldet, dass dieses Konto am { $minute } UTC eine Telefonnummer aufgegeben hat oder umgezogen ist. Die Bestätigung dieser Meldung steht aus, weil ungewöhnlich viele solche Meldungen eingegangen sind. Möglicherweise hatte das Konto die Nummer seitdem nicht mehr.
 doubt-reservation-unmatched = Unser Dienst hat gemeldet, dass dieses Konto am { $minute } UTC eine Telefonnummer aufgegeben oder bestätigt hat. Welche Nummer diese Meldung betrifft, können wir nicht feststellen. Möglicherweise hatte das Konto die Nummer seitdem nicht mehr.
-doubt-reservation-other = Uns wurde gemeldet, dass dieses Konto am { $minute } UTC eine Telefonnummer aufgegeben oder ersetzt hat. Die Meldung kann gefälscht sein, weil Unbefugte bei ihrem Eingang möglicherweise solche Meldungen senden konnten. Ob das Konto die Nummer seitdem hatte, wissen wir nicht.
+doubt-reservation-other = Uns wurde gemeldet, dass dieses Konto am { $minute } UTC eine Telefonnummer aufgegeben oder ersetzt hat oder umgezogen ist. Die Meldung kann gefälscht sein, weil Unbefugte bei ihrem Eingang möglicherweise solche Meldungen senden konnten. Ob das Konto die Nummer seitdem hatte, wissen wir nicht.
 
 ## elsewhere: A later confirmation of a phone number in another jurisdiction.
 
 elsewhere-confirmed-again = das Konto hat am { $minute } erneut eine Nummer bestätigt
 elsewhere-may-be-forged = { $minute } (möglicherweise gefälscht)
-elsewhere-ended-at-the-latest = { $confirmation }; Ende spätestens am { $minute }
-elsewhere-proves-only-the-minute = Eine spätere Bestätigung zeigt nur, dass das Konto in dieser Minute eine Nummer bestätigt hat. Es kann dieselbe oder eine andere Nummer gewesen sein.
+elsewhere-ended-at-the-latest = { $confirmation }; erfasst längstens bis { $minute }
 elsewhere-may-have-lost-number = Das Konto hat am { $minute } erneut eine Nummer bestätigt. Möglicherweise hatte es die Nummer aus Ihrer Anordnung danach nicht mehr.
 elsewhere-stored-late = Eine spätere Bestätigung ist auf einen Zeitpunkt vor dem Zeitraum datiert, wurde aber nach Erlass der Anordnung gespeichert. Wir haben das Konto deshalb nicht ausgeschlossen.
 elsewhere-not-asked = Wir konnten nicht in jedem anderen Rechtsraum nachfragen, ob das Konto erneut eine Nummer bestätigt hat.
 elsewhere-period-not-checked = Wir konnten nicht alle Meldungen zu diesem Konto prüfen. Möglicherweise hat es diese Nummer früher als angegeben erhalten oder aufgegeben.
 elsewhere-holder-not-checked = Dass unsere Suche zu einem Konto geführt hat, beweist nicht, dass es diese Nummer im Zeitraum hatte, denn wir konnten nicht prüfen, ob es in einem anderen Rechtsraum eine Nummer bestätigt hatte.
-elsewhere-may-be-interrupted = Vor dem { $minute } hatte das Konto diese Nummer möglicherweise nicht ohne Unterbrechung, denn unsere Daten zeigen dazwischen eine weitere Bestätigung.
-elsewhere-may-start-earlier = Möglicherweise hatte das Konto diese Nummer schon vor dem { $minute } UTC. Es hatte zuvor eine Nummer bestätigt, aber unsere Daten zeigen nicht, ob es dieselbe bis dahin behalten hat.
 elsewhere-former-holder = Ein Konto hatte { $number } bestätigt, hat aber am { $minute }, vor dem Zeitraum Ihrer Anordnung, erneut eine Nummer bestätigt. Wir können deshalb nicht sagen, dass es diese Nummer in dem Zeitraum hatte, und nennen es nicht.
 
 ## failed_rule: Explanations and remedies that several rules share.
@@ -302,10 +305,10 @@ letter-subject-answer = Antwort auf Ihre Anordnung
 letter-refusal = Auf diese Anordnung haben wir keine Daten herausgegeben.
 letter-questions-before-can-carry = Bevor wir Ihre Anordnung ausführen können, benötigen wir folgende Angaben:
 letter-questions-until-answer-will = Bis zu Ihrer Antwort sichern wir die Daten, soweit wir sie bestimmen können.
-letter-no-data = Wir haben Ihre Anordnung ausgeführt. Zu den genannten Personen und dem genannten Zeitraum sind bei uns keine Daten der verlangten Art gespeichert.
-letter-no-data-for-part = Zu einem Teil Ihrer Anordnung sind bei uns keine Daten der verlangten Art gespeichert. Den übrigen Teil beantworten wir gesondert.
-letter-nobody-found = Wir haben Ihre Anordnung ausgeführt und unsere Daten durchsucht. Den darin genannten Telefonnummern oder IP-Adressen ist für den betreffenden Zeitraum kein Konto zugeordnet. Wo sie einen Quellport nennt, gilt das für diesen Port; andere können die Adresse benutzt haben.
-letter-possibly-lost = Wir haben die noch vorhandenen Daten durchsucht und keine passenden gefunden. Wir können nicht bestätigen, dass solche Daten nie bei uns gespeichert waren.
+letter-no-data = Wir haben Ihre Anordnung ausgeführt. { $search } hat zu den genannten Personen und dem genannten Zeitraum keine Daten der verlangten Art ergeben.
+letter-no-data-for-part = { $search } hat zu einem Teil Ihrer Anordnung keine Daten der verlangten Art ergeben. Den übrigen Teil beantworten wir gesondert.
+letter-nobody-found = Wir haben Ihre Anordnung ausgeführt. { $search } hat zu den darin genannten Telefonnummern oder IP-Adressen für den betreffenden Zeitraum kein Konto ergeben. Wo die Anordnung einen Quellport nennt, gilt das für diesen Port; andere können die Adresse benutzt haben.
+letter-possibly-lost = { $search } hat in den noch vorhandenen Daten keine passenden ergeben. Wir können nicht bestätigen, dass solche Daten nie bei uns gespeichert waren.
 letter-answer = Die Datei manifest.json führt alle Dateien mit ihren SHA-256-Prüfsummen auf.
 
 ## limits: The limit that a rule found exceeded.
@@ -338,8 +341,8 @@ links-unnamed-late = Ein Datensatz, der { $target } einem Konto zuordnet, wurde 
 links-unnamed-suspect = Ein Datensatz, der { $target } einem Konto zuordnet, ist möglicherweise gefälscht. Er kann gespeichert worden sein, als Unbefugte Datensätze hinzufügen konnten.
 links-unnamed-end = Uns wurde gemeldet, dass ein Konto, zu dem { $target } geführt hat, vor dem Ende des Zeitraums eine Telefonnummer aufgegeben oder bestätigt hat. Diese Meldung ist noch nicht bestätigt, kann gefälscht sein oder kann eine andere Nummer betreffen. Möglicherweise hatte das Konto die Nummer nicht mehr.
 links-after-order = Ein Datensatz, der { $target } dem Konto { $account } zuordnet, wurde am { $stored } UTC gespeichert, nach Erlass der Anordnung ({ $issued } UTC).
-links-ignored-end = Eine Meldung, dass das Konto { $account } die Nummer { $target } vor dem Zeitraum aufgegeben oder ersetzt hat, wurde am { $stored } UTC gespeichert, nach Erlass der Anordnung ({ $issued } UTC). Wir haben das Konto deshalb nicht ausgeschlossen.
-links-unnamed-ignored-end = Eine Meldung, dass ein Konto die Nummer { $target } vor dem Zeitraum aufgegeben oder ersetzt hat, wurde nach Erlass der Anordnung gespeichert. Wir haben das Konto deshalb nicht ausgeschlossen.
+links-ignored-end = Eine Meldung, dass das Konto { $account } vor dem Zeitraum die Nummer { $target } aufgegeben oder ersetzt hat oder umgezogen ist, wurde am { $stored } UTC gespeichert, nach Erlass der Anordnung ({ $issued } UTC). Wir haben das Konto deshalb nicht ausgeschlossen.
+links-unnamed-ignored-end = Eine Meldung, dass ein Konto vor dem Zeitraum die Nummer { $target } aufgegeben oder ersetzt hat oder umgezogen ist, wurde nach Erlass der Anordnung gespeichert. Wir haben das Konto deshalb nicht ausgeschlossen.
 links-suspect = Ein Datensatz, der { $target } dem Konto { $account } zuordnet, ist möglicherweise gefälscht. Er kann gespeichert worden sein, als Unbefugte Datensätze hinzufügen konnten.
 
 ## loss: Tells an authority that a restore or a recovery may have lost data that concern its order.
@@ -363,6 +366,7 @@ order-column-details = Erläuterung
 order-partial = Dies ist eine Teilantwort. Zu den noch offenen Kennungen schreiben wir Ihnen erneut. Dass eine Kennung offen ist, besagt nicht, ob oder wo zu ihr Daten gespeichert sind.
 order-coverage = Jede Zeile, die einen Rechtsraum nennt, umfasst nur die Daten, die wir dort aufbewahren. Über andere Rechtsräume sagt sie nichts.
 order-period-end = Jeder Zeitraum reicht bis zum genannten Ende und schließt diesen Zeitpunkt nicht ein.
+order-on-record = Eine Bestätigung zeigt, dass das Konto die Nummer in diesem Moment hatte. Eine Nummer bleibt erfasst, bis unser Dienst ihr Ende, eine andere Nummer, die Löschung des Kontos oder einen Umzug in einen anderen Rechtsraum meldet. Das Konto kann sie schon vorher gehabt, früher verloren oder nach einem Umzug behalten haben.
 order-spelling = Jedes Konto haben wir in der Schreibweise der Tabelle gesucht. Konten mit ähnlichem Namen umfasst unsere Antwort nicht.
 order-refusal = Gründe der Ablehnung
 order-no-inference = Eine Ablehnung nennen wir bei jeder Kennung, die sie betreffen könnte, auch wenn zu dieser keine Daten gespeichert sind. Sie besagt nicht, ob oder wo solche Daten gespeichert sind.
@@ -377,13 +381,14 @@ order-results-above = Die Ergebnisse zu { $account } stehen oben.
 order-number = Telefonnummer:
 order-confirmed = Bestätigt am { $first }
 order-confirmed-again = Bestätigt am { $first }; in dieser Antwort zuletzt am { $last }
-order-until = zugeordnet bis { $end }
+order-until = im Rechtsraum { $place } erfasst bis { $end }
+order-at-least-until = im Rechtsraum { $place } erfasst mindestens bis { $end }
 order-end = Ende { $end }
-order-no-number = Eine Telefonnummer haben wir nicht gefunden.
+order-no-number = { $search } hat keine Telefonnummer ergeben.
 order-address = IP-Adresse:
 order-several-uses = Datensätze: { $count }, vom { $first } bis zum { $last } ({ $events }).
 order-further-addresses = Weitere IP-Adressen in der Anlage: { $count }.
-order-no-address = Eine IP-Adresse haben wir für den durchsuchten Zeitraum nicht gefunden.
+order-no-address = { $search } hat für den durchsuchten Zeitraum keine IP-Adresse ergeben.
 order-annex = Anlage { $annex }: Daten im Rechtsraum { $place }
 order-annexes = Jede Anlage endet mit einer Echtheitsbescheinigung. Die dort genannten Dateien enthalten dieselben Datensätze und sind nicht Teil dieses Dokuments. Alle Zeiten sind in UTC angegeben.
 order-disclosed = Konto: { $accounts }. Datensätze im Rechtsraum { $place }: { $count }. Siehe Anlage { $annex }.
@@ -395,9 +400,9 @@ order-unassigned = Anlage { $annex } enthält Datensätze, die wir keiner Kennun
 order-open = Die Bearbeitung dieser Kennung ist noch nicht abgeschlossen.
 order-refused = Zu dieser Kennung führen wir die Anordnung nicht aus. Die Gründe stehen unten.
 order-rest-refused = Im Übrigen führen wir die Anordnung zu dieser Kennung nicht aus. Die Gründe stehen unten.
-order-none-in-annex = Im Rechtsraum { $place } sind für den durchsuchten Zeitraum keine solchen Daten gespeichert. Siehe Anlage { $annex }.
-order-no-data = Im Rechtsraum { $place } sind keine solchen Daten gespeichert ({ $kinds }; { $period } UTC).
-order-nobody = In den Daten im Rechtsraum { $place } ist ihr für den betreffenden Zeitraum kein Konto zugeordnet.
+order-none-in-annex = { $search } hat im Rechtsraum { $place } für den durchsuchten Zeitraum keine solchen Daten ergeben. Siehe Anlage { $annex }.
+order-no-data = { $search } hat im Rechtsraum { $place } keine solchen Daten ergeben ({ $kinds }; { $period } UTC).
+order-nobody = { $search } hat dazu im Rechtsraum { $place } für den betreffenden Zeitraum kein Konto ergeben.
 order-other-ports = Konten, die diese Adresse benutzt haben: { $count }. Keine ihrer Anmeldungen hat einen in Ihrer Anordnung genannten Port. Wir nennen deshalb niemanden.
 order-ambiguous = Passende Konten: { $count }. Ihre Anordnung lässt offen, welches gemeint ist; wir nennen deshalb niemanden.
 order-successive-holders = Passende Konten: { $count }. Sie hatten diese Nummer nacheinander. Nach unseren Regeln darf eine Nummer nicht für so viele Personen stehen; wir nennen deshalb niemanden. Bitte teilen Sie uns mit, welche Zeit Ihre Anordnung betrifft.
@@ -478,6 +483,7 @@ reasons-not-suspect = Die Anordnung bezeichnet die Person nicht als beschuldigt,
 reasons-not-suspect-remedy = Trifft das zu, geben Sie es bitte in der Anordnung an.
 reasons-data-not-held = Die verlangten Daten sind bei uns nicht gespeichert.
 reasons-data-not-held-remedy = {""}
+reasons-not-found = { $search } hat die verlangten Daten nicht ergeben.
 reasons-expired = Die Anordnung ist nicht mehr gültig.
 reasons-expired-remedy = Benötigen Sie die Daten weiterhin, senden Sie uns bitte eine neue Anordnung.
 reasons-de-facto-impossibility = Wir können die Anordnung aus einem Grund nicht ausführen, den wir nicht zu vertreten haben.
@@ -499,7 +505,6 @@ record-uncertain = {" "}(unsicher)
 
 ## reservations: The reservations that can apply to one record.
 
-reservations-no-end = Dass kein Ende gemeldet wurde, beweist nicht, dass das Konto die Nummer noch hat. Eine Nummer kann ohne unser Wissen auf eine andere Person übergehen.
 reservations-may-be-forged = Dieses Ergebnis ist möglicherweise gefälscht. Die in der Anlage gekennzeichneten Datensätze können gespeichert worden sein, als Unbefugte Datensätze hinzufügen konnten.
 
 ## retention: Tells an authority that its order reaches back further than records are kept.

@@ -21,22 +21,25 @@ annex-as-of-utc = As of (UTC)
 annex-period-searched-utc = Period searched (UTC)
 annex-records = Records
 annex-none = none
-annex-where-table-says-none = Where the table says "none", we found no such records of that account for that period.
+
+# Values: $search
+annex-where-table-says-none = { $search } found no such records where the table says "none".
 
 # Values: $count (number)
 annex-matched-logins = Further records, by which our search found an account: { $count }.
 
 annex-found-by = Found by:
-annex-service-gave-times-phone = Our service gave the times of a phone number. Its start and end are known only to the minute.
+annex-service-gave-times-phone = Our service gave the times of a phone number. Its time on record is known only to the minute.
 annex-value-after-possible-error = The value after ± is the possible error of the clock, as our service gave it.
+annex-defaults = "tcp" and "login" are also the defaults that we record if our service states no protocol or event.
 annex-phone-number = Phone number
-annex-from-utc = From (UTC)
+annex-from-utc = On record from (UTC)
 
 # Values: $minute
 annex-or-earlier = { $minute } or earlier
 
-annex-last-confirmed-utc = Last confirmed (UTC)
-annex-until-utc = Until (UTC)
+annex-last-confirmed-utc = Last confirmation in this answer (UTC)
+annex-until-utc = On record until (UTC)
 annex-last-confirmation = last confirmation:
 annex-ip-address = IP address
 annex-time-utc = Time (UTC)
@@ -215,6 +218,13 @@ date-month-october = October
 date-month-november = November
 date-month-december = December
 
+## denial: The subject of a sentence which says that nothing was found. It is the `$search` of other texts.
+
+# Values: $minute
+denial-search-of = Our search of { $minute } UTC
+
+denial-search = Our search
+
 ## doubt: States a reported end of a phone number that the provider does not rely on, and why.
 
 # Values: $minute
@@ -227,16 +237,16 @@ doubt-mark-unmatched = possible end reported for { $minute } (may concern anothe
 doubt-mark-other = end reported for { $minute } (may be forged)
 
 # Values: $minute
-doubt-ended-latest = ; ended by { $minute } at the latest
+doubt-ended-latest = ; on record until { $minute } at the latest
 
 # Values: $minute
-doubt-reservation-unconfirmed = Our service reported that this account gave up a phone number at { $minute } UTC. That report is waiting for confirmation, because unusually many such reports arrived. The account may not have had the number since then.
+doubt-reservation-unconfirmed = Our service reported that this account gave up a phone number or moved at { $minute } UTC. That report is waiting for confirmation, because unusually many such reports arrived. The account may not have had the number since then.
 
 # Values: $minute
 doubt-reservation-unmatched = Our service reported that this account gave up or confirmed a phone number at { $minute } UTC. We cannot establish which number that report concerns. The account may not have had the number since then.
 
 # Values: $minute
-doubt-reservation-other = We received a report that this account gave up or replaced a phone number at { $minute } UTC. It may be forged, because an unauthorised person may have been able to send such reports when it arrived. The account may or may not have had the number since then.
+doubt-reservation-other = We received a report that this account gave up or replaced a phone number, or moved, at { $minute } UTC. It may be forged, because an unauthorised person may have been able to send such reports when it arrived. The account may or may not have had the number since then.
 
 ## elsewhere: A later confirmation of a phone number in another jurisdiction.
 
@@ -247,9 +257,7 @@ elsewhere-confirmed-again = the account confirmed a number again on { $minute }
 elsewhere-may-be-forged = { $minute } (may be forged)
 
 # Values: $confirmation, $minute
-elsewhere-ended-at-the-latest = { $confirmation }; ended by { $minute } at the latest
-
-elsewhere-proves-only-the-minute = A later confirmation shows only that the account confirmed a number in that minute. It may have been the same number or another one.
+elsewhere-ended-at-the-latest = { $confirmation }; on record until { $minute } at the latest
 
 # Values: $minute
 elsewhere-may-have-lost-number = The account confirmed a number again on { $minute }. It may not have had the number in your order after that.
@@ -262,12 +270,6 @@ elsewhere-period-not-checked = We could not check all reports about this account
 
 # The reservation about an account that a number led to, and whose id no opened record shows.
 elsewhere-holder-not-checked = That our search led to an account does not prove that it had this number during the period, because we could not check whether it had confirmed a number in another jurisdiction.
-
-# Values: $minute
-elsewhere-may-be-interrupted = Before { $minute }, the account may not have had this number without a break, because our records show another confirmation in between.
-
-# Values: $minute
-elsewhere-may-start-earlier = The account may already have had this number before { $minute } UTC. It had confirmed a number earlier, but our records do not show whether it kept the same one until then.
 
 # Values: $number, $minute
 elsewhere-former-holder = An account had confirmed { $number }, but it confirmed a number again on { $minute }, before the period of your order. We therefore cannot say that it had this number during the period, and do not name it.
@@ -402,10 +404,19 @@ letter-subject-answer = Answer to your order
 letter-refusal = We have not disclosed any data in response to this order.
 letter-questions-before-can-carry = Before we can carry out your order, we need the following information:
 letter-questions-until-answer-will = Until you answer, we will preserve the data as far as we can identify them.
-letter-no-data = We have carried out your order. We hold no data of the requested kind for the persons and the period that it names.
-letter-no-data-for-part = For part of your order, we hold no data of the requested kind. We answer the rest separately.
-letter-nobody-found = We have carried out your order and searched our records. They link no account to the phone numbers or IP addresses that it names, for the period concerned. Where it names a source port, this applies to that port, and others may have used the address.
-letter-possibly-lost = We have searched the records that we still hold, and found none that match. We cannot confirm that we never had such records.
+
+# Values: $search
+letter-no-data = We have carried out your order. { $search } found no data of the requested kind for the persons and the period that your order names.
+
+# Values: $search
+letter-no-data-for-part = { $search } found no data of the requested kind for part of your order. We answer the rest separately.
+
+# Values: $search
+letter-nobody-found = We have carried out your order. { $search } found no account for the phone numbers or IP addresses that your order names, for the period concerned. Where it names a source port, this applies to that port, and others may have used the address.
+
+# Values: $search
+letter-possibly-lost = { $search } found no match among the records that we still had. We cannot confirm that we never had such records.
+
 letter-answer = The file manifest.json lists all files with their SHA-256 hashes.
 
 ## limits: The limit that a rule found exceeded.
@@ -461,10 +472,10 @@ links-unnamed-end = An account to which { $target } led is reported to have give
 links-after-order = A record that links { $target } to account { $account } was stored at { $stored } UTC, after the order was issued ({ $issued } UTC).
 
 # Values: $target, $account, $stored, $issued
-links-ignored-end = A report that account { $account } gave up or replaced { $target } before the period was stored at { $stored } UTC, after the order was issued ({ $issued } UTC). We therefore did not rule the account out.
+links-ignored-end = A report that account { $account } gave up or replaced { $target }, or moved, before the period was stored at { $stored } UTC, after the order was issued ({ $issued } UTC). We therefore did not rule the account out.
 
 # Values: $target
-links-unnamed-ignored-end = A report that an account gave up or replaced { $target } before the period was stored after the order was issued. We therefore did not rule the account out.
+links-unnamed-ignored-end = A report that an account gave up or replaced { $target }, or moved, before the period was stored after the order was issued. We therefore did not rule the account out.
 
 # Values: $target, $account
 links-suspect = A record that links { $target } to account { $account } may be forged. It may have been stored while an unauthorised person was able to add records.
@@ -493,6 +504,10 @@ order-column-details = Details
 order-partial = This is a partial answer. We will write again about the targets that are still open. That a target is open does not say whether we hold data about it, or where.
 order-coverage = Each line that names a jurisdiction covers only the records that we keep there. It says nothing about other jurisdictions.
 order-period-end = Each period runs up to the end that we state, and does not include that instant.
+
+# The explanation in every letter that has a result about a phone number.
+order-on-record = A confirmation shows that the account had the number at that moment. A number stays on record until our service reports its end, another number, the account's deletion or a move to another jurisdiction. The account may have had it earlier, lost it sooner, or kept it after a move.
+
 order-spelling = We have looked up each account as it is spelt in the table. Our answer does not cover accounts with a similar name.
 order-refusal = Reasons for the refusal
 order-no-inference = We state a refusal for every target that it could concern, whether or not we hold data about that target. It does not say whether we hold such data, or where.
@@ -524,13 +539,18 @@ order-confirmed = Confirmed { $first }
 # Values: $first, $last
 order-confirmed-again = Confirmed { $first }; last confirmed in this answer { $last }
 
-# Values: $end
-order-until = held until { $end }
+# Values: $place, $end
+order-until = on record in { $place } until { $end }
+
+# Values: $place, $end
+order-at-least-until = on record in { $place } at least until { $end }
 
 # Values: $end
 order-end = end { $end }
 
-order-no-number = We found no phone number.
+# Values: $search
+order-no-number = { $search } found no phone number.
+
 order-address = IP address:
 
 # Values: $count (number), $first, $last, $events
@@ -539,7 +559,8 @@ order-several-uses = Records: { $count }, from { $first } to { $last } ({ $event
 # Values: $count (number)
 order-further-addresses = Further IP addresses in the annex: { $count }.
 
-order-no-address = We found no IP address for the period searched.
+# Values: $search
+order-no-address = { $search } found no IP address for the period searched.
 
 # Values: $annex (number), $place
 order-annex = Annex { $annex }: records kept in { $place }
@@ -564,14 +585,14 @@ order-open = We have not finished our work on this target.
 order-refused = We do not carry out the order for this target. See the reasons below.
 order-rest-refused = Beyond that, we do not carry out the order for this target. See the reasons below.
 
-# Values: $place, $annex (number)
-order-none-in-annex = We keep no such records in { $place } for the period searched. See annex { $annex }.
+# Values: $search, $place, $annex (number)
+order-none-in-annex = { $search } found no such records in { $place } for the period searched. See annex { $annex }.
 
-# Values: $place, $kinds, $period
-order-no-data = We keep no such records in { $place } ({ $kinds }; { $period } UTC).
+# Values: $search, $place, $kinds, $period
+order-no-data = { $search } found no such records in { $place } ({ $kinds }; { $period } UTC).
 
-# Values: $place
-order-nobody = The records that we keep in { $place } link no account to it for the period concerned.
+# Values: $search, $place
+order-nobody = { $search } found no account for it in { $place } for the period concerned.
 
 # Values: $count (number)
 order-other-ports = Accounts that used this address: { $count }. None of their logins has a port that your order names, so we name nobody.
@@ -666,6 +687,10 @@ reasons-not-suspect = The order does not state that the person is a suspect, whi
 reasons-not-suspect-remedy = If this is the case, please state it in the order.
 reasons-data-not-held = We do not hold the requested data.
 reasons-data-not-held-remedy = {""}
+
+# Values: $search
+reasons-not-found = { $search } did not find the requested data.
+
 reasons-expired = The order is no longer valid.
 reasons-expired-remedy = If you still need the data, please send a new order.
 reasons-de-facto-impossibility = We cannot carry out the order, for reasons beyond our control.
@@ -687,7 +712,6 @@ record-uncertain = {" "}(uncertain)
 
 ## reservations: The reservations that can apply to one record.
 
-reservations-no-end = That no end was reported does not prove that the account still has the number. A number can pass to another person without our knowledge.
 reservations-may-be-forged = This result may be forged. The records that the annex marks may have been stored while an unauthorised person was able to add records.
 
 ## retention: Tells an authority that its order reaches back further than records are kept.

@@ -14,16 +14,17 @@ annex-as-of-utc = Situation au (UTC)
 annex-period-searched-utc = Période examinée (UTC)
 annex-records = Résultats
 annex-none = aucun
-annex-where-table-says-none = Lorsque le tableau indique « aucun », nous n'avons trouvé aucune donnée de ce type pour ce compte et cette période.
+annex-where-table-says-none = { $search } n'a trouvé aucune donnée de ce type là où le tableau indique « aucun ».
 annex-matched-logins = Autres données, par lesquelles notre recherche a trouvé un compte : { $count }.
 annex-found-by = Trouvé par :
-annex-service-gave-times-phone = Les dates d'un numéro proviennent de notre service. Son début et sa fin sont connus à la minute près.
+annex-service-gave-times-phone = Les dates d'un numéro proviennent de notre service. Sa période d'enregistrement est connue à la minute près.
 annex-value-after-possible-error = La valeur qui suit ± est l'erreur possible de l'horloge, telle que notre service l'a indiquée.
+annex-defaults = « tcp » et « connexion » sont aussi nos valeurs par défaut si notre service n'indique pas le protocole ou l'événement.
 annex-phone-number = Numéro
-annex-from-utc = Depuis (UTC)
+annex-from-utc = Enregistré depuis (UTC)
 annex-or-earlier = { $minute } ou avant
-annex-last-confirmed-utc = Dernière confirmation (UTC)
-annex-until-utc = Jusqu'au (UTC)
+annex-last-confirmed-utc = Dernière confirmation dans cette réponse (UTC)
+annex-until-utc = Enregistré jusqu'au (UTC)
 annex-last-confirmation = dernière confirmation :
 annex-ip-address = Adresse IP
 annex-time-utc = Heure (UTC)
@@ -188,29 +189,31 @@ date-month-october = octobre
 date-month-november = novembre
 date-month-december = décembre
 
+## denial: The subject of a sentence which says that nothing was found. It is the `$search` of other texts.
+
+denial-search-of = Notre recherche du { $minute } UTC
+denial-search = Notre recherche
+
 ## doubt: States a reported end of a phone number that the provider does not rely on, and why.
 
 doubt-mark-unconfirmed = fin signalée pour le { $minute } (non confirmée)
 doubt-mark-unmatched = fin possible signalée pour le { $minute } (concerne peut-être un autre numéro)
 doubt-mark-other = fin signalée pour le { $minute } (peut-être falsifiée)
-doubt-ended-latest = {" "}; fin au plus tard le { $minute }
-doubt-reservation-unconfirmed = Notre service a signalé que ce compte a abandonné un numéro de téléphone le { $minute } UTC. Ce signalement est en attente de confirmation, car nous en avons reçu un nombre inhabituel. Il se peut que le compte n'ait plus eu ce numéro depuis lors.
+doubt-ended-latest = {" "}; enregistré au plus tard jusqu'au { $minute }
+doubt-reservation-unconfirmed = Notre service a signalé que ce compte a abandonné un numéro de téléphone ou a déménagé le { $minute } UTC. Ce signalement est en attente de confirmation, car nous en avons reçu un nombre inhabituel. Il se peut que le compte n'ait plus eu ce numéro depuis lors.
 doubt-reservation-unmatched = Notre service a signalé que ce compte a abandonné ou confirmé un numéro de téléphone le { $minute } UTC. Nous ne pouvons pas établir quel numéro ce signalement concerne. Il se peut que le compte n'ait plus eu ce numéro depuis lors.
-doubt-reservation-other = Nous avons reçu un signalement selon lequel ce compte a abandonné ou remplacé un numéro de téléphone le { $minute } UTC. Il est peut-être falsifié, car une personne non autorisée a pu être en mesure d'envoyer de tels signalements au moment de sa réception. Nous ne savons pas si le compte a eu ce numéro depuis lors.
+doubt-reservation-other = Nous avons reçu un signalement selon lequel ce compte a abandonné ou remplacé un numéro de téléphone, ou a déménagé, le { $minute } UTC. Il est peut-être falsifié, car une personne non autorisée a pu être en mesure d'envoyer de tels signalements au moment de sa réception. Nous ne savons pas si le compte a eu ce numéro depuis lors.
 
 ## elsewhere: A later confirmation of a phone number in another jurisdiction.
 
 elsewhere-confirmed-again = le compte a de nouveau confirmé un numéro le { $minute }
 elsewhere-may-be-forged = { $minute } (peut-être falsifié)
-elsewhere-ended-at-the-latest = { $confirmation } ; fin au plus tard le { $minute }
-elsewhere-proves-only-the-minute = Une confirmation ultérieure montre seulement que le compte a confirmé un numéro à cette minute. Il peut s'agir du même numéro ou d'un autre.
+elsewhere-ended-at-the-latest = { $confirmation } ; enregistré au plus tard jusqu'au { $minute }
 elsewhere-may-have-lost-number = Le compte a de nouveau confirmé un numéro le { $minute }. Il se peut qu'il n'ait plus eu ensuite le numéro indiqué dans votre injonction.
 elsewhere-stored-late = Une confirmation ultérieure est datée d'avant la période, mais a été stockée après l'émission de l'injonction. Nous n'avons donc pas écarté ce compte.
 elsewhere-not-asked = Nous n'avons pas pu demander dans tous les autres ressorts si le compte a de nouveau confirmé un numéro.
 elsewhere-period-not-checked = Nous n'avons pas pu vérifier tous les signalements concernant ce compte. Il se peut qu'il ait obtenu ou abandonné ce numéro plus tôt qu'indiqué.
 elsewhere-holder-not-checked = Que notre recherche ait mené à un compte ne prouve pas qu'il avait ce numéro pendant la période, car nous n'avons pas pu vérifier s'il avait confirmé un numéro dans une autre juridiction.
-elsewhere-may-be-interrupted = Avant le { $minute }, il se peut que le compte n'ait pas eu ce numéro sans interruption, car nos données font état d'une autre confirmation entre-temps.
-elsewhere-may-start-earlier = Il se peut que le compte ait déjà eu ce numéro avant le { $minute } UTC. Il avait confirmé un numéro auparavant, mais nos données n'indiquent pas s'il a conservé le même jusque-là.
 elsewhere-former-holder = Un compte avait confirmé le { $number }, mais il a de nouveau confirmé un numéro le { $minute }, avant la période visée par votre injonction. Nous ne pouvons donc pas affirmer qu'il avait ce numéro pendant cette période, et ne le désignons pas.
 
 ## failed_rule: Explanations and remedies that several rules share.
@@ -306,10 +309,10 @@ letter-subject-answer = Réponse à votre injonction
 letter-refusal = Nous n'avons communiqué aucune donnée en réponse à cette injonction.
 letter-questions-before-can-carry = Avant de pouvoir exécuter votre injonction, nous avons besoin des précisions suivantes :
 letter-questions-until-answer-will = Dans l'attente de votre réponse, nous conservons les données dans la mesure où nous pouvons les identifier.
-letter-no-data = Nous avons exécuté votre injonction. Nous ne détenons aucune donnée du type demandé pour les personnes et la période qu'elle désigne.
-letter-no-data-for-part = Pour une partie de votre injonction, nous ne détenons aucune donnée du type demandé. Nous répondons séparément pour le reste.
-letter-nobody-found = Nous avons exécuté votre injonction et effectué une recherche dans nos données. Pour la période concernée, elles ne rattachent aucun compte aux numéros de téléphone ou aux adresses IP qu'elle désigne. Lorsqu'elle indique un port source, cela vaut pour ce port, et d'autres personnes peuvent avoir utilisé l'adresse.
-letter-possibly-lost = Nous avons effectué une recherche dans les données que nous détenons encore, et n'en avons trouvé aucune qui corresponde. Nous ne pouvons pas confirmer que nous n'avons jamais détenu de telles données.
+letter-no-data = Nous avons exécuté votre injonction. { $search } n'a trouvé aucune donnée du type demandé pour les personnes et la période que votre injonction désigne.
+letter-no-data-for-part = { $search } n'a trouvé aucune donnée du type demandé pour une partie de votre injonction. Nous répondons séparément pour le reste.
+letter-nobody-found = Nous avons exécuté votre injonction. { $search } n'a trouvé, pour la période concernée, aucun compte pour les numéros de téléphone ou les adresses IP que votre injonction désigne. Lorsqu'elle indique un port source, cela vaut pour ce port, et d'autres personnes peuvent avoir utilisé l'adresse.
+letter-possibly-lost = { $search } n'a trouvé aucune donnée correspondante parmi celles que nous détenions encore. Nous ne pouvons pas confirmer que nous n'avons jamais détenu de telles données.
 letter-answer = Le fichier manifest.json énumère tous les fichiers avec leur empreinte SHA-256.
 
 ## limits: The limit that a rule found exceeded.
@@ -342,8 +345,8 @@ links-unnamed-late = Une donnée qui rattache { $target } à un compte a été s
 links-unnamed-suspect = Une donnée qui rattache { $target } à un compte est peut-être falsifiée. Elle a pu être stockée alors qu'une personne non autorisée était en mesure d'ajouter des données.
 links-unnamed-end = Selon un signalement, un compte auquel { $target } a mené a abandonné ou confirmé un numéro de téléphone avant la fin de la période. Ce signalement est en attente de confirmation, a pu être falsifié ou concerne peut-être un autre numéro. Il se peut que le compte n'ait plus eu ce numéro.
 links-after-order = Une donnée qui rattache { $target } au compte { $account } a été stockée le { $stored } UTC, après l'émission de l'injonction ({ $issued } UTC).
-links-ignored-end = Un signalement selon lequel le compte { $account } a abandonné ou remplacé le { $target } avant la période a été stocké le { $stored } UTC, après l'émission de l'injonction ({ $issued } UTC). Nous n'avons donc pas écarté ce compte.
-links-unnamed-ignored-end = Un signalement selon lequel un compte a abandonné ou remplacé le { $target } avant la période a été stocké après l'émission de l'injonction. Nous n'avons donc pas écarté ce compte.
+links-ignored-end = Un signalement selon lequel le compte { $account } a abandonné ou remplacé le { $target }, ou a déménagé, avant la période a été stocké le { $stored } UTC, après l'émission de l'injonction ({ $issued } UTC). Nous n'avons donc pas écarté ce compte.
+links-unnamed-ignored-end = Un signalement selon lequel un compte a abandonné ou remplacé le { $target }, ou a déménagé, avant la période a été stocké après l'émission de l'injonction. Nous n'avons donc pas écarté ce compte.
 links-suspect = Une donnée qui rattache { $target } au compte { $account } est peut-être falsifiée. Elle a pu être stockée alors qu'une personne non autorisée était en mesure d'ajouter des données.
 
 ## loss: Tells an authority that a restore or a recovery may have lost data that concern its order.
@@ -367,6 +370,7 @@ order-column-details = Précisions
 order-partial = Cette réponse est partielle. Nous vous écrirons de nouveau au sujet des identifiants en cours de traitement. Ce statut n'indique ni si nous détenons des données à leur sujet, ni où.
 order-coverage = Chaque ligne qui désigne un ressort ne porte que sur les données que nous y conservons. Elle ne dit rien des autres ressorts.
 order-period-end = Chaque période court jusqu'à la fin indiquée, cet instant étant exclu.
+order-on-record = Une confirmation montre que le compte avait le numéro à ce moment. Un numéro reste enregistré jusqu'à ce que notre service signale sa fin, un autre numéro, la suppression du compte ou un déménagement dans un autre ressort. Le compte a pu l'avoir avant, le perdre plus tôt ou le garder après un déménagement.
 order-spelling = Nous avons recherché chaque compte tel qu'il est orthographié dans le tableau. Notre réponse ne porte pas sur les comptes dont le nom est voisin.
 order-refusal = Motifs du refus
 order-no-inference = Nous indiquons un refus pour chaque identifiant qu'il pourrait concerner, que nous détenions ou non des données à son sujet. Il n'indique ni si nous détenons de telles données, ni où.
@@ -381,13 +385,14 @@ order-results-above = Les résultats pour { $account } figurent ci-dessus.
 order-number = Numéro de téléphone :
 order-confirmed = Confirmé le { $first }
 order-confirmed-again = Confirmé le { $first } ; dernière confirmation dans cette réponse le { $last }
-order-until = fin : { $end }
+order-until = enregistré dans le ressort { $place } jusqu'au { $end }
+order-at-least-until = enregistré dans le ressort { $place } au moins jusqu'au { $end }
 order-end = terme { $end }
-order-no-number = Nous n'avons trouvé aucun numéro de téléphone.
+order-no-number = { $search } n'a trouvé aucun numéro de téléphone.
 order-address = Adresse IP :
 order-several-uses = Données : { $count }, du { $first } au { $last } ({ $events }).
 order-further-addresses = Autres adresses IP dans l'annexe : { $count }.
-order-no-address = Nous n'avons trouvé aucune adresse IP pour la période examinée.
+order-no-address = { $search } n'a trouvé aucune adresse IP pour la période examinée.
 order-annex = Annexe { $annex } : données conservées dans le ressort { $place }
 order-annexes = Chaque annexe se termine par une attestation d'authenticité. Les fichiers qui y sont énumérés contiennent les mêmes données et ne font pas partie de ce document. Toutes les heures sont indiquées en UTC.
 order-disclosed = Compte : { $accounts }. Données conservées dans le ressort { $place } : { $count }. Voir l'annexe { $annex }.
@@ -399,9 +404,9 @@ order-unassigned = L'annexe { $annex } contient des données que nous n'avons pu
 order-open = Nous n'avons pas terminé le traitement de cet identifiant.
 order-refused = Nous n'exécutons pas l'injonction pour cet identifiant. Voir les motifs ci-dessous.
 order-rest-refused = Pour le surplus, nous n'exécutons pas l'injonction pour cet identifiant. Voir les motifs ci-dessous.
-order-none-in-annex = Nous ne conservons pas de telles données dans le ressort { $place } pour la période examinée. Voir l'annexe { $annex }.
-order-no-data = Nous ne conservons pas de telles données dans le ressort { $place } ({ $kinds } ; { $period } UTC).
-order-nobody = Pour la période concernée, les données que nous conservons dans le ressort { $place } n'y rattachent aucun compte.
+order-none-in-annex = { $search } n'a pas trouvé de telles données dans le ressort { $place } pour la période examinée. Voir l'annexe { $annex }.
+order-no-data = { $search } n'a pas trouvé de telles données dans le ressort { $place } ({ $kinds } ; { $period } UTC).
+order-nobody = { $search } n'a trouvé aucun compte correspondant dans le ressort { $place } pour la période concernée.
 order-other-ports = Comptes ayant utilisé cette adresse : { $count }. Aucune de leurs connexions n'a un port indiqué dans votre injonction. Nous ne désignons donc personne.
 order-ambiguous = Comptes correspondants : { $count }. Votre injonction ne permet pas d'en isoler un, et nous ne désignons donc personne.
 order-successive-holders = Comptes correspondants : { $count }. Ils ont eu ce numéro l'un après l'autre. Nos règles ne permettent pas qu'un numéro désigne autant de personnes, et nous ne désignons donc personne. Veuillez préciser le moment visé par votre injonction.
@@ -482,6 +487,7 @@ reasons-not-suspect = L'injonction n'indique pas que la personne est suspecte, c
 reasons-not-suspect-remedy = Si tel est le cas, veuillez le préciser dans l'injonction.
 reasons-data-not-held = Nous ne détenons pas les données demandées.
 reasons-data-not-held-remedy = {""}
+reasons-not-found = { $search } n'a pas trouvé les données demandées.
 reasons-expired = L'injonction n'est plus valable.
 reasons-expired-remedy = Si vous avez toujours besoin des données, veuillez nous adresser une nouvelle injonction.
 reasons-de-facto-impossibility = Nous ne pouvons pas exécuter l'injonction, pour une raison qui ne nous est pas imputable.
@@ -503,7 +509,6 @@ record-uncertain = {" "}(incertain)
 
 ## reservations: The reservations that can apply to one record.
 
-reservations-no-end = L'absence de fin signalée ne prouve pas que le compte a encore ce numéro. Un numéro peut être attribué à une autre personne sans que nous le sachions.
 reservations-may-be-forged = Ce résultat est peut-être falsifié. Les données signalées dans l'annexe ont pu être stockées alors qu'une personne non autorisée était en mesure d'en ajouter.
 
 ## retention: Tells an authority that its order reaches back further than records are kept.

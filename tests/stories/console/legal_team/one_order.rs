@@ -217,8 +217,9 @@ fn check_answer(answer: &str) -> anyhow::Result<()> {
     for line in [
         "+491713920077 Disclosed Account: example-holder.",
         "203.0.113.70, port 52002 Disclosed Account: example-suspect.",
-        "example-hodler Not held We keep no such records in DE for the period searched.",
-        "example-abroad Not held We keep no such records in DE for the period searched.",
+        "example-hodler Not held Our search of 2",
+        "example-abroad Not held Our search of 2",
+        "UTC found no such records in DE for the period searched.",
         "example-hodler Refused Beyond that",
         "example-abroad Refused Beyond that",
         "+491713920078",

@@ -51,6 +51,7 @@ fn cover(accounts: &[&str], kinds: &[Category]) -> Cover {
         issued_at: Some(at("2026-12-19T09:00:00Z")),
         ordered: Some(period()),
         custody: "DE".parse().ok(),
+        searched_at: Some(at("2026-12-20T10:05:30Z")),
         asked: accounts.iter().flat_map(lookups).collect(),
         ..Cover::default()
     }
@@ -231,25 +232,100 @@ fn every_file_has_the_first_and_the_last_confirmation_of_a_number() {
 
 #[test]
 fn a_reservation_stands_once_and_only_beside_the_results_that_it_affects() {
-    let ended = json!({ "until": "2026-08-01T00:00:00Z" });
+    let unchecked = || json!({ "period_not_checked": true });
     let records = [
-        record("ada", "+493023125101", "07-12", ended),
-        record("bob", "+493023125102", "07-12", json!({})),
-        record("eve", "+493023125103", "07-12", json!({})),
+        record("ada", "+493023125101", "07-12", json!({})),
+        record("bob", "+493023125102", "07-12", unchecked()),
+        record("eve", "+493023125103", "07-12", unchecked()),
     ];
     let cover = cover(&["ada", "bob", "eve"], &[Category::Phone]);
     let pages = whole_order("three", (&cover, Language::English), &records, |_| {});
     assert_says(
         &pages.concat(),
         &[
-            "A number can pass to another person",
-            "held until 2026-08-01 00:00. bob Disclosed",
-            " Note 1: That no end was reported",
+            "no end was reported in this jurisdiction. bob Disclosed",
+            " Note 1: We could not check all reports",
             " Note 1 also applies.",
         ],
     );
-    let pages = printed("ended", &cover, Language::English, &records[..1]).pages;
+    let pages = printed("plain", &cover, Language::English, &records[..1]).pages;
     assert!(!pages.concat().contains("Note"), "{pages:#?}");
+}
+
+#[test]
+fn the_times_of_a_number_are_times_on_record_and_are_explained_once() {
+    let end = "2026-08-01T00:00:00Z";
+    let records = [
+        record("ada", "+493023125101", "07-12", json!({ "until": end })),
+        record("bob", NUMBER, "07-12", json!({ "at_least_until": end })),
+    ];
+    let explanation = "lost it sooner, or kept it after a move.";
+    let numbers = cover(&["ada", "bob"], &[Category::Phone]);
+    for pages in [
+        printed("ended", &numbers, Language::English, &records).pages,
+        whole_order("ended", (&numbers, Language::English), &records, |_| {}),
+    ] {
+        let said = [
+            "10:00:30; on record in DE until 2026-08-01 00:00.",
+            "10:00:30; on record in DE at least until 2026-08-01 00:00.",
+            explanation,
+        ];
+        assert_says(&pages[0], &said);
+        assert!(!pages[1].contains("defaults"), "{}", pages[1]);
+    }
+    let logins = [record("ada", ADDRESS, "12-01", json!({}))];
+    let addresses = cover(&["ada"], &[Category::Ip]);
+    let pages = printed("logins", &addresses, Language::English, &logins).pages;
+    assert!(!pages[0].contains(explanation), "{}", pages[0]);
+    assert_says(&pages[1], &["\"tcp\" and \"login\" are also the defaults"]);
+}
+
+#[test]
+fn every_denial_has_the_time_of_its_search() {
+    let cover = cover(&["ada", "bob", "eve"], &Category::ALL);
+    let records = [
+        record("ada", NUMBER, "07-12", json!({})),
+        record("bob", ADDRESS, "12-01", json!({})),
+    ];
+    let add_france = |outline: &mut Outline| {
+        outline.targets.push(Target {
+            name: "+33199001214".to_owned(),
+            kind: Some(Category::Phone),
+            ports: Vec::new(),
+        });
+        let no_data = Status::NoData {
+            kinds: vec![Category::Ip],
+            period: period(),
+        };
+        let nobody = Status::Searched(SearchReport {
+            matches: [(3, Matches::default())].into(),
+            is_whole: true,
+            ..SearchReport::default()
+        });
+        for (target, minute, status) in [(2, 1, no_data), (3, 2, nobody)] {
+            outline.parts.push(Part {
+                jurisdiction: "FR".parse().unwrap(),
+                request: RequestId([minute; 32]),
+                is_search: matches!(status, Status::Searched(_)),
+                targets: [target].into(),
+                searched_at: Some(at(&format!("2026-12-21T08:0{minute}:59Z"))),
+                status,
+                ..outline.parts[0].clone()
+            });
+        }
+    };
+    let pages = whole_order("denials", (&cover, Language::English), &records, add_france);
+    assert_says(
+        &pages.concat(),
+        &[
+            "Our search of 2026-12-20 10:05 UTC found no IP address",
+            "Our search of 2026-12-20 10:05 UTC found no phone number",
+            "Our search of 2026-12-20 10:05 UTC found no such records in DE",
+            "Our search of 2026-12-20 10:05 UTC found no such records where",
+            "Our search of 2026-12-21 08:01 UTC found no such records in FR",
+            "Our search of 2026-12-21 08:02 UTC found no account for it in FR",
+        ],
+    );
 }
 
 #[test]
@@ -424,26 +500,13 @@ fn a_doubtful_end_stands_beside_the_result_with_its_reason() {
 fn an_uncertain_period_is_marked_only_where_it_applies() {
     let cover = cover(&["ada"], &[Category::Phone]);
     for (field, words) in [
-        (
-            "may_start_earlier",
-            &[
-                "may already have had this number before 2026-07-12 10:00 UTC",
-                "or earlier",
-            ][..],
-        ),
-        (
-            "period_not_checked",
-            &["We could not check all reports about this account."],
-        ),
+        ("may_start_earlier", "2026-07-12 10:00 or earlier"),
+        ("period_not_checked", "We could not check all reports"),
     ] {
         for applies in [true, false] {
             let records = [record("ada", NUMBER, "07-12", json!({ field: applies }))];
             let answer = printed(field, &cover, Language::English, &records);
-            if applies {
-                assert_says(&answer.pages[0], &words[..1]);
-                assert_says(&answer.pages.concat(), words);
-            }
-            assert_eq!(answer.pages[0].contains("Note 2"), applies, "{field}");
+            assert_eq!(answer.pages.concat().contains(words), applies, "{field}");
             assert_eq!(answer.csv.contains(field), applies);
             assert_eq!(answer.records[0].elsewhere, records[0].elsewhere);
         }
@@ -469,7 +532,7 @@ fn a_number_has_its_reservations_although_an_earlier_row_has_the_account() {
     let records = [record("ada", NUMBER, "07-12", forged)];
     let cover = cover(&["ada"], &[Category::Phone]);
     let pages = printed("above", &cover, Language::English, &records).pages;
-    assert_says(&pages[0], &["are given above. Notes 1, 2"]);
+    assert_says(&pages[0], &["are given above. Note 1 also applies."]);
 }
 
 #[test]
