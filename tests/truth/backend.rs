@@ -92,7 +92,7 @@ impl Backend<'_> {
                     from: event.at,
                     to: event.at + 1,
                 };
-                let history = world.history(&world.accounts[event.account].name, second);
+                let history = world.history(&world.accounts[event.account].name, &[second]);
                 format!("{} was refused: {reason}\n{history}", event.body)
             });
         }
@@ -123,7 +123,8 @@ fn may_refuse(world: &World, event: &Event, reason: &str) -> bool {
     match reason {
         "erased" => event.at <= account.erased_until.max(account.erased_today),
         "past_retention" if event.body["ip"].is_object() => {
-            event.body["residence"] == "DE" && is_too_old("DE", event.at)
+            let mut places = ["DE", "FR"].into_iter();
+            places.any(|place| event.body["residence"] == place && is_too_old(place, event.at))
         }
         "past_retention" => account.holdings.iter().any(|holding| {
             let next = holding.confirmations.iter().find(|at| **at > event.at);

@@ -50,7 +50,6 @@ pub(crate) fn parse_login_time(text: &str) -> Result<(Time, i64)> {
 }
 
 pub(crate) fn parse_end(text: &str) -> Result<StatedEnd> {
-    let text = text.trim_start_matches("held until ");
     if text == "no end was reported in this jurisdiction" {
         return Ok(StatedEnd::NotReported);
     }
@@ -62,7 +61,7 @@ pub(crate) fn parse_end(text: &str) -> Result<StatedEnd> {
             let (at, _) = report.split_once(" (").context("a doubt has no reason")?;
             later_doubt = Some(time::parse(at)?);
         } else {
-            let bound = clause.trim_start_matches("ended by ");
+            let bound = clause.trim_start_matches("on record until ");
             ended_by = Some(time::parse(bound.trim_end_matches(" at the latest"))?);
         }
     }

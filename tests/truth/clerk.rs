@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 use serde_json::{Value, json};
 
 use crate::cluster::{Cluster, wait_for};
 use crate::orders::{Order, Target, Use};
 use crate::time::{DAY, Window, iso};
-use crate::world::World;
+use crate::world::{Place, World};
 
 const CHECKLIST: &str = include_str!("../../config/checklist.txt");
 const FINDINGS: &str = include_str!("../../config/findings.json");
@@ -20,8 +20,8 @@ pub(crate) type Choices = BTreeMap<String, bool>;
 
 /// What the authority receives.
 pub(crate) struct Answer {
-    /// The package, if any records were opened.
-    pub(crate) package: Option<Package>,
+    /// The package of each jurisdiction whose records were opened.
+    pub(crate) packages: Vec<Package>,
     /// The PDF of the letter that answers the whole order.
     pub(crate) letter: Vec<u8>,
     /// The PDF of a letter that was written before the reviewers had decided.
@@ -31,14 +31,16 @@ pub(crate) struct Answer {
 
 /// The files in which one request discloses its records.
 pub(crate) struct Package {
+    pub(crate) place: Place,
     pub(crate) json: Vec<u8>,
     pub(crate) csv: Vec<u8>,
     pub(crate) pdf: Vec<u8>,
 }
 
 impl Package {
-    pub(crate) fn read(file: impl Fn(&str) -> Result<Vec<u8>>) -> Result<Self> {
+    pub(crate) fn read(place: Place, file: impl Fn(&str) -> Result<Vec<u8>>) -> Result<Self> {
         Ok(Self {
+            place,
             json: file("records.json")?,
             csv: file("records.csv")?,
             pdf: file("answer.pdf")?,
@@ -108,10 +110,11 @@ impl Clerk<'_> {
                 ""
             },
         ];
+        let is_reached = self.order.place(&request.place).is_ok();
         match self.state_after(request, &passing)?.as_str() {
             "no-data" => return Ok(false),
-            "refused" if request.place != self.order.forum => return Ok(false),
-            "in-review" if request.place == self.order.forum => {}
+            "refused" if !is_reached => return Ok(false),
+            "in-review" if is_reached => {}
             _ => bail!(
                 "{}",
                 self.cluster
@@ -141,7 +144,7 @@ impl Clerk<'_> {
         Ok(true)
     }
 
-    /// Plays the court. Returns the files of the signed order and of the clerk's findings.
+    /// Plays the court. Returns the file of the signed order, and the options with which it is entered.
     fn sign(&self) -> Result<(String, String)> {
         let order = self.order;
         let mut document: Value = serde_json::from_str(SAMPLE_ORDER)?;
@@ -170,6 +173,12 @@ impl Clerk<'_> {
             (scope["from"], scope["to"]) =
                 (iso(order.window.from).into(), iso(order.window.to).into());
         }
+        if let Some(last) = order.last_address {
+            scope["last_address"] = true.into();
+            if let Some(end) = last.day_end {
+                scope["day_end"] = iso(end).into();
+            }
+        }
         let connections: Vec<Value> = order
             .targets
             .iter()
@@ -190,12 +199,21 @@ impl Clerk<'_> {
             "intake-1",
             &format!("order sign {unsigned} --key dev/keys/officer-{court}.key --out {signed}"),
         )?;
-        Ok((signed, self.write("findings", FINDINGS)?))
+        let findings = self.write("findings", FINDINGS)?;
+        let options = format!("--recipient dev/keys/desk-1.card.toml --findings {findings}");
+        Ok((signed, options))
+    }
+
+    /// Tries to enter the search, and returns why that failed. Returns `None` if it was entered.
+    pub(crate) fn refusal_of_search(&self) -> Result<Option<String>> {
+        let (signed, options) = self.sign()?;
+        let command = format!("request search --order {signed} {options}");
+        let output = self.cluster.run("intake-1", &command)?;
+        Ok((!output.is_success).then_some(output.stderr))
     }
 
     pub(crate) fn answer_signed_order(&self) -> Result<Answer> {
-        let (signed, findings) = self.sign()?;
-        let options = format!("--recipient dev/keys/desk-1.card.toml --findings {findings}");
+        let (signed, options) = self.sign()?;
         let mut found = String::new();
         let mut searches = Vec::new();
         if self.order.needs_search() {
@@ -203,13 +221,16 @@ impl Clerk<'_> {
                 "intake-1",
                 &format!("request search --order {signed} {options}"),
             )?);
-            let search = searches.first().context("no search was entered")?;
+            ensure!(
+                searches.len() == self.order.places.len(),
+                "these searches were entered: {searches:?}"
+            );
+        }
+        for search in &searches {
             if self.approve(search)? {
-                self.run(
-                    "desk-1",
-                    &format!("disclose search {search} --out {}", self.file("found")),
-                )?;
-                found = format!("--found {}", self.file("found"));
+                let file = self.file(&format!("{}.found", search.place));
+                self.run("desk-1", &format!("disclose search {search} --out {file}"))?;
+                found += &format!(" --found {file}");
             }
         }
         let mut command = format!("order enter {signed} {options} {found} --cap 1000");
@@ -229,22 +250,23 @@ impl Clerk<'_> {
         if self.order.is_refused {
             return self.refuse(&entered, &signed);
         }
-        let mut opened = None;
+        let (mut opened, mut packages) = (Vec::new(), Vec::new());
         for request in &entered {
             if self.approve(request)? {
-                opened = Some((request, self.open(request)?));
+                packages.push(self.open(request)?);
+                opened.push(request);
             }
         }
         let whole = format!("--order {signed} --whole-order {found}");
-        let letter = match &opened {
-            Some((request, _)) => self.letter_with_records(request, &whole)?,
+        let letter = match opened.split_first() {
+            Some((first, others)) => self.letter_with_records(first, others, &whole)?,
             None => {
                 let any = entered.first().or(searches.first());
                 self.letter(any.context("nothing was entered")?, &whole, "pdf")?
             }
         };
         Ok(Answer {
-            package: opened.map(|(_, package)| package),
+            packages,
             letter,
             early_letter: None,
             choices,
@@ -273,7 +295,7 @@ impl Clerk<'_> {
             self.state_after(request, &["in-review", "escalated"])?;
         }
         Ok(Answer {
-            package: None,
+            packages: Vec::new(),
             letter: self.letter(any, &whole, "pdf")?,
             early_letter,
             choices: Choices::new(),
@@ -317,14 +339,21 @@ impl Clerk<'_> {
         bail!("`{command}` still asks for a person")
     }
 
+    fn records_of(&self, request: &Request) -> String {
+        self.file(&format!("{}.records", request.place))
+    }
+
     fn open(&self, request: &Request) -> Result<Package> {
-        let (records, folder) = (self.file("records"), self.file("package"));
+        let records = self.records_of(request);
+        let folder = self.file(&format!("{}.package", request.place));
         let options = "--language en --wait-seconds 120";
         self.run(
             "desk-1",
             &format!("disclose open {request} --out {records} --package {folder} {options}"),
         )?;
-        Package::read(|name| self.read(&format!("{folder}/{name}")))
+        Package::read(self.order.place(&request.place)?, |name| {
+            self.read(&format!("{folder}/{name}"))
+        })
     }
 
     /// Writes a letter or its outline into the order's file with this ending, and returns its
@@ -338,11 +367,19 @@ impl Clerk<'_> {
         self.read(&file)
     }
 
-    fn letter_with_records(&self, request: &Request, options: &str) -> Result<Vec<u8>> {
+    fn letter_with_records(
+        &self,
+        request: &Request,
+        others: &[&Request],
+        options: &str,
+    ) -> Result<Vec<u8>> {
         self.letter(request, options, "outline.json")?;
-        let [outline, records, folder] =
-            ["outline.json", "records", "whole"].map(|ending| self.file(ending));
-        let options = format!("--records {records} --outline {outline} --language en");
+        let [outline, folder] = ["outline.json", "whole"].map(|ending| self.file(ending));
+        let records = self.records_of(request);
+        let mut options = format!("--records {records} --outline {outline} --language en");
+        for other in others {
+            options += &format!(" --part {}={}", other.id, self.records_of(other));
+        }
         self.run(
             "desk-1",
             &format!("disclose package {request} {options} --out {folder}"),

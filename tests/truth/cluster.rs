@@ -79,7 +79,12 @@ impl Output {
 
 impl Cluster {
     /// Starts a cluster whose clock shows `now`.
-    pub(crate) fn start(program: &Path, port: Option<u16>, now: Time) -> Result<Self> {
+    pub(crate) fn start(
+        program: &Path,
+        port: Option<u16>,
+        now: Time,
+        searches_abroad: bool,
+    ) -> Result<Self> {
         let is_free = |first: &u16| {
             (*first..first + PORTS).all(|port| TcpListener::bind(("127.0.0.1", port)).is_ok())
         };
@@ -93,7 +98,7 @@ impl Cluster {
         folder.disable_cleanup(std::env::var_os("BAILIWICK_TESTS_KEEP").is_some());
         let clock = Clock::starting_at(folder.path().join("clock"), now)?;
         let cluster = Self {
-            process: spawn(program, port, &clock, folder.path())?,
+            process: spawn(program, port, &clock, folder.path(), searches_abroad)?,
             program: program.to_owned(),
             port,
             clock,
@@ -108,7 +113,13 @@ impl Cluster {
     pub(crate) fn restart(&mut self) -> Result<()> {
         kill_process_group(Pid::from_child(&self.process), Signal::TERM)?;
         self.process.wait()?;
-        self.process = spawn(&self.program, self.port, &self.clock, self.folder.path())?;
+        self.process = spawn(
+            &self.program,
+            self.port,
+            &self.clock,
+            self.folder.path(),
+            false,
+        )?;
         self.wait_until_ready()
     }
 
@@ -272,13 +283,21 @@ impl Cluster {
 }
 
 /// Runs `bailiwick dev` in a process group of its own. `timeout` ends it if the test is killed.
-fn spawn(program: &Path, port: u16, clock: &Clock, folder: &Path) -> Result<Child> {
+/// Only the first start needs `searches_abroad`.
+fn spawn(
+    program: &Path,
+    port: u16,
+    clock: &Clock,
+    folder: &Path,
+    searches_abroad: bool,
+) -> Result<Child> {
     let log = File::create(folder.join("dev.log"))?;
     Ok(Command::new("timeout")
         .args(["--kill-after=30", "1800", "env"])
         .args(clock.environment())
         .arg(program)
         .args(["dev", "--data", "dev", "--port", &port.to_string()])
+        .args(searches_abroad.then_some("--search-abroad"))
         .current_dir(folder)
         .env_remove("BAILIWICK_PROFILE")
         .stdin(Stdio::null())

@@ -59,8 +59,11 @@ impl Rush {
 impl Login {
     /// Returns the backend's report of this login, without its account.
     pub(crate) fn report(&self, seen_at: Value) -> Value {
-        let mut ip =
-            json!({"address": self.address, "transport": self.transport, "seen_at": seen_at});
+        let mut ip = json!({"address": self.address, "seen_at": seen_at});
+        // The edge's defaults are `tcp` and `login`.
+        if self.transport != "tcp" || self.port.is_some_and(|port| port % 2 == 0) {
+            ip["transport"] = self.transport.into();
+        }
         if let Some(port) = self.port {
             ip["port"] = port.into();
         }
@@ -91,7 +94,7 @@ struct Life {
     place: Place,
     /// Without a residence, the number's country decides where it is stored.
     states_residence: bool,
-    /// Whether the backend names the former custody with a new number, as older backends do not.
+    /// Whether the backend names the former custody when the user moves, as older backends do not.
     names_custody: bool,
     /// The id of the latest confirmation, if the backend chose one.
     record_id: Option<String>,
@@ -105,7 +108,7 @@ struct Generator<'a> {
     residences: Vec<Vec<(Time, Option<Place>)>>,
 }
 
-pub(crate) fn generate(seed: u64, now: Time, random: &mut Random) -> Story {
+pub(crate) fn generate(seed: u64, now: Time, searches_abroad: bool, random: &mut Random) -> Story {
     let yesterday = now - now % DAY - 3 * DAY;
     let mut moments: Vec<Time> = (0..7)
         .map(|_| minute(yesterday - random.between(0, 170 * DAY)))
@@ -121,6 +124,7 @@ pub(crate) fn generate(seed: u64, now: Time, random: &mut Random) -> Story {
             seed,
             world: World {
                 now,
+                searches_abroad,
                 accounts: Vec::new(),
             },
             events: Vec::new(),
@@ -151,13 +155,23 @@ impl Generator<'_> {
             _ => format!("user-{}-{account}", self.story.seed),
         };
         self.story.world.accounts.push(Account {
+            has_two_spellings: !name.starts_with("user-") && self.random.percent(40),
             name,
             ..Account::default()
         });
         self.residences.push(Vec::new());
+        let in_germany = if self.story.world.searches_abroad {
+            60
+        } else {
+            80
+        };
         let mut life = Life {
             account,
-            place: if self.random.percent(80) { "DE" } else { "FR" },
+            place: if self.random.percent(in_germany) {
+                "DE"
+            } else {
+                "FR"
+            },
             states_residence: self.random.percent(75),
             names_custody: self.random.percent(50),
             record_id: None,
@@ -212,11 +226,11 @@ impl Generator<'_> {
                 self.report_ending(life.account, life.place, at, naming);
             }
             64..80 => self.confirm(life, &current, at),
-            80..86 if life.states_residence => {
+            80..88 if life.states_residence => {
                 life.place = abroad;
                 self.confirm(life, &current, at);
             }
-            80..94 => {
+            80..95 => {
                 life.place = abroad;
                 self.take_number(life, at);
             }
@@ -308,17 +322,19 @@ impl Generator<'_> {
     }
 
     fn confirm(&mut self, life: &mut Life, number: &str, at: Time) {
-        let (place, mut former) = (life.place, None);
+        let place = life.place;
+        // A backend may name the former custody with every number.
+        let former = self.story.world.accounts[life.account].holdings.last();
+        let former = former
+            .map(|holding| holding.place)
+            .filter(|former| life.names_custody && (*former != place || self.random.percent(40)));
         match self.current(life.account) {
             Some(holding) if holding.number == number && holding.place == place => {
                 holding.confirmations.push(at)
             }
             current => {
                 if let Some(holding) = current {
-                    // Naming the former custody would say that the number has ended.
-                    let is_named = life.names_custody && holding.number != number;
-                    former = is_named.then_some(holding.place);
-                    holding.end = if holding.place == place || is_named {
+                    holding.end = if holding.place == place || former.is_some() {
                         End::Between(at, at)
                     } else {
                         End::Moved(at)
@@ -411,7 +427,7 @@ impl Generator<'_> {
             Stage::History
         };
         let owner = &mut world.accounts[account];
-        body["account"] = owner.name.as_str().into();
+        body["account"] = owner.spelling(body["ip"].is_object()).into();
         owner.history.push((at, format!("{text} [{stage:?}]")));
         let index = self.story.events.len();
         self.story.events.push(Event {

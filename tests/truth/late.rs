@@ -14,7 +14,7 @@ use crate::world::{Account, End, Holding, KEPT_IN_DE, World};
 const LATE_ENDS: usize = 4;
 
 impl Backend<'_> {
-    /// Ends numbers by an ending, by a new number, or by a move of which DE is not told.
+    /// Ends numbers by an ending, by a new number, or by a move, of which DE may not be told.
     pub(crate) fn report_late_ends(&mut self) -> Result<()> {
         let world = &self.story.world;
         let mut candidates: Vec<usize> = (0..world.accounts.len())
@@ -45,7 +45,10 @@ impl Backend<'_> {
             };
             events.push(match *self.random.pick(&[None, Some("DE"), Some("FR")]) {
                 None => self.end_number(index, at),
-                Some(place) => self.change_number((index, Stage::Late), place, at, false),
+                Some(place) => {
+                    let names_custody = self.random.percent(30);
+                    self.change_number((index, Stage::Late), place, at, names_custody)
+                }
             });
         }
         self.send(&events)

@@ -15,6 +15,7 @@ use crate::results::Results;
 use crate::tally::Class;
 use crate::time::{self, HOUR, MINUTE, Time};
 use crate::timeline::Stage;
+use crate::world::Place;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
@@ -22,8 +23,8 @@ pub(crate) enum Kind {
     Whole,
     /// An answer to the whole order from before the reviewers had decided.
     Early,
-    /// The letter in one request's package.
-    Package,
+    /// The letter in the package of this jurisdiction's request.
+    Package(Place),
 }
 
 /// The marks of a time of storage, and the words with which the certificate counts such records.
@@ -40,13 +41,17 @@ struct Reader<'a, 'b> {
     enclosed: &'a [Record],
     kind: Kind,
     results: Results,
+    /// The jurisdiction whose annex is being read.
+    place: Option<Place>,
+    /// The paragraphs of the first pages, or of that annex.
+    prose: String,
     heading: String,
     /// The user of the heading's account id whose records are being listed.
     user: User,
     /// The account whose logins the section about an address is listing.
     account: String,
     records: Vec<Record>,
-    /// The mark of each record's time of storage.
+    /// The mark of each record's time of storage in that annex.
     marks: Vec<&'static str>,
 }
 
@@ -62,37 +67,44 @@ pub(crate) fn check(
         enclosed,
         kind,
         results: Results::default(),
+        place: None,
+        prose: String::new(),
         heading: String::new(),
         user: User::default(),
         account: String::new(),
         records: Vec::new(),
         marks: Vec::new(),
     };
-    let (mut prose, mut is_partial) = (String::new(), false);
+    let mut is_partial = false;
     for block in pdf::read(letter)? {
         match block {
             Block::Heading(heading) => {
                 is_partial |= heading.starts_with("Partial answer");
-                reader.check_heading(heading);
+                reader.check_heading(heading)?;
             }
             Block::Line(line) => {
                 reader
                     .check_line(&line)
                     .with_context(|| format!("in the line `{line}`"))?;
-                prose += &format!("{line} ");
+                reader.prose += &format!("{line} ");
             }
             Block::Row(row) => reader
                 .check_row(&row)
                 .with_context(|| format!("in the row {row:?}"))?,
         }
     }
-    reader.check_prose(&prose)?;
+    reader.check_prose()?;
     let Reader {
         results, records, ..
     } = reader;
     let facts = |records: &[Record]| -> BTreeSet<String> {
         let describe = |record: &Record| {
-            let stated = (record.user, &record.fact, record.may_start_earlier);
+            let stated = (
+                record.place,
+                record.user,
+                &record.fact,
+                record.may_start_earlier,
+            );
             format!("{} {stated:?}", record.account)
         };
         records.iter().map(describe).collect()
@@ -102,10 +114,14 @@ pub(crate) fn check(
     let text = format!("the letter and records.json differ in {differing:?}");
     judge.require(differing.is_empty(), Class::Contradiction, &[], &text);
     if !judge.order.is_refused {
-        judge.check_records(&records, &results.links);
+        let places = match &kind {
+            Kind::Package(place) => std::slice::from_ref(place),
+            _ => judge.order.places,
+        };
+        judge.check_records(&records, &results.links, places);
     }
     results.require_reservations(judge, enclosed)?;
-    if kind != Kind::Package {
+    if !matches!(kind, Kind::Package(_)) {
         results.require_results(judge, is_partial);
     }
     Ok(())
@@ -117,6 +133,16 @@ fn after<'a>(text: &'a str, label: &str) -> Option<&'a str> {
 }
 
 impl<'b> Reader<'_, 'b> {
+    fn place(&self) -> Result<Place> {
+        self.place.context("this is not in an annex")
+    }
+
+    /// Returns the enclosed records of the annex that is being read.
+    fn in_annex(&self) -> impl Iterator<Item = &Record> {
+        let enclosed = self.enclosed.iter();
+        enclosed.filter(|record| Some(record.place) == self.place)
+    }
+
     /// Returns the address whose section is being read.
     fn address(&self) -> Result<&'b Target> {
         self.judge
@@ -125,20 +151,29 @@ impl<'b> Reader<'_, 'b> {
     }
 
     /// Starts a section, or checks that a continued one names its owner.
-    fn check_heading(&mut self, heading: String) {
+    fn check_heading(&mut self, heading: String) -> Result<()> {
         match heading.split_once(" (continued)") {
             Some((owner, _)) => {
                 let is_true = owner == self.heading || owner.starts_with("Annex");
                 let text = format!("the section of {} goes on as `{heading}`", self.heading);
                 self.judge.require(is_true, Class::Person, &[], &text);
             }
-            None => (self.heading, self.user) = (heading, User::default()),
+            None => {
+                if let Some((_, place)) = heading.split_once(": records kept in ") {
+                    self.check_prose()?;
+                    self.place = Some(self.judge.order.place(place)?);
+                }
+                (self.heading, self.user) = (heading, User::default());
+            }
         }
+        Ok(())
     }
 
     fn check_period(&mut self, text: &str) -> Result<()> {
         let (world, order) = (self.judge.world, self.judge.order);
-        let is_true = if order.is_current {
+        let is_true = if let Some(cut_off) = text.strip_prefix("up to ") {
+            order.is_cut_off(world, time::parse(cut_off)?)
+        } else if order.is_current {
             world.during(Stage::Orders).contains(time::parse(text)?)
         } else {
             [order.window, order.window.widened()].contains(&parse_period(text)?)
@@ -171,16 +206,16 @@ impl<'b> Reader<'_, 'b> {
             "Account" => self.account = joined(value),
             "Accounts found" => {
                 let target = self.address()?;
-                let (certain, possible) = order.users(world, target);
-                let is_true = (certain.len()..=possible.len()).contains(&value.parse()?);
+                let users = order.users(world, target, self.place()?);
+                let is_true = users.contains(&value.parse()?);
                 self.judge
                     .check_target(is_true, Class::Summary, target, line);
             }
             "Of these, with other ports" => {
                 let target = self.address()?;
-                let (_, possible) = order.users(world, target);
-                let fitting = order.certain(world, target);
-                let is_true = value.parse::<usize>()? + fitting.len() <= possible.len();
+                let users = order.users(world, target, self.place()?);
+                let fits = order.fits(world, target, self.place()?);
+                let is_true = value.parse::<usize>()? + fits.start() <= *users.end();
                 self.judge
                     .check_target(is_true, Class::Summary, target, line);
             }
@@ -191,13 +226,14 @@ impl<'b> Reader<'_, 'b> {
                     .check_target(is_true, Class::Summary, target, line);
             }
             "Further records, by which our search found an account" => {
-                let logins = self.enclosed.iter().filter(|record| record.fact.is_login());
+                let is_login = |record: &&Record| record.fact.is_login();
+                let logins = self.in_annex().filter(is_login).count();
                 let count = value.trim_end_matches('.').parse();
-                let is_true = !order.asks_for_logins && count == Ok(logins.count());
+                let is_true = !order.asks_for_logins && count == Ok(logins);
                 self.judge.check(is_true, Class::Summary, &[], line);
             }
             "Number of records" => {
-                let is_true = value.parse() == Ok(self.enclosed.len());
+                let is_true = value.parse() == Ok(self.in_annex().count());
                 self.judge.check(is_true, Class::Summary, &[], line);
             }
             _ => {}
@@ -216,7 +252,7 @@ impl<'b> Reader<'_, 'b> {
             }
             ("Account", &[name, kind, period, count]) => {
                 self.check_period(period)?;
-                self.check_count(&joined(name), kind == "IP addresses", count, &text)
+                self.check_count(&joined(name), kind.contains("IP address"), count, &text)
             }
             ("Phone number", &[number, from, last_confirmed, until, stored]) => {
                 let latest_start = from.strip_suffix(" or earlier");
@@ -270,12 +306,15 @@ impl<'b> Reader<'_, 'b> {
             }
         };
         self.marks.push(mark);
-        // The letter says this in a note on its first page.
-        let mut enclosed = self.enclosed.iter();
-        let filed = enclosed.find(|record| record.account == self.heading && record.fact == fact);
+        // Only the data files have this minute.
+        let unbroken_from = self
+            .in_annex()
+            .find(|record| record.account == self.heading && record.fact == fact)
+            .and_then(|record| record.unbroken_from);
         self.records.push(Record {
             account: self.heading.clone(),
-            unbroken_from: filed.and_then(|record| record.unbroken_from),
+            place: self.place()?,
+            unbroken_from,
             may_start_earlier,
             fact,
             may_be_forged: stored.contains("may be forged"),
@@ -312,18 +351,13 @@ impl<'b> Reader<'_, 'b> {
 
     fn check_count(&mut self, name: &str, logins: bool, count: &str, text: &str) -> Result<()> {
         let enclosed = self
-            .enclosed
-            .iter()
+            .in_annex()
             .filter(|record| record.account == name && record.fact.is_login() == logins)
             .count();
         if count == "none" {
-            let account = self.judge.world.account(name);
-            let has_records = account.is_some_and(|account| {
-                self.judge
-                    .must_have(account, self.judge.order.forum, logins)
-            });
-            self.judge
-                .check(!has_records && enclosed == 0, Class::NoData, &[name], text);
+            let place = self.place()?;
+            let is_true = self.judge.may_deny(name, place, logins) && enclosed == 0;
+            self.judge.check(is_true, Class::NoData, &[name], text);
         } else {
             let is_true = count.parse::<usize>()? == enclosed;
             self.judge.check(is_true, Class::Summary, &[name], text);
@@ -382,13 +416,50 @@ impl<'b> Reader<'_, 'b> {
         Ok(())
     }
 
-    /// Checks the sentences that state something about the whole order.
-    fn check_prose(&mut self, prose: &str) -> Result<()> {
-        let order = self.judge.order;
-        let has_data = order
-            .targets
-            .iter()
-            .any(|target| self.judge.has_data(target, order.forum));
+    /// Checks the paragraphs of the first pages or of an annex, once all have been read.
+    fn check_prose(&mut self) -> Result<()> {
+        let (world, order) = (self.judge.world, self.judge.order);
+        let (prose, marks) = (
+            &std::mem::take(&mut self.prose),
+            std::mem::take(&mut self.marks),
+        );
+        let has_data = order.targets.iter().any(|target| {
+            let mut places = order.places.iter();
+            places.any(|place| self.judge.has_data(target, place))
+        });
+        let has_number = self.enclosed.iter().any(|record| !record.fact.is_login());
+        let has_default = self.in_annex().any(|record| {
+            matches!(&record.fact, Fact::Login { transport, event, .. } if transport == "tcp" || event == "login")
+        });
+        for (is_due, sentence) in [
+            (
+                has_number && self.place.is_none(),
+                "or kept it after a move.",
+            ),
+            (has_default, "are also the defaults"),
+        ] {
+            let text = format!("the letter lacks `{sentence}`");
+            self.judge.require(
+                !is_due || prose.contains(sentence),
+                Class::Withheld,
+                &[],
+                &text,
+            );
+        }
+        if let Some((start, _)) = prose.split_once(" found no such records where") {
+            let (_, at) = start
+                .rsplit_once("Our search of ")
+                .context("a denial has no date")?;
+            let is_true = world
+                .during(Stage::Orders)
+                .contains(time::parse(at.trim_end_matches(" UTC"))?);
+            self.judge.check(
+                is_true,
+                Class::Summary,
+                &[],
+                &format!("the annex dates its search {at}"),
+            );
+        }
         for (sentence, is_true, class) in [
             (
                 "We have not disclosed any data",
@@ -396,7 +467,7 @@ impl<'b> Reader<'_, 'b> {
                 Class::Contradiction,
             ),
             (
-                "We hold no data of the requested kind for the persons",
+                "found no data of the requested kind for the persons",
                 !has_data,
                 Class::NoData,
             ),
@@ -413,11 +484,11 @@ impl<'b> Reader<'_, 'b> {
             "the records that we keep in the following jurisdiction:",
         ) {
             let text = format!("the letter covers {place}");
-            self.judge
-                .check(place == order.forum, Class::Summary, &[], &text);
+            let is_true = self.kind == Kind::Package(order.place(place)?);
+            self.judge.check(is_true, Class::Summary, &[], &text);
         }
         for (mark, label) in STORAGE_MARKS {
-            let count = self.marks.iter().filter(|other| **other == mark).count();
+            let count = marks.iter().filter(|other| **other == mark).count();
             let stated: usize = after(prose, label).unwrap_or("0").parse()?;
             if stated + count > 0 {
                 let text = format!("the certificate says `{label} {stated}` instead of {count}");

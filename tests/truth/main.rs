@@ -1,7 +1,7 @@
 //! Compares every statement that the product makes to a court with what really happened.
 //!
 //! The test is a black box, and uses none of the product's crates. For each seed it invents a world
-//! of users, sends their events to a development cluster, takes thirteen orders to their answers,
+//! of users, sends their events to a development cluster, takes orders to their answers,
 //! and checks those against the world. CONTRIBUTING.md lists the settings.
 #![cfg(feature = "tools")]
 
@@ -11,7 +11,9 @@ mod cells;
 mod clerk;
 mod clock;
 mod cluster;
+mod court;
 mod damage;
+mod ends;
 mod generator;
 mod import;
 mod late;
@@ -33,7 +35,6 @@ mod timeline;
 mod today;
 mod world;
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -42,7 +43,7 @@ use anyhow::{Context, Result, anyhow};
 use serde_json::Value;
 
 use crate::backend::{Backend, FLOOD};
-use crate::clerk::{Answer, Clerk, Package};
+use crate::clerk::{Answer, Choices, Clerk, Package};
 use crate::cluster::Cluster;
 use crate::damage::BadDisk;
 use crate::generator::Story;
@@ -50,12 +51,12 @@ use crate::letter::Kind;
 use crate::orders::Order;
 use crate::random::Random;
 use crate::record::Record;
-use crate::records::Judge;
-use crate::tally::{Class, Tally};
+use crate::records::{Judge, Links};
+use crate::tally::{Class, Tally, count};
 use crate::timeline::Stage;
 
-/// How many statements are checked by default. That takes two seeds.
-const STATEMENTS: usize = 3_000;
+/// How many statements the two seeds of a default run must have.
+const STATEMENTS: usize = 2_000;
 /// How many orders are worked on at the same time.
 const CLERKS: usize = 6;
 /// How many faults of each class are described for one seed.
@@ -73,7 +74,7 @@ fn setting<T: FromStr>(name: &str) -> Result<Option<T>> {
 #[allow(clippy::print_stdout, reason = "a long run reports its progress")]
 fn every_statement_to_a_court_is_true() -> Result<()> {
     let first_seed: u64 = setting("SEED")?.unwrap_or(1);
-    let wanted: usize = setting("STATEMENTS")?.unwrap_or(STATEMENTS);
+    let wanted: Option<usize> = setting("STATEMENTS")?;
     let program: PathBuf =
         setting("PROGRAM")?.unwrap_or_else(|| env!("CARGO_BIN_EXE_bailiwick-process").into());
     let damage: Option<u8> = setting("DAMAGE")?;
@@ -88,32 +89,24 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
         let tally = run
             .test_world(&program.canonicalize()?)
             .with_context(|| format!("with BAILIWICK_TRUTH_SEED={seed}"))?;
-        println!(
-            "seed {seed}: {} statements, faults: {:?}",
-            tally.statements,
-            tally.by_class()
-        );
+        println!("seed {seed}: {tally}");
         let is_stuck = tally.statements == 0;
-        for class in tally.by_class().keys() {
+        for class in count(&tally.faults).keys() {
             let faults = tally.faults.iter().filter(|(other, _)| other == class);
             for (_, report) in faults.take(EXAMPLES) {
                 println!("\n{class:?}, with BAILIWICK_TRUTH_SEED={seed}: {report}");
             }
         }
         total.add(tally);
-        if total.statements >= wanted || is_stuck {
+        if wanted.map_or(seed > first_seed, |wanted| total.statements >= wanted) || is_stuck {
             break;
         }
     }
-    let classes = total.by_class();
-    println!(
-        "{} faults in {} statements",
-        total.faults.len(),
-        total.statements
-    );
+    let classes = count(&total.faults);
+    println!("in all: {total}");
     assert!(classes.is_empty(), "faults by class: {classes:?}");
     assert!(
-        total.statements >= wanted,
+        total.statements >= wanted.unwrap_or(STATEMENTS),
         "too few statements were checked"
     );
     Ok(())
@@ -130,10 +123,11 @@ struct Run {
 impl Run {
     fn test_world(&self, program: &Path) -> Result<Tally> {
         let mut random = Random::new(self.seed);
-        let mut story = generator::generate(self.seed, timeline::present(time::now()), &mut random);
+        let (present, searches_abroad) = (timeline::present(time::now()), self.seed % 3 == 1);
+        let mut story = generator::generate(self.seed, present, searches_abroad, &mut random);
         let mut tally = Tally::default();
         let start = story.world.during(Stage::History).from;
-        let mut cluster = Cluster::start(program, setting("PORT")?, start)?;
+        let mut cluster = Cluster::start(program, setting("PORT")?, start, searches_abroad)?;
         // One jurisdiction exceeds its budget for endings on the first day, and the other today.
         let mut floods = [("FR", FLOOD), ("DE", FLOOD)];
         floods.rotate_left(usize::from(self.seed.is_multiple_of(4)));
@@ -185,7 +179,7 @@ impl Run {
         begin(Stage::Theft)?;
         backend.steal_and_declare()?;
         begin(Stage::Orders)?;
-        let orders = orders::invent(&story, &changed_today, &mut random);
+        let orders = court::invent(&story, &changed_today, &mut random);
         tally.add(self.answer_orders(&cluster, &story, &orders, bad_disk)?);
         Ok(tally)
     }
@@ -225,31 +219,46 @@ impl Run {
 
 fn test_order(clerk: &Clerk<'_>) -> Tally {
     let Clerk { world, order, .. } = *clerk;
-    let answer = if order.is_typed {
-        paper::answer_typed_order(clerk)
-    } else {
-        clerk.answer_signed_order()
-    };
     let mut judge = Judge {
         world,
         order,
-        choices: answer
-            .as_ref()
-            .map(|answer| answer.choices.clone())
-            .unwrap_or_default(),
+        choices: Choices::new(),
         tally: Tally::default(),
     };
-    if let Err(error) = answer.and_then(|answer| check_answer(&mut judge, &answer)) {
+    let result = match (order.lacks_time(), order.is_typed) {
+        (true, true) => paper::refusal_of_search(clerk).map(|text| check_refusal(&mut judge, text)),
+        (true, false) => clerk
+            .refusal_of_search()
+            .map(|text| check_refusal(&mut judge, text)),
+        (false, true) => {
+            paper::answer_typed_order(clerk).and_then(|answer| check_answer(&mut judge, &answer))
+        }
+        (false, false) => clerk
+            .answer_signed_order()
+            .and_then(|answer| check_answer(&mut judge, &answer)),
+    };
+    if let Err(error) = result {
         let text = format!("{error:#}\n  about {:?}", order.targets);
         judge.require(false, Class::Unanswered, &[], &text);
     }
     judge.tally
 }
 
+fn check_refusal(judge: &mut Judge<'_>, refusal: Option<String>) {
+    let is_refused = refusal.is_some_and(|text| text.contains("neither a time nor a period"));
+    let text = "an address without any time is not refused for that reason";
+    judge.check(is_refused, Class::Excess, &[], text);
+}
+
 fn check_answer(judge: &mut Judge<'_>, answer: &Answer) -> Result<()> {
+    let order = judge.order;
+    judge.choices.clone_from(&answer.choices);
     let mut records = Vec::new();
-    let mut links = BTreeSet::new();
-    if let Some(Package { json, csv, .. }) = &answer.package {
+    let mut links = Links::new();
+    for Package {
+        place, json, csv, ..
+    } in &answer.packages
+    {
         let filed: Vec<Value> = serde_json::from_slice(json)?;
         judge.require(
             is_same_table(&filed, std::str::from_utf8(csv)?),
@@ -258,26 +267,30 @@ fn check_answer(judge: &mut Judge<'_>, answer: &Answer) -> Result<()> {
             "records.csv and records.json differ",
         );
         for value in &filed {
-            let record = Record::from_json(value)?;
+            let record = Record::from_json(value, place)?;
             let subjects = value["found_by"]
                 .as_str()
                 .into_iter()
                 .flat_map(|subjects| subjects.split(", "));
-            links.extend(subjects.map(|subject| (subject.to_owned(), record.account.clone())));
+            links.extend(
+                subjects.map(|subject| (subject.to_owned(), record.account.clone(), *place)),
+            );
             records.push(record);
         }
     }
-    if !judge.order.is_refused {
-        judge.check_records(&records, &links);
+    if !order.is_refused {
+        judge.check_records(&records, &links, order.places);
     }
     if let Some(pdf) = &answer.early_letter {
         letter::check(judge, pdf, &[], Kind::Early)?;
     }
     // The console writes a package in the court's language, which the test does not read.
-    if let Some(package) = answer.package.as_ref().filter(|_| !judge.order.is_typed) {
-        // This letter repeats the annex of the other one, so its statements do not count again.
+    for package in answer.packages.iter().filter(|_| !order.is_typed) {
+        let mut own = records.clone();
+        own.retain(|record| record.place == package.place);
+        // This letter repeats an annex of the other one, so its statements do not count again.
         let counted = judge.tally.statements;
-        letter::check(judge, &package.pdf, &records, Kind::Package)?;
+        letter::check(judge, &package.pdf, &own, Kind::Package(package.place))?;
         judge.tally.statements = counted;
     }
     letter::check(judge, &answer.letter, &records, Kind::Whole)

@@ -1,13 +1,11 @@
-//! Invents the orders that courts send about a world, and says whom each of their targets means.
+//! An order, and which accounts and records it means.
 
-use std::collections::BTreeMap;
 use std::net::IpAddr;
+use std::ops::RangeInclusive;
 
 use anyhow::{Context, Result};
 
-use crate::generator::{Rush, Story};
-use crate::random::Random;
-use crate::time::{DAY, HOUR, MINUTE, Time, Window, iso, minute};
+use crate::time::{MINUTE, Time, Window, iso, minute};
 use crate::timeline::Stage;
 use crate::world::{Account, End, Holding, Login, Place, World};
 
@@ -48,6 +46,7 @@ pub(crate) enum Fit {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Link {
     pub(crate) fit: Fit,
+    pub(crate) place: Place,
     pub(crate) stored: Stage,
     /// Whether the provider must have the record, and it lies in the order's very period.
     pub(crate) is_certain: bool,
@@ -98,17 +97,30 @@ impl Target {
     }
 }
 
+/// The choice of the last address in place of a period.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct LastAddress {
+    /// The end of the day, if the order has only a date. It is then issued at the day's start.
+    pub(crate) day_end: Option<Time>,
+}
+
+/// An account in one jurisdiction. A search cannot recognise it in another one.
+pub(crate) type Candidate<'a> = (&'a Account, Place);
+
 #[derive(Clone, Debug)]
 pub(crate) struct Order {
     pub(crate) reference: String,
     pub(crate) issued_at: Time,
-    /// The court's state. In a development cluster, only that jurisdiction discloses to it.
+    /// The court's state.
     pub(crate) forum: Place,
+    /// The jurisdictions that disclose to that court.
+    pub(crate) places: &'static [Place],
     pub(crate) targets: Vec<Target>,
     pub(crate) asks_for_logins: bool,
     pub(crate) window: Window,
     /// The order has no period, and asks for the current number. `window` is then the present.
     pub(crate) is_current: bool,
+    pub(crate) last_address: Option<LastAddress>,
     /// The order came on paper, and a clerk types it into the console.
     pub(crate) is_typed: bool,
     /// The court gets a partial answer, and the reviewers then refuse the order.
@@ -135,45 +147,171 @@ impl Order {
             .with_context(|| format!("the order does not name {subject}"))
     }
 
-    /// Returns the accounts that used a target's address with any port and at any time of the
-    /// period: those whose logins the provider must have, and those whose logins it may have.
-    pub(crate) fn users<'a>(
+    /// Returns the jurisdiction that a letter names, which must be one that answers the court.
+    pub(crate) fn place(&self, code: &str) -> Result<Place> {
+        let mut places = self.places.iter().copied();
+        places
+            .find(|place| *place == code)
+            .with_context(|| format!("{code} does not answer this court"))
+    }
+
+    /// Returns whether the order names the account itself.
+    pub(crate) fn names(&self, account: &Account) -> bool {
+        let mut targets = self.targets.iter();
+        targets.any(|target| matches!(target, Target::Account(name) if name.eq_ignore_ascii_case(&account.name)))
+    }
+
+    /// Returns whether the order has an address with neither a time nor a period.
+    pub(crate) fn lacks_time(&self) -> bool {
+        self.is_current
+            && self.targets.iter().any(|target| {
+                matches!(target, Target::Address { uses, .. } if uses.iter().any(|used| used.at.is_none()))
+            })
+    }
+
+    /// Returns the period that the order means for a target. Without a period of its own, an
+    /// address has that of its times.
+    pub(crate) fn window_of(&self, target: &Target) -> Window {
+        let times = target.uses().iter().filter_map(|used| used.at);
+        let (from, to) = (times.clone().map(|at| at.from), times.map(|at| at.to));
+        match from.min().zip(to.max()) {
+            Some((from, to)) if self.is_current => Window {
+                from: from - TOLERANCE,
+                to: to + TOLERANCE,
+            },
+            _ => self.window,
+        }
+    }
+
+    /// Returns the last minute in which the last address can have been used. Nobody logs in while
+    /// the clerks work.
+    pub(crate) fn cut_off(&self, world: &World) -> Option<Time> {
+        Some(match self.last_address?.day_end {
+            Some(end) => (end - MINUTE).min(world.during(Stage::Orders).from),
+            None => minute(self.issued_at),
+        })
+    }
+
+    /// Returns whether a letter may give this minute as the cut-off.
+    pub(crate) fn is_cut_off(&self, world: &World, stated: Time) -> bool {
+        let entered = world.during(Stage::Orders);
+        self.cut_off(world).is_some_and(|cut_off| {
+            stated == cut_off || entered.contains(cut_off) && entered.contains(stated)
+        })
+    }
+
+    /// Returns the period in which the order asks for logins.
+    pub(crate) fn login_window(&self, world: &World) -> Window {
+        self.cut_off(world).map_or(self.window, |last| Window {
+            from: 0,
+            to: last + MINUTE,
+        })
+    }
+
+    /// Returns the logins that take the place of this one as the last address, if the provider has
+    /// them. An account that a search found is known only in that jurisdiction.
+    pub(crate) fn later_logins<'a>(
         &self,
-        world: &'a World,
-        target: &Target,
-    ) -> (Vec<&'a Account>, Vec<&'a Account>) {
-        let with_link = |is_certain: bool| {
-            let has_link = |account: &&Account| {
-                let links = self.links(world, account, target, Use::default());
-                links.iter().any(|link| link.is_certain || !is_certain)
-            };
-            world.accounts.iter().filter(has_link).collect()
+        world: &World,
+        account: &'a Account,
+        login: &Login,
+    ) -> Vec<&'a Login> {
+        let is_later = |later: &&Login| {
+            self.last_address.is_some()
+                && minute(login.at) < minute(later.at)
+                && self.login_window(world).contains(later.at)
+                && (later.place == login.place || self.names(account))
         };
-        (with_link(true), with_link(false))
+        account.logins.iter().filter(is_later).collect()
+    }
+
+    /// Returns whether the order's period has the login, and the provider must have it.
+    pub(crate) fn covers(&self, world: &World, account: &Account, login: &Login) -> bool {
+        self.asks_for_logins
+            && self.login_window(world).contains(login.at)
+            && world.must_keep_login(account, login)
+    }
+
+    fn candidates<'a>(&self, world: &'a World) -> impl Iterator<Item = Candidate<'a>> {
+        let places = self.places;
+        let accounts = world.accounts.iter();
+        accounts.flat_map(move |account| places.iter().map(move |place| (account, *place)))
+    }
+
+    /// Returns how many accounts had a target in a jurisdiction, with any port and at any time of the
+    /// period: from those whose records the provider must have, to those whose records it may have.
+    pub(crate) fn users(
+        &self,
+        world: &World,
+        target: &Target,
+        place: Place,
+    ) -> RangeInclusive<usize> {
+        let count = |is_certain: bool| {
+            let has_link = |account: &&Account| {
+                let mut links = self
+                    .links(world, account, target, Use::default())
+                    .into_iter();
+                links.any(|link| link.place == place && (link.is_certain || !is_certain))
+            };
+            world.accounts.iter().filter(has_link).count()
+        };
+        count(true)..=count(false)
+    }
+
+    /// Returns whether two jurisdictions may have records of a number or an address.
+    pub(crate) fn is_in_two_places(&self, world: &World, target: &Target) -> bool {
+        let has_users = |place: &&Place| *self.users(world, target, place).end() > 0;
+        self.places.iter().filter(has_users).count() > 1
     }
 
     /// Returns the accounts that an answer may name for a target.
-    pub(crate) fn possible<'a>(&self, world: &'a World, target: &Target) -> Vec<&'a Account> {
+    pub(crate) fn possible<'a>(&self, world: &'a World, target: &Target) -> Vec<Candidate<'a>> {
         self.matching(world, target, false)
     }
 
     /// Returns the accounts of a target whose matching records the provider must still have.
-    pub(crate) fn certain<'a>(&self, world: &'a World, target: &Target) -> Vec<&'a Account> {
+    pub(crate) fn certain<'a>(&self, world: &'a World, target: &Target) -> Vec<Candidate<'a>> {
         self.matching(world, target, true)
     }
 
-    /// Returns whether the target is an address, and the provider need not have anybody's login from
+    /// Returns how many accounts in a jurisdiction fit a target best.
+    pub(crate) fn fits(
+        &self,
+        world: &World,
+        target: &Target,
+        place: Place,
+    ) -> RangeInclusive<usize> {
+        let count = |all: Vec<Candidate<'_>>| all.iter().filter(|(_, at)| *at == place).count();
+        count(self.certain(world, target))..=count(self.possible(world, target))
+    }
+
+    /// Returns whether a target certainly fits too many accounts to name one by default. The holders
+    /// of a number may follow one another across jurisdictions.
+    pub(crate) fn is_shared(&self, world: &World, target: &Target) -> bool {
+        let mut places = self.places.iter();
+        match target {
+            Target::Address { .. } => self.certain(world, target).len() > 1,
+            _ => places.any(|place| *self.fits(world, target, place).start() > 1),
+        }
+    }
+
+    /// Returns whether the target is an address, and a jurisdiction need not have anybody's login from
     /// the times of its uses. Every record that it has can be searched.
-    pub(crate) fn has_nothing_to_search(&self, world: &World, target: &Target) -> bool {
+    pub(crate) fn has_nothing_to_search(
+        &self,
+        world: &World,
+        target: &Target,
+        place: Place,
+    ) -> bool {
         let is_asked = |at: Time| {
             let mut uses = target.uses().iter();
             uses.any(|used| used.at.unwrap_or(self.window).contains(at))
         };
         matches!(target, Target::Address { .. })
-            && self.certain(world, target).is_empty()
+            && self.fits(world, target, place).contains(&0)
             && !world.accounts.iter().any(|account| {
                 account.logins.iter().any(|login| {
-                    login.place == self.forum
+                    login.place == place
                         && is_asked(login.at)
                         && world.must_keep_login(account, login)
                 })
@@ -236,21 +374,24 @@ impl Order {
                     .flat_map(|other| &other.holdings)
                     .any(|next| {
                         holding.end == End::Unreported(next.start())
-                            && (&next.number, next.place) == (&holding.number, holding.place)
+                            && world.is_compared(holding, next)
                             && self.doubts(world, next.stored)
                             && !self.doubts(world, holding.stored)
                     });
             (world.may_overlap(account, holding, self.window) && !is_replaced).then(|| Link {
                 fit: Fit::Exact,
+                place: holding.place,
                 stored: holding.stored,
                 is_certain: holding.overlaps(self.window) && !is_lost && is_kept,
             })
         };
+        let window = self.window_of(target);
         let of_login = |login: &Login| {
             Some(Link {
                 fit: used.fit(login)?,
+                place: login.place,
                 stored: login.stored,
-                is_certain: self.window.contains(login.at) && world.must_keep_login(account, login),
+                is_certain: window.contains(login.at) && world.must_keep_login(account, login),
             })
         };
         match target {
@@ -258,14 +399,14 @@ impl Order {
             Target::Number(number) => account
                 .holdings
                 .iter()
-                .filter(|holding| (&holding.number, holding.place) == (number, self.forum))
+                .filter(|holding| holding.number == *number && self.places.contains(&holding.place))
                 .filter_map(of_holding)
                 .collect(),
             Target::Address { address, .. } => account
                 .logins
                 .iter()
-                .filter(|login| (login.address, login.place) == (*address, self.forum))
-                .filter(|login| self.window.widened().contains(login.at))
+                .filter(|login| login.address == *address && self.places.contains(&login.place))
+                .filter(|login| window.widened().contains(login.at))
                 .filter_map(of_login)
                 .collect(),
         }
@@ -285,72 +426,35 @@ impl Order {
         world: &'a World,
         target: &Target,
         is_certain: bool,
-    ) -> Vec<&'a Account> {
-        if let Target::Account(name) = target {
-            return Vec::from_iter(world.account(name));
-        }
-        let rank = |account: &Account, used: Use, is_certain: bool| {
+    ) -> Vec<Candidate<'a>> {
+        let rank = |(account, place): Candidate<'_>, used: Use, is_certain: bool| {
             let links = self.links(world, account, target, used).into_iter();
             links
-                .filter(|link| link.is_certain || !is_certain)
+                .filter(|link| link.place == place && (link.is_certain || !is_certain))
                 .map(|link| (self.doubts(world, link.stored), link.fit))
                 .min()
         };
-        let matches = |account: &&Account| {
+        let matches = |&(account, place): &Candidate<'_>| {
+            if let Target::Account(name) = target {
+                return name.eq_ignore_ascii_case(&account.name);
+            }
             target.uses().iter().any(|used| {
-                rank(account, *used, is_certain).is_some_and(|own| {
-                    let mut others = world.accounts.iter();
-                    others.all(|other| {
-                        other.name == account.name
+                rank((account, place), *used, is_certain).is_some_and(|own| {
+                    self.candidates(world).all(|other| {
+                        (&other.0.name, other.1) == (&account.name, place)
                             || rank(other, *used, !is_certain).is_none_or(|best| own <= best)
                     })
                 })
             })
         };
-        world.accounts.iter().filter(matches).collect()
-    }
-
-    /// Returns which of the things that make an answer hard apply to a target.
-    fn difficulties(&self, world: &World, target: &Target) -> [bool; 8] {
-        let possible = self.possible(world, target);
-        let has_holding = |test: &dyn Fn(&Account, &Holding) -> bool| {
-            possible.iter().any(|account| {
-                let mut holdings = account.holdings.iter();
-                holdings.any(|holding| {
-                    (!target.needs_search() || holding.number == target.subject())
-                        && (world.may_overlap(account, holding, self.window)
-                            || holding.has_late_end)
-                        && test(account, holding)
-                })
-            })
-        };
-        let accounts = world.accounts.iter();
-        let links: Vec<Link> = accounts
-            .flat_map(|account| self.all_links(world, account, target))
-            .collect();
-        [
-            possible.len() > 1,
-            links.iter().any(|link| self.doubts(world, link.stored)),
-            links.iter().all(|link| link.fit != Fit::Exact),
-            target.uses()[0].at.is_some_and(Window::is_minute),
-            has_holding(&|_, holding| holding.forged_end.or(holding.forged_move).is_some()),
-            has_holding(&|_, holding| holding.has_late_end),
-            has_holding(&|_, holding| matches!(holding.end, End::Moved(_))),
-            has_holding(&|account, holding| account.may_be_unconfirmed(holding)),
-        ]
-    }
-
-    fn may_need_choice(&self, world: &World, target: &Target) -> bool {
-        target.needs_search()
-            && !self.is_clear(world, target)
-            && !self.possible(world, target).is_empty()
+        self.candidates(world).filter(matches).collect()
     }
 
     /// Returns whether a target means exactly one account, so that no clerk may have to choose.
     pub(crate) fn is_clear(&self, world: &World, target: &Target) -> bool {
         let (certain, possible) = (self.certain(world, target), self.possible(world, target));
         possible.len() == 1
-            && certain.iter().any(|account| {
+            && certain.iter().any(|(account, _)| {
                 let mut links = self.all_links(world, account, target).into_iter();
                 links.any(|link| {
                     link.is_certain && link.fit < Fit::Possible && !self.doubts(world, link.stored)
@@ -360,10 +464,11 @@ impl Order {
 
     pub(crate) fn describe(&self) -> String {
         let form = if self.is_typed { "typed" } else { "signed" };
-        let kinds = if self.asks_for_logins {
-            "numbers and logins"
-        } else {
-            "numbers"
+        let kinds = match (self.last_address, self.asks_for_logins, self.is_current) {
+            (Some(last), ..) => &format!("current numbers and {last:?}"),
+            (None, true, _) => "numbers and logins",
+            (None, false, true) => "current numbers",
+            (None, false, false) => "numbers",
         };
         let (from, to) = (iso(self.window.from), iso(self.window.to));
         format!(
@@ -372,308 +477,5 @@ impl Order {
             self.forum,
             iso(self.issued_at)
         )
-    }
-}
-
-struct Court<'a> {
-    story: &'a Story,
-    random: &'a mut Random,
-}
-
-/// Returns the orders about a world. The users of `changed_today` have acted during the test.
-pub(crate) fn invent(story: &Story, changed_today: &[usize], random: &mut Random) -> Vec<Order> {
-    let mut court = Court { story, random };
-    let mut orders = vec![
-        court.about_rush(true),
-        court.about_rush(false),
-        court.about_numbers(),
-        court.about_doubtful_ends(true),
-        court.about_doubtful_ends(false),
-        court.about_accounts("DE", false, true),
-        court.about_accounts("DE", false, false),
-        Order {
-            is_refused: true,
-            ..court.about_accounts("DE", false, false)
-        },
-        court.about_accounts("DE", true, false),
-        court.about_accounts("FR", true, false),
-        court.about_current_numbers(changed_today),
-        court.about_one_target(),
-        court.about_preserved(),
-    ];
-    for (index, order) in orders.iter_mut().enumerate() {
-        order.reference = format!("{}/{index}/26", story.seed);
-    }
-    orders.retain(|order| !order.targets.is_empty());
-    orders
-}
-
-impl Court<'_> {
-    fn order(&mut self, window: Window) -> Order {
-        let next = *self.random.pick(&[Stage::Late, Stage::Late, Stage::Orders]);
-        Order {
-            reference: String::new(),
-            issued_at: self.story.world.during(next).from - HOUR,
-            is_cautious: self.random.percent(40),
-            forum: "DE",
-            targets: Vec::new(),
-            asks_for_logins: false,
-            window,
-            is_current: false,
-            is_typed: false,
-            is_refused: false,
-        }
-    }
-
-    /// Returns a period of up to 175 days, with at least one end in or next to a busy minute.
-    fn period(&mut self) -> Window {
-        let mut edge =
-            || self.random.pick(&self.story.moments) + self.random.pick(&[0, 0, 0, 20, MINUTE]);
-        let (first, second) = (edge(), edge());
-        let latest = minute(self.story.world.now) - 5 * MINUTE;
-        let (from, to) = match self.random.index(3) {
-            0 => (first.min(second), first.max(second) + MINUTE),
-            1 => (first, latest),
-            _ => (first - 175 * DAY, first),
-        };
-        Window { from, to }
-    }
-
-    /// Returns accounts as a court writes them. Those with records in `forum` are preferred.
-    fn accounts(&mut self, count: usize, forum: Place, except: &[usize]) -> Vec<Target> {
-        let all = &self.story.world.accounts;
-        let mut chosen: Vec<usize> = (0..all.len())
-            .filter(|index| !except.contains(index))
-            .collect();
-        self.random.shuffle(&mut chosen);
-        chosen[1..].sort_by_key(|index| {
-            all[*index]
-                .holdings
-                .iter()
-                .all(|holding| holding.place != forum)
-        });
-        let written = chosen.iter().take(count).map(|index| {
-            let name = &all[*index].name;
-            Target::Account(match self.random.index(25) {
-                0 => format!("{name}x"),
-                1..9 => all[*index].in_other_case(),
-                _ => name.clone(),
-            })
-        });
-        written.collect()
-    }
-
-    fn about_accounts(&mut self, forum: Place, asks_for_logins: bool, is_typed: bool) -> Order {
-        let window = self.period();
-        let targets = self.accounts(if asks_for_logins { 5 } else { 10 }, forum, &[]);
-        Order {
-            forum,
-            targets,
-            asks_for_logins,
-            is_typed,
-            ..self.order(window)
-        }
-    }
-
-    fn about_current_numbers(&mut self, changed_today: &[usize]) -> Order {
-        let from = self.story.world.during(Stage::Orders).from;
-        let mut order = Order {
-            targets: self.accounts(3, "DE", changed_today),
-            is_current: true,
-            ..self.order(Window { from, to: from + 1 })
-        };
-        let accounts = &self.story.world.accounts;
-        let names = changed_today
-            .iter()
-            .map(|index| accounts[*index].name.clone());
-        order.targets.extend(names.map(Target::Account));
-        let others = if self.random.percent(50) {
-            self.numbers_around(order.window)
-        } else {
-            self.accounts(10, "DE", changed_today)
-        };
-        self.fill(&mut order, others, 10);
-        order
-    }
-
-    fn about_preserved(&mut self) -> Order {
-        let Story {
-            world, preserved, ..
-        } = self.story;
-        let to = world.now + HOUR;
-        Order {
-            targets: preserved
-                .iter()
-                .map(|index| Target::Account(world.accounts[*index].name.clone()))
-                .collect(),
-            asks_for_logins: true,
-            ..self.order(Window {
-                from: to - 182 * DAY,
-                to,
-            })
-        }
-    }
-
-    /// Asks about numbers, or their accounts, whose end in DE is a move, late, over the budget or
-    /// forged.
-    fn about_doubtful_ends(&mut self, by_number: bool) -> Order {
-        let to = self.story.world.now;
-        let from = to - self.random.pick(&[DAY, 90 * DAY]);
-        let mut order = self.order(Window { from, to });
-        let mut candidates = Vec::new();
-        for account in &self.story.world.accounts {
-            let holdings = account.holdings.iter().filter(|holding| {
-                holding.place == "DE"
-                    && !self.story.world.is_past_retention(
-                        "DE",
-                        holding.retention_start(),
-                        Stage::Orders,
-                    )
-                    && (matches!(holding.end, End::Moved(_))
-                        || holding.forged_end.or(holding.forged_move).is_some()
-                        || holding.has_late_end
-                        || account.may_be_unconfirmed(holding))
-            });
-            candidates.extend(holdings.map(|holding| match by_number {
-                true => Target::Number(holding.number.clone()),
-                false => Target::Account(account.name.clone()),
-            }));
-        }
-        self.fill(&mut order, candidates, 10);
-        order
-    }
-
-    /// Adds targets until the order has `count`. The clerk may have to choose a person for at most
-    /// two.
-    fn fill(&mut self, order: &mut Order, mut candidates: Vec<Target>, count: usize) {
-        self.random.shuffle(&mut candidates);
-        // One target of each kind comes first, so that rare kinds are in many orders.
-        let world = &self.story.world;
-        let mut seen = BTreeMap::<_, usize>::new();
-        candidates.sort_by_cached_key(|target| {
-            let count = seen.entry(order.difficulties(world, target)).or_default();
-            *count += 1;
-            *count
-        });
-        let mut choices = 0;
-        for target in candidates {
-            let is_choice = order.may_need_choice(world, &target);
-            let is_new = order
-                .targets
-                .iter()
-                .all(|other| !other.subject().eq_ignore_ascii_case(&target.subject()));
-            // The policy lets an address stand for one person, whatever the number of its uses.
-            if is_choice && target.uses().len() > 1 {
-                continue;
-            }
-            if order.targets.len() < count && is_new && !(is_choice && choices == 2) {
-                choices += usize::from(is_choice);
-                order.targets.push(target);
-            }
-        }
-    }
-
-    /// Returns the numbers that somebody had in the period or within two minutes of it.
-    fn numbers_around(&self, window: Window) -> Vec<Target> {
-        let around = Window {
-            from: window.from - 2 * MINUTE,
-            to: window.to + 2 * MINUTE,
-        };
-        let holdings = self
-            .story
-            .world
-            .accounts
-            .iter()
-            .flat_map(|account| &account.holdings);
-        holdings
-            .filter(|holding| holding.overlaps(around))
-            .map(|holding| Target::Number(holding.number.clone()))
-            .collect()
-    }
-
-    fn about_numbers(&mut self) -> Order {
-        let from = self.random.pick(&self.story.moments) + self.random.pick(&[0, MINUTE]);
-        let length = *self.random.pick(&[MINUTE, 10 * MINUTE, 20 * DAY]);
-        let to = (from + length).min(minute(self.story.world.now));
-        let mut order = Order {
-            is_typed: self.random.percent(30),
-            ..self.order(Window { from, to })
-        };
-        let candidates = self.numbers_around(order.window);
-        self.fill(&mut order, candidates, 10);
-        order
-    }
-
-    /// Returns a target for each login of a rush: with its port, its time, both or neither, or with
-    /// a port that nobody used. Some have such a port as a second use.
-    fn addresses(&mut self, rush: &Rush) -> Vec<Target> {
-        rush.logins(&self.story.world)
-            .map(|login| {
-                let unused = Some(self.random.between(1, 1023) as u16);
-                let (from, length) = match self.random.index(10) {
-                    0..3 => (minute(login.at), MINUTE),
-                    3 => ((login.at - 3).max(rush.start), 1),
-                    _ => (login.at, 1),
-                };
-                let at = Some(Window {
-                    from,
-                    to: from + length,
-                });
-                let (port, at) = match self.random.index(12) {
-                    0 => (None, None),
-                    1..3 => (None, at),
-                    3..5 => (unused, at.filter(|_| self.random.percent(50))),
-                    5..7 => (login.port, None),
-                    _ => (login.port, at),
-                };
-                let mut uses = vec![Use { port, at }];
-                if port.is_some() && port != unused && self.random.percent(15) {
-                    uses.push(Use {
-                        port: unused,
-                        at: None,
-                    });
-                }
-                Target::Address {
-                    address: login.address,
-                    uses,
-                }
-            })
-            .collect()
-    }
-
-    fn about_rush(&mut self, is_typed: bool) -> Order {
-        // The last rush is past its retention.
-        let rush = &self.story.rushes[*self.random.pick(&[0, 0, 1, 1, 2, 2, 3])];
-        let window = Window {
-            from: rush.start,
-            to: rush.start + self.random.pick(&[10, 50, 50]) * MINUTE,
-        };
-        let mut order = Order {
-            is_typed,
-            asks_for_logins: self.random.percent(60),
-            ..self.order(window)
-        };
-        let mut candidates = self.addresses(rush);
-        if is_typed || self.random.percent(30) {
-            order.targets = self.accounts(2, "DE", &[]);
-            candidates.extend(self.numbers_around(window));
-        }
-        self.fill(&mut order, candidates, 10);
-        order
-    }
-
-    /// An order about one target often ends without any record, and gets another kind of letter.
-    fn about_one_target(&mut self) -> Order {
-        let mut order = self.about_rush(false);
-        let world = &self.story.world;
-        let unused = order
-            .targets
-            .iter()
-            .find(|target| order.possible(world, target).is_empty());
-        order.targets = match unused.cloned() {
-            Some(target) if self.random.percent(60) => vec![target],
-            _ => self.accounts(1, "FR", &[]),
-        };
-        order
     }
 }

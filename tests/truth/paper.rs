@@ -1,6 +1,7 @@
 //! Takes an order on paper to its answer in the clerk's console. The clerk types numbers, addresses
 //! and times as the court wrote them, and a colleague calls the court back.
 
+use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 
 use anyhow::{Context, Result, ensure};
@@ -11,6 +12,9 @@ use crate::cluster::{find, wait_for};
 use crate::orders::{Target, Use};
 use crate::time::{HOUR, MINUTE, Time, german, german_offset, iso};
 
+/// The states of a request between its review and the release of the approvers' shares.
+const UNRELEASED: [&str; 3] = ["in-review", "approved", "releasing"];
+
 struct Office<'a> {
     clerk: &'a Clerk<'a>,
     mila: Browser,
@@ -18,30 +22,44 @@ struct Office<'a> {
     choices: Choices,
 }
 
+/// Types the order in, and returns the page's text if it offers no way to enter the order.
+pub(crate) fn refusal_of_search(clerk: &Clerk<'_>) -> Result<Option<String>> {
+    let mut office = Office::open_for(clerk)?;
+    office.type_order()?;
+    let mila = office.mila;
+    Ok(mila.form("/enter", "").is_none().then_some(mila.page))
+}
+
 pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
-    let console = clerk.cluster.console_port();
-    let mut office = Office {
-        clerk,
-        mila: Browser::sign_in(console, "mila")?,
-        noah: Browser::sign_in(console, "noah")?,
-        choices: Choices::new(),
-    };
+    let mut office = Office::open_for(clerk)?;
     let case = office.type_order()?;
     let mut requests = office.enter()?;
     if clerk.order.needs_search() {
-        let search = requests.pop().context("no search was entered")?;
-        if office.vouch_and_approve(&search)? {
-            office.submit_when_offered(&search, "/search")?;
+        let searches = requests;
+        ensure!(
+            searches.len() == clerk.order.places.len(),
+            "these searches were entered: {searches:?}"
+        );
+        let mut approved = None;
+        for search in &searches {
+            if office.vouch_and_approve(search)? {
+                clerk.state_after(search, &UNRELEASED)?;
+                approved = Some(search);
+            }
+        }
+        // One click runs all of them.
+        if let Some(search) = approved {
+            office.submit_when_offered(search, "/search")?;
         }
         office.mila.load(&case)?;
         requests = office.enter()?;
-        // The page of the case also links to its search.
-        requests.retain(|request| request.id != search.id);
+        // The page of the case also links to its searches.
+        requests.retain(|request| searches.iter().all(|search| search.id != request.id));
     }
-    let mut package = None;
+    let mut packages = Vec::new();
     for request in &requests {
         if office.vouch_and_approve(request)? {
-            package = Some(office.open(request)?);
+            packages.push(office.open(request)?);
         }
     }
     let letter = office
@@ -53,7 +71,7 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
         letter.text()
     );
     Ok(Answer {
-        package,
+        packages,
         letter: letter.body,
         early_letter: None,
         choices: office.choices,
@@ -67,7 +85,17 @@ fn page(browser: &Browser, request: &Request) -> String {
     )
 }
 
-impl Office<'_> {
+impl<'a> Office<'a> {
+    fn open_for(clerk: &'a Clerk<'a>) -> Result<Self> {
+        let console = clerk.cluster.console_port();
+        Ok(Self {
+            clerk,
+            mila: Browser::sign_in(console, "mila")?,
+            noah: Browser::sign_in(console, "noah")?,
+            choices: Choices::new(),
+        })
+    }
+
     /// Writes a target in one of the ways that courts do.
     fn write_target(&self, position: usize, target: &Target) -> String {
         match target {
@@ -102,7 +130,8 @@ impl Office<'_> {
         };
         let (day, time, zone) = german(at.from);
         let time = if at.is_minute() { &time[..5] } else { &time };
-        if position.is_multiple_of(2) {
+        // Without a period, only the line itself can give the day.
+        if position.is_multiple_of(2) && !self.clerk.order.is_current {
             format!("{line}, {time} {zone}")
         } else {
             format!("IP {line} am {day} um {time} Uhr ({zone})")
@@ -112,7 +141,16 @@ impl Office<'_> {
     /// Writes the zone, the order's date and the period. The form includes the period's last minute
     /// or second.
     fn write_times(&self) -> [String; 4] {
-        let window = self.clerk.order.window;
+        let order = self.clerk.order;
+        if order.is_current {
+            let issued = iso(order.issued_at + german_offset(order.issued_at));
+            let has_only_date = order
+                .last_address
+                .is_some_and(|last| last.day_end.is_some());
+            let issued = &issued[..if has_only_date { 10 } else { 16 }];
+            return ["Europe/Berlin", issued, "", ""].map(str::to_owned);
+        }
+        let window = order.window;
         // A time near a change of the clocks can be ambiguous.
         let is_local = [window.from, window.to]
             .iter()
@@ -127,7 +165,7 @@ impl Office<'_> {
             (to - 1, 19)
         };
         let zone = if is_local { "Europe/Berlin" } else { "" };
-        let issued = iso(shown(self.clerk.order.issued_at));
+        let issued = iso(shown(order.issued_at));
         [
             zone,
             &issued[..16],
@@ -170,6 +208,7 @@ impl Office<'_> {
         ];
         fields.extend((!zone.is_empty()).then_some(("zone", zone.as_str())));
         fields.extend(order.asks_for_logins.then_some(("scope.kinds", "ip")));
+        fields.extend(order.last_address.map(|_| ("scope.last_address", "true")));
         self.mila.submit(&case, "", &fields)?;
         Ok(case)
     }
@@ -187,7 +226,8 @@ impl Office<'_> {
             Some((target, (name, attribute(first, "value")?)))
         });
         let mut choices = Vec::new();
-        for (position, (target, choice)) in offers.enumerate() {
+        // Each jurisdiction offers its own people, and the clerk chooses once for a target.
+        for (position, (target, choice)) in BTreeMap::from_iter(offers).into_iter().enumerate() {
             let chooses = !order.is_cautious || position % 2 == 1;
             self.choices.insert(target, chooses);
             choices.extend(chooses.then_some(choice));
@@ -251,14 +291,13 @@ impl Office<'_> {
     }
 
     fn open(&mut self, request: &Request) -> Result<Package> {
-        self.clerk
-            .state_after(request, &["in-review", "approved", "releasing"])?;
+        self.clerk.state_after(request, &UNRELEASED)?;
         self.submit_when_offered(request, "/answer")?;
         let archive = self
             .mila
             .fetch(&format!("/mila/packages/{}", request.id), None)?
             .body;
-        Package::read(|name| {
+        Package::read(self.clerk.order.place(&request.place)?, |name| {
             unzip(&archive, name)
                 .with_context(|| format!("the answer has no {name}: {}", self.mila.text()))
         })

@@ -6,6 +6,7 @@ use anyhow::{Context, Result, bail, ensure};
 use serde_json::Value;
 
 use crate::time::{self, Time};
+use crate::world::Place;
 
 /// What an answer says about the end of a number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -13,7 +14,7 @@ pub(crate) enum StatedEnd {
     At(Time),
     AtLeast(Time),
     NotReported,
-    /// The number may have ended `at`, and has certainly ended by the second time.
+    /// The number may have ended `at`, and is on record until the second time at the latest.
     Doubtful {
         cause: Doubt,
         at: Time,
@@ -87,11 +88,12 @@ pub(crate) struct User {
 #[derive(Clone, Debug)]
 pub(crate) struct Record {
     pub(crate) account: String,
+    pub(crate) place: Place,
     pub(crate) fact: Fact,
     pub(crate) may_be_forged: bool,
-    /// The minute before which the account may not have had the number without a break.
+    /// The minute before which a confirmation abroad may have interrupted the number.
     pub(crate) unbroken_from: Option<Time>,
-    /// Whether the answer says that the account may have had the number before its stated start.
+    /// Whether the answer says that the number may be on record from an earlier time.
     pub(crate) may_start_earlier: bool,
     pub(crate) user: User,
     /// The answer's own words, for the report of a failure.
@@ -99,7 +101,7 @@ pub(crate) struct Record {
 }
 
 impl Record {
-    pub(crate) fn from_json(record: &Value) -> Result<Self> {
+    pub(crate) fn from_json(record: &Value, place: Place) -> Result<Self> {
         let text = |field: &str| {
             record[field]
                 .as_str()
@@ -157,12 +159,13 @@ impl Record {
         };
         Ok(Self {
             account: text("account")?.to_owned(),
+            place,
             fact,
             may_be_forged: record["suspect"] == true,
             unbroken_from: time("unbroken_from").ok(),
             may_start_earlier: record["may_start_earlier"] == true,
             user,
-            text: format!("records.json: {record}"),
+            text: format!("records.json of {place}: {record}"),
         })
     }
 }

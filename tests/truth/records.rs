@@ -4,12 +4,16 @@
 use std::collections::BTreeSet;
 
 use crate::clerk::Choices;
-use crate::orders::{Order, Target};
+use crate::ends::{ends_so, reaches, stops_after_window, stops_at_erased_record};
+use crate::orders::{Candidate, Order, Target};
 use crate::record::{Doubt, Fact, Record, StatedEnd};
-use crate::tally::{Class, Tally};
-use crate::time::{Time, iso, minute};
+use crate::tally::{Case, Class, Limit, Tally};
+use crate::time::{Window, iso, minute};
 use crate::timeline::Stage;
-use crate::world::{Account, End, Holding, World};
+use crate::world::{Account, End, Holding, Place, World};
+
+/// A number or an address of the order, an account that the answer names for it, and the jurisdiction.
+pub(crate) type Links = BTreeSet<(String, String, Place)>;
 
 /// Compares the answer to one order with the truth.
 pub(crate) struct Judge<'a> {
@@ -21,9 +25,12 @@ pub(crate) struct Judge<'a> {
 
 impl Judge<'_> {
     fn report(&self, names: &[&str], text: &str) -> String {
+        let targets = self.order.targets.iter();
+        let mut windows: Vec<Window> = targets.map(|target| self.order.window_of(target)).collect();
+        windows.push(self.order.login_window(self.world));
         let histories: String = names
             .iter()
-            .map(|name| self.world.history(name, self.order.window))
+            .map(|name| self.world.history(name, &windows))
             .collect();
         format!("{text}\n  in the {}\n{histories}", self.order.describe())
     }
@@ -41,6 +48,17 @@ impl Judge<'_> {
         }
     }
 
+    /// Counts a wrong result that the manual admits.
+    fn admit(&mut self, limit: Limit, about: &str) {
+        let key = format!("{} {about}", self.order.reference);
+        self.tally.limits.insert((limit, key));
+    }
+
+    pub(crate) fn meet(&mut self, case: Case, about: &str) {
+        let key = format!("{} {about}", self.order.reference);
+        self.tally.cases.insert((case, key));
+    }
+
     pub(crate) fn is_same(&self, name: &str, account: &Account) -> bool {
         self.world
             .account(name)
@@ -50,7 +68,7 @@ impl Judge<'_> {
     /// Returns the accounts that have anything to do with a target, for the report of a failure.
     pub(crate) fn involved(&self, target: &Target) -> Vec<String> {
         let subject = target.subject();
-        let window = self.order.window.widened();
+        let window = self.order.window_of(target).widened();
         let accounts = self.world.accounts.iter().filter(|account| {
             self.is_same(&subject, account)
                 || account
@@ -77,96 +95,138 @@ impl Judge<'_> {
         self.check(is_true, class, &names, &format!("{text}, for {target:?}"));
     }
 
-    /// Checks the statement that a number or an address of the order leads to an account.
-    pub(crate) fn check_link(&mut self, subject: &str, name: &str) {
-        let order = self.order;
-        match order
-            .targets
-            .iter()
-            .find(|target| target.subject() == subject)
-        {
-            Some(target) => {
-                let is_true = order
-                    .possible(self.world, target)
-                    .iter()
-                    .any(|account| self.is_same(name, account));
-                self.check_target(
-                    is_true,
-                    Class::Person,
-                    target,
-                    &format!("the answer names {name}"),
-                );
+    /// Checks the statement that a target leads to an account in a jurisdiction.
+    pub(crate) fn check_link(&mut self, subject: &str, name: &str, place: Place) {
+        let (world, order) = (self.world, self.order);
+        let mut targets = order.targets.iter();
+        let Some(target) = targets.find(|target| target.subject() == subject) else {
+            let text = format!("{name} was found by {subject}, which the order does not name");
+            return self.check(false, Class::Person, &[name], &text);
+        };
+        let mut possible = order.possible(world, target).into_iter();
+        let named = possible.find(|(account, at)| *at == place && self.is_same(name, account));
+        let is_true = named.is_some_and(|(account, _)| match target {
+            Target::Number(number) => {
+                self.is_in_force(account, (number, place), Limit::FormerHolder)
             }
-            None => self.check(
-                false,
-                Class::Person,
-                &[name],
-                &format!("{name} was found by {subject}, which the order does not name"),
-            ),
+            _ => true,
+        });
+        let text = format!("the answer names {name} in {place}");
+        self.check_target(is_true, Class::Person, target, &text);
+        if order.is_current && matches!(target, Target::Address { .. }) {
+            self.meet(Case::AddressWithoutPeriod, subject);
         }
+    }
+
+    /// Returns whether an answer may count an account's number as in force in the order's period. If it
+    /// may only because the record of a move is gone, that counts as `limit`.
+    fn is_in_force(
+        &mut self,
+        account: &Account,
+        (number, place): (&str, Place),
+        limit: Limit,
+    ) -> bool {
+        let (world, order) = (self.world, self.order);
+        let mut is_forgotten = false;
+        for holding in &account.holdings {
+            if (holding.number.as_str(), holding.place) != (number, place) {
+                continue;
+            }
+            if order.ignores_end(world, holding) {
+                return true;
+            }
+            if !world.may_overlap(account, holding, order.window) {
+                continue;
+            }
+            match world.proof_of_move(account, holding) {
+                _ if !holding.has_moved_before(order.window) => return true,
+                // A record from after the order does not rule out an account that a search found.
+                Some(proof) if order.doubts(world, proof.stored) && !order.names(account) => {
+                    return true;
+                }
+                Some(_) => {}
+                None => is_forgotten = true,
+            }
+        }
+        if is_forgotten {
+            self.admit(limit, number);
+        }
+        is_forgotten
     }
 
     /// Returns whether the provider must have records of this kind that the order covers.
     pub(crate) fn must_have(&self, account: &Account, place: &str, logins: bool) -> bool {
-        let window = self.order.window;
-        if logins {
-            let mut logins = account.logins.iter();
-            self.order.asks_for_logins
-                && logins.any(|login| {
-                    login.place == place
-                        && window.contains(login.at)
-                        && self.world.must_keep_login(account, login)
-                })
-        } else {
-            let mut holdings = account.holdings.iter();
-            holdings.any(|holding| {
-                holding.place == place
-                    && holding.overlaps(window)
-                    && self.world.must_keep_holding(account, holding)
-            })
-        }
-    }
-
-    /// Returns whether the provider must have something that the order asks about a target.
-    pub(crate) fn has_data(&self, target: &Target, place: &str) -> bool {
-        let certain = self.order.certain(self.world, target);
-        if target.needs_search() {
-            place == self.order.forum && !certain.is_empty()
-        } else {
-            certain.iter().any(|account| {
-                self.must_have(account, place, false) || self.must_have(account, place, true)
-            })
-        }
-    }
-
-    /// Checks all records of an answer. `links` has each number or address with the account that
-    /// the answer names for it.
-    pub(crate) fn check_records(&mut self, records: &[Record], links: &BTreeSet<(String, String)>) {
         let (world, order) = (self.world, self.order);
-        for (subject, name) in links {
-            self.check_link(subject, name);
+        if logins {
+            account.logins.iter().any(|login| {
+                login.place == place
+                    && order.covers(world, account, login)
+                    && order.later_logins(world, account, login).is_empty()
+            })
+        } else {
+            account.holdings.iter().any(|holding| {
+                holding.place == place
+                    && holding.overlaps(order.window)
+                    && world.must_keep_holding(account, holding)
+            })
         }
-        let mut covered: Vec<&Account> = links
+    }
+
+    /// Returns whether an answer may say that the account with this name has no records of a kind.
+    pub(crate) fn may_deny(&mut self, name: &str, place: Place, logins: bool) -> bool {
+        self.world.account(name).is_none_or(|account| {
+            !self.must_have(account, place, logins) || self.is_other_case(account, &[name], logins)
+        })
+    }
+
+    /// Returns whether a search found an account only under `names`, and its records of a kind are
+    /// stored under the other letter case. Their absence then counts as a limit.
+    fn is_other_case(&mut self, account: &Account, names: &[&str], logins: bool) -> bool {
+        let is_missed = account.has_two_spellings
+            && !self.order.names(account)
+            && !names.contains(&account.spelling(logins).as_str());
+        if is_missed {
+            self.admit(Limit::OtherLetterCase, &account.name);
+        }
+        is_missed
+    }
+
+    /// Returns whether a jurisdiction must have something that the order asks about a target.
+    pub(crate) fn has_data(&self, target: &Target, place: &str) -> bool {
+        let mut certain = self.order.certain(self.world, target).into_iter();
+        certain.any(|(account, at)| match target {
+            Target::Account(_) => {
+                self.must_have(account, place, false) || self.must_have(account, place, true)
+            }
+            _ => at == place,
+        })
+    }
+
+    /// Checks all records of an answer that covers these jurisdictions.
+    pub(crate) fn check_records(&mut self, records: &[Record], links: &Links, places: &[Place]) {
+        let (world, order) = (self.world, self.order);
+        for (subject, name, place) in links {
+            self.check_link(subject, name, place);
+        }
+        let mut covered: Vec<Candidate<'_>> = links
             .iter()
-            .filter_map(|(_, name)| world.account(name))
+            .filter_map(|(_, name, place)| Some((world.account(name)?, *place)))
             .collect();
         for target in &order.targets {
             if target.needs_search() {
-                let is_named = links
-                    .iter()
-                    .any(|(subject, _)| *subject == target.subject());
-                self.check_attribution(target, is_named);
+                self.check_attribution(target, links, places);
             } else {
                 covered.extend(order.certain(world, target));
             }
         }
-        covered.sort_by_key(|account| &account.name);
-        covered.dedup_by_key(|account| &account.name);
+        covered.retain(|(_, place)| places.contains(place));
+        covered.sort_by_key(|(account, place)| (&account.name, *place));
+        covered.dedup_by_key(|(account, place)| (&account.name, *place));
         let mut false_numbers = Vec::new();
         for record in records {
-            let account = covered
-                .iter()
-                .find(|account| self.is_same(&record.account, account));
+            let account = covered.iter().find(|(account, place)| {
+                *place == record.place && self.is_same(&record.account, account)
+            });
             self.check(
                 account.is_some(),
                 Class::Person,
@@ -177,7 +237,7 @@ impl Judge<'_> {
                 ),
             );
             let faults = self.tally.faults.len();
-            if let Some(account) = account {
+            if let Some((account, _)) = account {
                 self.check_record(account, record);
             }
             if let Fact::Number { number, .. } = &record.fact
@@ -186,43 +246,44 @@ impl Judge<'_> {
                 false_numbers.push(number.as_str());
             }
         }
-        for account in covered {
-            let facts: Vec<&Fact> = records
-                .iter()
-                .filter(|record| self.is_same(&record.account, account))
-                .map(|record| &record.fact)
-                .collect();
-            self.require_all(account, &facts, &false_numbers, links);
-            self.require_two_users(account, records);
+        for (account, place) in covered {
+            let mut own: Vec<&Record> = records.iter().collect();
+            own.retain(|record| self.is_same(&record.account, account));
+            let mut found = links.clone();
+            found.retain(|(_, name, at)| *at == place && self.is_same(name, account));
+            self.require_logins((account, place), &own, &found, places);
+            own.retain(|record| record.place == place);
+            self.require_numbers((account, place), &own, &found, &false_numbers);
+            self.require_two_users(account, &own);
         }
     }
 
-    /// Checks that a target names somebody if it must, and nobody by default if several people fit.
-    fn check_attribution(&mut self, target: &Target, is_named: bool) {
-        let (world, order) = (self.world, self.order);
+    /// Checks that a target names whom it must, and nobody by default if several people fit.
+    fn check_attribution(&mut self, target: &Target, links: &Links, places: &[Place]) {
+        let (world, order, subject) = (self.world, self.order, target.subject());
         let certain = order.certain(world, target);
         let names: Vec<&str> = certain
             .iter()
-            .map(|account| account.name.as_str())
+            .map(|(account, _)| account.name.as_str())
             .collect();
-        let choice = self.choices.get(&target.subject()).copied();
-        if is_named {
+        let choice = self.choices.get(&subject).copied();
+        let named = links.iter().filter(|(other, ..)| *other == subject);
+        if named.clone().next().is_some() {
             let text = format!("somebody is named by default for {target:?}");
-            self.require(
-                choice.unwrap_or(names.len() < 2),
-                Class::Person,
-                &names,
-                &text,
-            );
-        } else {
-            let may_stay_open = choice.is_some() && !order.is_clear(world, target);
-            let text = format!("nobody is named for {target:?}");
-            self.require(
-                names.is_empty() || may_stay_open,
-                Class::Withheld,
-                &names,
-                &text,
-            );
+            let is_allowed = choice.unwrap_or(!order.is_shared(world, target));
+            self.require(is_allowed, Class::Person, &names, &text);
+        }
+        let is_complete = certain.iter().all(|(account, place)| {
+            !places.contains(place)
+                || named
+                    .clone()
+                    .any(|(_, name, at)| at == place && self.is_same(name, account))
+        });
+        let may_stay_open = choice.is_some() && !order.is_clear(world, target);
+        let text = format!("an account is not named for {target:?}");
+        self.require(is_complete || may_stay_open, Class::Withheld, &names, &text);
+        if order.is_in_two_places(world, target) {
+            self.meet(Case::TwoJurisdictions, &subject);
         }
     }
 
@@ -248,7 +309,8 @@ impl Judge<'_> {
 
     /// Returns the stage in which the login was stored, if it exists.
     fn check_login(&mut self, account: &Account, record: &Record) -> Option<Stage> {
-        let (order, names, text) = (self.order, &[account.name.as_str()], &record.text);
+        let (world, order) = (self.world, self.order);
+        let (names, text) = (&[account.name.as_str()], &record.text);
         let login = account.logins.iter().find(|login| {
             record.fact
                 == Fact::Login {
@@ -263,10 +325,18 @@ impl Judge<'_> {
         self.check(login.is_some(), Class::Value, names, text);
         let login = login?;
         // An order for numbers alone also gets the login by which it found the account.
-        let mut subjects = order.targets.iter().map(Target::subject);
-        let is_ordered = login.place == order.forum
-            && order.window.widened().contains(login.at)
-            && (order.asks_for_logins || subjects.any(|named| named == login.address.to_string()));
+        let is_link = order.targets.iter().any(|target| {
+            target.subject() == login.address.to_string()
+                && order.window_of(target).widened().contains(login.at)
+        });
+        let mut later = order.later_logins(world, account, login).into_iter();
+        let is_asked = order.asks_for_logins
+            && order.login_window(world).widened().contains(login.at)
+            && !later.any(|later| world.must_keep_login(account, later));
+        let is_ordered = login.place == record.place && (is_asked || is_link);
+        if order.last_address.is_some() {
+            self.meet(Case::LastAddress, &account.name);
+        }
         self.require(is_ordered, Class::Excess, names, text);
         Some(login.stored)
     }
@@ -285,20 +355,18 @@ impl Judge<'_> {
             return None;
         };
         let holdings = &account.holdings;
-        let own: Vec<usize> = (0..holdings.len())
-            .filter(|index| holdings[*index].number == *number)
-            .filter(|index| holdings[*index].place == order.forum)
-            .collect();
+        let mut own: Vec<&Holding> = holdings.iter().collect();
+        own.retain(|holding| (&holding.number, holding.place) == (number, record.place));
         self.check(!own.is_empty(), Class::Value, names, text);
-        let stored = holdings[*own.first()?].stored;
+        let stored = own.first()?.stored;
         let mut fitting = own.clone();
-        fitting.retain(|index| {
-            let starts = world.possible_starts(account, &holdings[*index]);
+        fitting.retain(|holding| {
+            let starts = world.possible_starts(account, holding);
             starts.iter().any(|at| minute(*at) == *from)
         });
         let is_confirmed = own
             .iter()
-            .any(|index| holdings[*index].confirmations.contains(last_confirmed));
+            .any(|holding| holding.confirmations.contains(last_confirmed));
         self.check(
             !fitting.is_empty() && is_confirmed,
             Class::Start,
@@ -308,14 +376,14 @@ impl Judge<'_> {
         if fitting.is_empty() {
             fitting.clone_from(&own);
         }
-        // The reservation excuses no late start, and applies only across the new pseudonym key.
+        // The mark excuses no late start, and applies only across the new pseudonym key.
         if record.may_start_earlier {
             let new_key = world.during(Stage::History).to;
-            let has_earlier = own.iter().any(|index| holdings[*index].start() < new_key);
+            let has_earlier = own.iter().any(|holding| holding.start() < new_key);
             self.check(has_earlier && new_key <= *from, Class::Start, names, text);
         }
         if let Some(back) = record.unbroken_from {
-            let mut abroad = holdings.iter().filter(|other| other.place != order.forum);
+            let mut abroad = holdings.iter().filter(|other| other.place != record.place);
             let is_true = abroad.any(|other| {
                 let mut times = other.confirmations.iter();
                 times.any(|at| (*from..back).contains(at))
@@ -323,8 +391,7 @@ impl Judge<'_> {
             self.check(is_true, Class::Start, names, text);
             // The stated end is then that of the holding with which the account came back.
             fitting.clone_from(&own);
-            fitting.retain(|index| {
-                let holding = &holdings[*index];
+            fitting.retain(|holding| {
                 minute(holding.start()) <= back && holding.confirmations.contains(last_confirmed)
             });
         }
@@ -332,54 +399,48 @@ impl Judge<'_> {
             StatedEnd::NotReported => Class::NoEnd,
             _ => Class::End,
         };
-        let is_true = fitting.iter().any(|index| {
-            ends_so(world, account, *index, *end)
-                || stops_after_window(world, order, &holdings[*index], *end)
+        let stated = fitting.into_iter().find(|holding| {
+            ends_so(world, account, holding, *end)
+                || stops_after_window(world, order, holding, *end)
         });
-        self.check(is_true, class, names, text);
-        let is_named = order
-            .targets
-            .iter()
-            .any(|target| !target.needs_search() && self.is_same(&target.subject(), account));
-        let is_ordered = own.iter().map(|index| &holdings[*index]).any(|holding| {
-            let has_left = world.provable_move(account, holding).is_some_and(|at| {
-                minute(holding.last_confirmation()) < minute(at) && at < minute(order.window.from)
-            });
-            world.may_overlap(account, holding, order.window) && !(is_named && has_left)
-                || order.ignores_end(world, holding)
-        });
+        self.check(stated.is_some(), class, names, text);
+        if let Some(case) = stated.and_then(|holding| hard_case(account, holding, *end)) {
+            self.meet(case, number);
+        }
+        let is_ordered = self.is_in_force(account, (number, record.place), Limit::NumberAfterMove);
         self.require(is_ordered, Class::Excess, names, text);
         Some(stored)
     }
 
-    /// Requires every record of an account that the order covers and the provider must have. A
-    /// number that was stated falsely does not count as missing too.
-    fn require_all(
+    /// Requires every number of an account that the order covers and the provider must have. `found`
+    /// has the links to the account. A number that was stated falsely does not count as missing too.
+    fn require_numbers(
         &mut self,
-        account: &Account,
-        facts: &[&Fact],
+        (account, place): Candidate<'_>,
+        own: &[&Record],
+        found: &Links,
         false_numbers: &[&str],
-        links: &BTreeSet<(String, String)>,
     ) {
         let (world, order) = (self.world, self.order);
         let names = &[account.name.as_str()];
+        let spellings: Vec<&str> = found.iter().map(|(_, name, _)| name.as_str()).collect();
         for holding in &account.holdings {
-            let is_link = |(number, name): &(String, String)| {
-                *number == holding.number && self.is_same(name, account)
-            };
             let is_ended_late = order.ignores_end(world, holding)
                 && holding.start() < order.window.to
-                && links.iter().any(is_link);
-            let is_due = holding.place == order.forum
+                && found.iter().any(|(number, ..)| *number == holding.number);
+            let is_due = holding.place == place
                 && (holding.overlaps(order.window) || is_ended_late)
                 && world.must_keep_holding(account, holding);
-            if !is_due || false_numbers.contains(&holding.number.as_str()) {
+            if !is_due
+                || false_numbers.contains(&holding.number.as_str())
+                || self.is_other_case(account, &spellings, false)
+            {
                 continue;
             }
             let starts = world.possible_starts(account, holding);
-            let stated_confirmation = facts
+            let stated_confirmation = own
                 .iter()
-                .filter_map(|fact| match fact {
+                .filter_map(|record| match &record.fact {
                     Fact::Number {
                         number,
                         from,
@@ -409,26 +470,40 @@ impl Judge<'_> {
                 self.require(latest <= stated, Class::Withheld, names, &text);
             }
         }
-        for login in account.logins.iter().filter(|_| order.asks_for_logins) {
-            let is_stated = facts
-                .iter()
-                .any(|fact| matches!(fact, Fact::Login { at, .. } if *at == login.at));
-            let is_due = login.place == order.forum
-                && order.window.contains(login.at)
-                && world.must_keep_login(account, login);
-            self.require(
-                is_stated || !is_due,
-                Class::Withheld,
-                names,
-                &format!("the answer lacks the login of {}", iso(login.at)),
-            );
+    }
+
+    /// Requires every login of an account that the order covers and the provider must have. `own` has
+    /// the account's records from all of `places`.
+    fn require_logins(
+        &mut self,
+        (account, place): Candidate<'_>,
+        own: &[&Record],
+        found: &Links,
+        places: &[Place],
+    ) {
+        let (world, order) = (self.world, self.order);
+        let names = &[account.name.as_str()];
+        let spellings: Vec<&str> = found.iter().map(|(_, name, _)| name.as_str()).collect();
+        let logins = own.iter().filter(|record| record.fact.is_login());
+        let stated: Vec<_> = logins.map(|record| record.fact.time()).collect();
+        for login in account.logins.iter().filter(|login| login.place == place) {
+            let later = order.later_logins(world, account, login);
+            let is_stated = stated.contains(&login.at);
+            let is_replaced = later.iter().any(|later| stated.contains(&later.at));
+            let text = format!("the login of {} is not the last one", iso(login.at));
+            self.require(!(is_stated && is_replaced), Class::Excess, names, &text);
+            let is_due = order.covers(world, account, login)
+                && !is_replaced
+                && later.iter().all(|later| places.contains(&later.place));
+            if is_due && !is_stated && !self.is_other_case(account, &spellings, true) {
+                let text = format!("the answer lacks the login of {}", iso(login.at));
+                self.require(false, Class::Withheld, names, &text);
+            }
         }
     }
 
     /// Requires that records from both sides of a deletion read as those of two users.
-    fn require_two_users(&mut self, account: &Account, records: &[Record]) {
-        let mut own: Vec<&Record> = records.iter().collect();
-        own.retain(|record| self.is_same(&record.account, account));
+    fn require_two_users(&mut self, account: &Account, own: &[&Record]) {
         for deletion in &account.deletions {
             let (earlier, later): (Vec<&Record>, Vec<&Record>) = own
                 .iter()
@@ -442,144 +517,23 @@ impl Judge<'_> {
     }
 }
 
-/// Returns whether a period with the stated end can include a holding.
-fn reaches(stated: StatedEnd, holding: &Holding) -> bool {
-    match stated {
-        StatedEnd::At(at) | StatedEnd::AtLeast(at) => minute(holding.until()) <= at,
-        StatedEnd::NotReported => true,
-        StatedEnd::Doubtful { at, .. } => minute(holding.start()) <= at,
-    }
-}
-
-/// Returns whether the stated end is a lower bound at a confirmation under the new pseudonym key. A
-/// hold can keep the earlier record while that one is erased, and the vaults cannot compare the two.
-fn stops_at_erased_record(
-    world: &World,
-    account: &Account,
-    holding: &Holding,
-    stated: StatedEnd,
-) -> bool {
-    let new_key = world.during(Stage::History).to;
-    let mut confirmations = holding.confirmations.iter();
-    account.is_held
-        && holding.start() < new_key
-        && confirmations.find(|at| new_key <= **at).is_some_and(|at| {
-            *at <= account.erased_today && stated == StatedEnd::AtLeast(minute(*at))
-        })
-}
-
-/// Returns whether the stated end is a lower bound at the first confirmation under the new pseudonym
-/// key, and that is after the ordered period. The request need not name that pseudonym.
-fn stops_after_window(world: &World, order: &Order, holding: &Holding, stated: StatedEnd) -> bool {
-    let new_key = world.during(Stage::History).to;
-    let repeated = holding.confirmations.iter().find(|at| new_key <= **at);
-    holding.start() < new_key
-        && repeated.is_some_and(|at| {
-            order.window.to <= minute(*at) && stated == StatedEnd::AtLeast(minute(*at))
-        })
-}
-
-/// Returns whether the account's holding with this index ends as stated.
-fn ends_so(world: &World, account: &Account, index: usize, stated: StatedEnd) -> bool {
-    let holding = &account.holdings[index];
-    if let Some(forged) = holding.forged_end.or(holding.forged_move).map(minute) {
-        let StatedEnd::Doubtful {
-            cause,
-            at,
-            ended_by: None,
-            later_doubt,
-        } = stated
-        else {
-            return false;
-        };
-        return match cause {
-            Doubt::MayBeForged => holding.forged_end.is_some() && at == forged,
-            Doubt::MayHaveMoved => holding.forged_move.is_some() && at == forged,
-            Doubt::ConfirmedAgain => {
-                later_doubt == Some(forged) && may_be_doubted(world, account, holding, cause, at)
-            }
-            Doubt::Unconfirmed => false,
-        };
-    }
-    if stops_at_erased_record(world, account, holding, stated) {
-        return true;
-    }
-    let next = account.holdings.get(index + 1);
-    let has_same_number = next.is_some_and(|next| next.number == holding.number);
-    // An answer states whole minutes, so it need not show a break within one.
-    let resumed = (index + 1..account.holdings.len()).find(|later| {
-        let later = &account.holdings[*later];
-        (&later.number, later.place) == (&holding.number, holding.place)
-            && minute(later.start()) == minute(holding.until())
-    });
-    if let Some(later) = resumed
-        && (stated == StatedEnd::AtLeast(minute(holding.until()))
-            || ends_so(world, account, later, stated))
-    {
-        return true;
-    }
-    let is_unprovable = world.provable_move(account, holding).is_none();
+/// Returns why the stated end of a holding is not the time until which the account had the number.
+fn hard_case(account: &Account, holding: &Holding, stated: StatedEnd) -> Option<Case> {
+    let mut holdings = account.holdings.iter();
+    let is_kept =
+        holdings.any(|next| next.number == holding.number && next.start() == holding.until());
     match (holding.end, stated) {
+        (End::Between(..), StatedEnd::At(_)) if is_kept => Some(Case::KeptAfterEnd),
         (
             _,
             StatedEnd::Doubtful {
-                cause,
-                at,
-                ended_by,
+                cause: Doubt::ConfirmedAgain,
                 ..
             },
-        ) => {
-            ended_by.is_none_or(|end| minute(holding.lost_at()) <= end)
-                && may_be_doubted(world, account, holding, cause, at)
+        ) => None,
+        (End::Moved(moved), _) if stated != StatedEnd::At(minute(moved)) => {
+            Some(Case::MoveForgotten)
         }
-        (End::Open | End::Unreported(_), StatedEnd::NotReported) => true,
-        // The vaults cannot always tell whether a number under the new pseudonym key is another one.
-        (End::Between(ended, _), StatedEnd::AtLeast(at)) => {
-            let new_key = world.during(Stage::History).to;
-            minute(ended) == at
-                && (holding.start()..ended).contains(&new_key)
-                && (next.is_some_and(|next| next.start() == ended)
-                    || minute(holding.last_confirmation()) == at)
-        }
-        (End::Between(earliest, latest), StatedEnd::At(at)) => {
-            (minute(earliest)..=latest).contains(&at)
-        }
-        // Once the record of the move is gone, the answer has only this jurisdiction's reports.
-        (End::Moved(_), StatedEnd::NotReported) => is_unprovable,
-        (End::Moved(moved), StatedEnd::At(at) | StatedEnd::AtLeast(at)) if is_unprovable => {
-            minute(moved) <= at
-        }
-        (End::Moved(moved), StatedEnd::AtLeast(at)) => minute(moved) == at,
-        (End::Moved(moved), StatedEnd::At(at)) if !has_same_number => minute(moved) == at,
-        (End::Moved(_), StatedEnd::At(_)) => ends_so(world, account, index + 1, stated),
-        _ => false,
-    }
-}
-
-/// Returns whether an answer may give this doubt about the minute `at` in place of a holding's end.
-fn may_be_doubted(
-    world: &World,
-    account: &Account,
-    holding: &Holding,
-    cause: Doubt,
-    at: Time,
-) -> bool {
-    let is_in = |times: &[Time]| times.iter().any(|time| minute(*time) == at);
-    let is_end = minute(holding.until()) == at;
-    // Once the record of a move is gone, any later report can seem to concern this holding.
-    let is_after_move = matches!(holding.end, End::Moved(moved) if moved < at)
-        && world.provable_move(account, holding).is_none();
-    let mut holdings = account.holdings.iter();
-    match cause {
-        Doubt::Unconfirmed => is_in(&account.endings_over_budget) && (is_end || is_after_move),
-        Doubt::MayBeForged => {
-            is_after_move && holdings.any(|other| other.forged_end.map(minute) == Some(at))
-        }
-        Doubt::MayHaveMoved => false,
-        // Nobody can tell whether a confirmation abroad in the same minute came before or after.
-        Doubt::ConfirmedAgain => {
-            holdings.any(|other| other.place != holding.place && is_in(&other.confirmations))
-                && (is_end || is_after_move || is_in(&holding.confirmations))
-        }
+        _ => None,
     }
 }

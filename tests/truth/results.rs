@@ -8,12 +8,12 @@ use anyhow::{Context, Result, bail};
 use crate::cells::{format_use, joined, parse_end, parse_login_time, parse_period};
 use crate::orders::{Fit, Link, Target, Use};
 use crate::record::{Doubt, Fact, Record, StatedEnd, User};
-use crate::records::Judge;
+use crate::records::{Judge, Links};
 use crate::sentences::{Claim, Notes, Sentence};
 use crate::tally::Class;
 use crate::time::{self, DAY, MINUTE, Time, iso, long_date, minute};
 use crate::timeline::Stage;
-use crate::world::{Account, End, Holding, KEPT_IN_DE};
+use crate::world::{Account, End, Holding, KEPT_IN_DE, Place};
 
 /// What has been read of the table so far.
 #[derive(Default)]
@@ -25,17 +25,17 @@ pub(crate) struct Results {
     claims: BTreeMap<String, Vec<(String, Claim)>>,
     /// The facts of the phone numbers that the table quotes, with their accounts.
     numbers: Vec<(String, Fact)>,
-    /// Each number or address with an account that the table names for it.
-    pub(crate) links: BTreeSet<(String, String)>,
+    pub(crate) links: Links,
 }
 
-/// One row, and the account, user and number or address that its latest sentences have introduced.
+/// One row, and the jurisdiction, account, user and number or address that its latest sentences have introduced.
 struct Row<'a, 'b> {
     judge: &'a mut Judge<'b>,
     results: &'a mut Results,
     /// The records of `records.json`.
     enclosed: &'a [Record],
     target: &'b Target,
+    place: Place,
     account: String,
     user: User,
     value: String,
@@ -64,7 +64,7 @@ impl Results {
         let is_true = match label {
             "Disclosed" | "Not held" => true,
             "No records" | "Not attributed" => target.needs_search(),
-            // Another jurisdiction than the court's refuses too, but only if it was asked.
+            // A jurisdiction that does not answer the court refuses too, but only if it was asked.
             "Refused" => {
                 let mut named = order
                     .targets
@@ -74,16 +74,20 @@ impl Results {
                     account
                         .holdings
                         .iter()
-                        .any(|holding| holding.place != order.forum)
+                        .any(|holding| !order.places.contains(&holding.place))
                         || account
                             .logins
                             .iter()
-                            .any(|login| login.place != order.forum)
+                            .any(|login| !order.places.contains(&login.place))
                 };
                 order.is_refused && !is_early || named.any(is_abroad)
             }
             "Still open" => is_early,
-            "Not searched" => order.has_nothing_to_search(world, target) || self.has_rest(target),
+            "Not searched" => {
+                let mut places = order.places.iter();
+                places.any(|place| order.has_nothing_to_search(world, target, place))
+                    || self.has_rest(target)
+            }
             // Every package is enclosed.
             "Not enclosed" => false,
             _ => bail!("the test does not know this result"),
@@ -95,6 +99,7 @@ impl Results {
             results: self,
             enclosed,
             target,
+            place: order.forum,
             account: String::new(),
             user: User::default(),
             value: String::new(),
@@ -133,12 +138,15 @@ impl Results {
             let labels = labels.map_or(&[][..], Vec::as_slice);
             // A refusal abroad is stated for every target, and does not replace the result at home.
             let is_at_home = labels.iter().any(|label| label != "Refused");
-            let is_answered =
-                is_at_home || !labels.is_empty() && !judge.has_data(target, order.forum);
+            let has_data = order
+                .places
+                .iter()
+                .any(|place| judge.has_data(target, place));
+            let is_answered = is_at_home || !labels.is_empty() && !has_data;
             let text = format!("the letter has only {labels:?} for {target:?}");
             judge.require(is_answered, Class::Letters, &[], &text);
             let kept_from = judge.world.during(Stage::Orders).from - KEPT_IN_DE;
-            if is_at_home && order.forum == "DE" && order.window.from < kept_from {
+            if is_at_home && order.forum == "DE" && order.window_of(target).from < kept_from {
                 let claims = [Claim::KeptAddresses, Claim::KeptNumbers];
                 let is_stated = claims.iter().any(|claim| self.says(target, None, *claim));
                 let text =
@@ -160,13 +168,15 @@ impl Results {
                 continue;
             };
             let claim = match end {
-                StatedEnd::At(_) | StatedEnd::AtLeast(_) => Claim::Number,
-                StatedEnd::NotReported => Claim::NoEnd,
-                StatedEnd::Doubtful { cause, .. } => match cause {
-                    Doubt::Unconfirmed => Claim::Unconfirmed,
-                    Doubt::MayBeForged => Claim::ForgedEnd,
-                    Doubt::ConfirmedAgain | Doubt::MayHaveMoved => Claim::LaterConfirmation,
-                },
+                StatedEnd::Doubtful {
+                    cause: Doubt::Unconfirmed,
+                    ..
+                } => Claim::Unconfirmed,
+                StatedEnd::Doubtful {
+                    cause: Doubt::MayBeForged,
+                    ..
+                } => Claim::ForgedEnd,
+                _ => Claim::Number,
             };
             let has = |claim| {
                 self.claims
@@ -178,8 +188,6 @@ impl Results {
                 .numbers
                 .contains(&(record.account.clone(), record.fact.clone()))
                 && has(claim)
-                && (record.unbroken_from.is_none() || has(Claim::Interrupted))
-                && (!record.may_start_earlier || has(Claim::EarlierStart))
                 && (!record.may_be_forged || has(Claim::ForgedResult));
             let text = format!(
                 "the first page lacks the number or a reservation of {}",
@@ -187,23 +195,37 @@ impl Results {
             );
             judge.require(is_stated, Class::Withheld, &[&record.account], &text);
         }
-        for (subject, name) in &self.links {
+        for (subject, name, place) in &self.links {
             let target = order.target(subject)?;
             let Some(account) = world.account(name) else {
                 continue;
             };
-            let links = order.all_links(world, account, target);
+            let mut links = order.all_links(world, account, target);
+            links.retain(|link| link.place == *place);
             let all = |test: &dyn Fn(&Link) -> bool| !links.is_empty() && links.iter().all(test);
             let says = |claim| self.says(target, Some(name), claim);
             let is_late = all(&|link| world.during(link.stored).from > order.issued_at);
             let is_forged = all(&|link| link.stored == Stage::Theft);
-            let is_shared = order.certain(world, target).len() > 1;
+            let is_shared = order.is_shared(world, target);
             let mut own = account
                 .holdings
                 .iter()
-                .filter(|held| held.number == *subject);
+                .filter(|held| (&held.number, held.place) == (subject, *place));
+            let has_confirmation = self.numbers.iter().any(|(owner, fact)| {
+                let Fact::Number { end, .. } = fact else {
+                    return false;
+                };
+                owner == name
+                    && matches!(
+                        end,
+                        StatedEnd::Doubtful {
+                            cause: Doubt::ConfirmedAgain,
+                            ..
+                        }
+                    )
+            });
             let has_known_minute = own.clone().any(|held| moved_in_known_minute(account, held))
-                && (says(Claim::LaterConfirmation) || says(Claim::ConfirmedAgain));
+                && (has_confirmation || says(Claim::ConfirmedAgain));
             let has_late_end = own.clone().any(|held| order.ignores_end(world, held))
                 && !own.any(|held| {
                     minute(order.window.from) <= held.until() || account.may_be_unconfirmed(held)
@@ -225,7 +247,11 @@ impl Results {
                     says(Claim::LateEnd) || says(Claim::LateMove) || has_known_minute,
                     "an end was stored after the order",
                 ),
-                (is_shared, says(Claim::FitCount), "several accounts fit"),
+                (
+                    is_shared,
+                    says(Claim::FitCount) || says(Claim::TwoPlaces),
+                    "several accounts fit",
+                ),
             ] {
                 let text = format!("the first page does not say that {subject}, for {target:?}");
                 judge.require(is_stated || !is_due, Class::Withheld, &[name], &text);
@@ -253,10 +279,13 @@ impl<'a, 'b> Row<'a, 'b> {
         let (world, order, target) = (self.judge.world, self.judge.order, self.target);
         let values: Vec<&str> = sentence.values.iter().map(String::as_str).collect();
         let time = |text: &str| time::parse(text).map(Some);
+        let is_searched =
+            |at: &str| anyhow::Ok(world.during(Stage::Orders).contains(time::parse(at)?));
         Ok(match (sentence.claim, &values[..]) {
             (Claim::Disclosed, [names, place, count]) => {
+                self.place = order.place(place)?;
                 let is_true = self.disclose(&joined(names)) == count.parse::<usize>()?;
-                (is_true && *place == order.forum, Class::Summary)
+                (is_true, Class::Summary)
             }
             (Claim::ResultsFor, [name]) => {
                 (self.account, self.user) = (joined(name), User::default());
@@ -271,11 +300,15 @@ impl<'a, 'b> Row<'a, 'b> {
             }
             (Claim::Confirmed, [first @ last, end])
             | (Claim::ConfirmedTwice, [first, last, end]) => {
+                let on_record = format!("on record in {} ", self.place);
+                let end = end
+                    .strip_prefix(&on_record)
+                    .map_or((*end).to_owned(), |end| end.replacen("until ", "", 1));
                 let fact = Fact::Number {
                     number: self.value.clone(),
                     from: minute(time::parse(first)?),
                     last_confirmed: time::parse(last)?,
-                    end: parse_end(end)?,
+                    end: parse_end(&end)?,
                 };
                 let is_true = self.quoted().any(|record| record.fact == fact);
                 self.results.numbers.push((self.account.clone(), fact));
@@ -305,45 +338,59 @@ impl<'a, 'b> Row<'a, 'b> {
                     Class::Summary,
                 )
             }
-            (claim @ (Claim::NoNumber | Claim::NoAddress), []) => {
+            (claim @ (Claim::NoNumber | Claim::NoAddress), [at]) => {
                 let logins = claim == Claim::NoAddress;
                 let is_enclosed = self
                     .records()
                     .any(|record| record.fact.is_login() == logins);
-                let is_due = self.judge.must_have(self.truth()?, order.forum, logins);
-                (!is_enclosed && !is_due, Class::NoData)
+                let is_true = self.judge.may_deny(&self.account, self.place, logins);
+                (!is_enclosed && is_true && is_searched(at)?, Class::NoData)
             }
-            // The records of an account that is found can be erased before they are opened.
-            (Claim::NoRecords, _) if label == "No records" => {
-                let (certain, possible) =
-                    (order.certain(world, target), order.possible(world, target));
-                (certain.len() < possible.len(), Class::NoData)
+            (Claim::LastUse, [at, cut_off]) => {
+                let is_enclosed = self.records().any(|record| record.fact.is_login());
+                let is_true = order.is_cut_off(world, time::parse(cut_off)?);
+                (is_enclosed && is_true && is_searched(at)?, Class::Summary)
             }
-            (Claim::NoRecords | Claim::NobodyFound, [place]) => {
-                let is_used = target.needs_search()
-                    && !order.users(world, target).0.is_empty()
-                    && matches!(target, Target::Address { .. });
-                let place = place.split(' ').next().unwrap_or_default();
-                (
-                    !is_used && !self.judge.has_data(target, place),
-                    Class::NoData,
-                )
+            (Claim::NoLastUse, [at, place, cut_off]) => {
+                let place = order.place(place)?;
+                let is_true = match self.account.as_str() {
+                    "" => self.has_account_without(place, &[true]),
+                    name => self.judge.may_deny(name, place, true),
+                };
+                let is_dated = is_searched(at)? && order.is_cut_off(world, time::parse(cut_off)?);
+                (is_true && is_dated, Class::NoData)
+            }
+            // An account that a search found has no known pseudonym elsewhere.
+            (Claim::LastUseNotAsked, _) => (target.needs_search(), Class::Outcome),
+            (Claim::SomebodyFound, _) => (!order.possible(world, target).is_empty(), Class::Person),
+            (Claim::NoRecords, [at, place, _]) => {
+                let is_true = self.has_account_without(place, &[false, true]);
+                (is_true && is_searched(at)?, Class::NoData)
+            }
+            (Claim::NobodyFound, [at, place]) => {
+                let place = order.place(place)?;
+                let is_used = matches!(target, Target::Address { .. })
+                    && !order.users(world, target, place).contains(&0);
+                let is_true = !is_used && !self.judge.has_data(target, place);
+                (is_true && is_searched(at)?, Class::NoData)
             }
             (Claim::Users, [count]) => {
-                let (certain, possible) = order.users(world, target);
-                (
-                    (certain.len()..=possible.len()).contains(&count.parse()?),
-                    Class::Summary,
-                )
+                let users = order
+                    .places
+                    .iter()
+                    .map(|place| order.users(world, target, place));
+                let (least, most) = users.fold((0, 0), |(least, most), users| {
+                    (least + users.start(), most + users.end())
+                });
+                ((least..=most).contains(&count.parse()?), Class::Summary)
             }
+            // Each jurisdiction counts its own accounts.
             (Claim::Matches, [count]) | (Claim::FitCount, [_, count, _]) => {
-                let (certain, possible) =
-                    (order.certain(world, target), order.possible(world, target));
-                (
-                    (certain.len().max(1)..=possible.len()).contains(&count.parse()?),
-                    Class::Summary,
-                )
+                let (count, mut places) = (count.parse()?, order.places.iter());
+                let is_true = places.any(|place| order.fits(world, target, place).contains(&count));
+                (is_true && count > 0, Class::Summary)
             }
+            (Claim::TwoPlaces, _) => (order.is_in_two_places(world, target), Class::Summary),
             (Claim::OrderedUse, [stated]) => {
                 let mut uses = target.uses().iter();
                 (
@@ -352,7 +399,7 @@ impl<'a, 'b> Row<'a, 'b> {
                 )
             }
             (Claim::PeriodSearched, [period]) => {
-                let (period, ordered) = (parse_period(period)?, order.window.widened());
+                let (period, ordered) = (parse_period(period)?, order.window_of(target).widened());
                 let mut uses = target.uses().iter();
                 let has_times = uses.all(|used| used.at.is_some_and(|at| period.contains(at.from)));
                 let is_within = ordered.from <= period.from && period.to <= ordered.to;
@@ -382,7 +429,10 @@ impl<'a, 'b> Row<'a, 'b> {
                 });
                 (is_true && at < order.window.from, Class::End)
             }
-            (Claim::NothingSearched, _) => (label == "Not searched", Class::Outcome),
+            (Claim::NothingSearched, [place]) => {
+                let is_true = order.has_nothing_to_search(world, target, order.place(place)?);
+                (is_true && label == "Not searched", Class::Outcome)
+            }
             (Claim::RestNotSearched, _) => (self.results.has_rest(target), Class::Outcome),
             _ => self.evaluate_reservation(sentence.claim, &values)?,
         })
@@ -390,25 +440,8 @@ impl<'a, 'b> Row<'a, 'b> {
 
     fn evaluate_reservation(&mut self, claim: Claim, values: &[&str]) -> Result<(bool, Class)> {
         let (world, order, target) = (self.judge.world, self.judge.order, self.target);
-        let has_end = |test: &dyn Fn(StatedEnd) -> bool| {
-            let mut records = self.records();
-            records.any(|record| matches!(record.fact, Fact::Number { end, .. } if test(end)))
-        };
         let links = || Ok::<_, anyhow::Error>(order.all_links(world, self.truth()?, target));
         Ok(match (claim, values) {
-            (Claim::NoEnd, _) => (has_end(&|end| end == StatedEnd::NotReported), Class::NoEnd),
-            (Claim::LaterConfirmation, _) => {
-                let is_true = has_end(&|end| {
-                    matches!(
-                        end,
-                        StatedEnd::Doubtful {
-                            cause: Doubt::ConfirmedAgain | Doubt::MayHaveMoved,
-                            ..
-                        }
-                    )
-                });
-                (is_true, Class::End)
-            }
             (Claim::ConfirmedAgain, [at, _]) => {
                 (has_confirmed(self.truth()?, time::parse(at)?), Class::End)
             }
@@ -436,40 +469,28 @@ impl<'a, 'b> Row<'a, 'b> {
             (Claim::UnnamedLateEnd, _) => {
                 let mut accounts = order.possible(world, target).into_iter();
                 (
-                    accounts.any(|account| order.has_late_end(world, account)),
+                    accounts.any(|(account, _)| order.has_late_end(world, account)),
                     Class::Storage,
                 )
             }
             (Claim::UnnamedDoubtfulEnd, _) => {
-                let is_true = order.possible(world, target).into_iter().any(|account| {
-                    let holdings = account.holdings.iter();
-                    let forged = holdings.filter_map(|holding| holding.forged_end);
-                    let waiting = account.endings_over_budget.iter().copied();
-                    forged
-                        .chain(waiting)
-                        .any(|at| at < order.window.widened().to)
-                });
+                let is_true = order
+                    .possible(world, target)
+                    .into_iter()
+                    .any(|(account, _)| {
+                        let holdings = account.holdings.iter();
+                        let forged = holdings.filter_map(|holding| holding.forged_end);
+                        let waiting = account.endings_over_budget.iter().copied();
+                        forged
+                            .chain(waiting)
+                            .any(|at| at < order.window.widened().to)
+                    });
                 (is_true, Class::End)
-            }
-            (Claim::EarlierStart, [at, _]) => {
-                let at = time::parse(at)?;
-                let is_true = self.records().any(|record| {
-                    record.may_start_earlier
-                        && matches!(record.fact, Fact::Number { from, .. } if from == at)
-                });
-                (is_true, Class::Start)
-            }
-            (Claim::Interrupted, [at, _]) => {
-                let at = Some(time::parse(at)?);
-                (
-                    self.records().any(|record| record.unbroken_from == at),
-                    Class::Start,
-                )
             }
             (claim @ (Claim::UnnamedLateLink | Claim::UnnamedForgedLink), _) => {
                 let accounts = order.possible(world, target).into_iter();
                 let mut links =
-                    accounts.flat_map(|account| order.all_links(world, account, target));
+                    accounts.flat_map(|(account, _)| order.all_links(world, account, target));
                 let is_true = links.any(|link| match claim {
                     Claim::UnnamedLateLink => world.during(link.stored).from > order.issued_at,
                     _ => link.stored == Stage::Theft,
@@ -531,7 +552,9 @@ impl<'a, 'b> Row<'a, 'b> {
                         *from == format!("{}, {}", long_date(kept), &iso(kept)[11..16])
                     });
                 (
-                    is_true && *place == "DE" && days.parse() == Ok(KEPT_IN_DE / DAY),
+                    is_true
+                        && (*place == "DE" || world.searches_abroad)
+                        && days.parse() == Ok(KEPT_IN_DE / DAY),
                     Class::Summary,
                 )
             }
@@ -545,16 +568,35 @@ impl<'a, 'b> Row<'a, 'b> {
     fn disclose(&mut self, names: &str) -> usize {
         let subject = self.target.subject();
         for name in names.split(',') {
-            self.judge.check_link(&subject, name);
+            self.judge.check_link(&subject, name, self.place);
             if self.target.needs_search() {
                 self.results
                     .links
-                    .insert((subject.clone(), name.to_owned()));
+                    .insert((subject.clone(), name.to_owned(), self.place));
             }
             name.clone_into(&mut self.account);
         }
-        let is_named = |record: &&Record| names.split(',').any(|name| name == record.account);
+        let is_named = |record: &&Record| {
+            record.place == self.place && names.split(',').any(|name| name == record.account)
+        };
         self.enclosed.iter().filter(is_named).count()
+    }
+
+    /// Returns whether the target may mean an account that lacks these kinds of record in a
+    /// jurisdiction. `true` stands for logins, and `false` for numbers.
+    fn has_account_without(&self, place: &str, kinds: &[bool]) -> bool {
+        let Judge { world, order, .. } = *self.judge;
+        let lacks = |account: &Account| {
+            let mut kinds = kinds.iter();
+            kinds.all(|logins| !self.judge.must_have(account, place, *logins))
+        };
+        match self.target {
+            Target::Account(name) => world.account(name).is_none_or(lacks),
+            target => {
+                let mut possible = order.possible(world, target).into_iter();
+                possible.any(|(account, at)| at == place && lacks(account))
+            }
+        }
     }
 
     fn introduce(&mut self, after: Option<Time>, until: Option<Time>) -> (bool, Class) {
@@ -593,7 +635,7 @@ impl<'a, 'b> Row<'a, 'b> {
     fn records(&self) -> impl Iterator<Item = &'a Record> {
         self.enclosed
             .iter()
-            .filter(|record| record.account == self.account)
+            .filter(|record| record.account == self.account && record.place == self.place)
     }
 
     /// Returns the user's enclosed records of the number or address.

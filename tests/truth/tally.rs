@@ -1,6 +1,6 @@
 //! Counts the statements that were checked, and keeps the false ones.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The ways in which the product can fail the test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -38,10 +38,39 @@ pub(crate) enum Class {
     Unanswered,
 }
 
+/// The wrong results that the manual admits, because no stored record could prevent them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Limit {
+    /// A number is disclosed for a time after an unreported move, whose only record is gone.
+    NumberAfterMove,
+    /// A search for such a number names its former holder.
+    FormerHolder,
+    /// An account that a search found lacks the records under the other letter case of its UUID.
+    OtherLetterCase,
+}
+
+/// The hard cases that a run has met. They show what the test covers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Case {
+    /// A number has an end on record, although the account kept it after a move.
+    KeptAfterEnd,
+    /// A number stays on record after a move, whose only record is gone.
+    MoveForgotten,
+    /// A last address is disclosed.
+    LastAddress,
+    /// An order without a period finds somebody by an address.
+    AddressWithoutPeriod,
+    /// Two jurisdictions have records of the same number or address.
+    TwoJurisdictions,
+}
+
 #[derive(Debug, Default)]
 pub(crate) struct Tally {
     pub(crate) statements: usize,
     pub(crate) faults: Vec<(Class, String)>,
+    /// Each has its order and its account, so that it counts once for all files of an answer.
+    pub(crate) limits: BTreeSet<(Limit, String)>,
+    pub(crate) cases: BTreeSet<(Case, String)>,
 }
 
 impl Tally {
@@ -61,13 +90,31 @@ impl Tally {
     pub(crate) fn add(&mut self, other: Self) {
         self.statements += other.statements;
         self.faults.extend(other.faults);
+        self.limits.extend(other.limits);
+        self.cases.extend(other.cases);
     }
+}
 
-    pub(crate) fn by_class(&self) -> BTreeMap<Class, usize> {
-        let mut counts = BTreeMap::new();
-        for (class, _) in &self.faults {
-            *counts.entry(*class).or_default() += 1;
-        }
-        counts
+impl std::fmt::Display for Tally {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(
+            formatter,
+            "{} statements\n  faults: {:?}\n  known limits: {:?}\n  hard cases: {:?}",
+            self.statements,
+            count(&self.faults),
+            count(&self.limits),
+            count(&self.cases)
+        )
     }
+}
+
+/// Counts the findings of each kind.
+pub(crate) fn count<'a, T: Copy + Ord + 'a>(
+    findings: impl IntoIterator<Item = &'a (T, String)>,
+) -> BTreeMap<T, usize> {
+    let mut counts = BTreeMap::new();
+    for (kind, _) in findings {
+        *counts.entry(*kind).or_default() += 1;
+    }
+    counts
 }

@@ -116,7 +116,7 @@ impl Backend<'_> {
         account
             .history
             .push((at, format!("the thief sends {body}")));
-        body["account"] = account.name.as_str().into();
+        body["account"] = account.spelling(body["ip"].is_object()).into();
         Event {
             account: index,
             at,

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::backend::Backend;
 use crate::generator::{Event, Route};
-use crate::time::{MINUTE, Time, Window, iso};
+use crate::time::{DAY, MINUTE, Time, Window, iso};
 use crate::timeline::Stage;
 use crate::world::{End, Holding, Place};
 
@@ -29,7 +29,9 @@ impl Backend<'_> {
         for (position, index) in preserved.iter().copied().enumerate() {
             let place = *self.random.pick(&["DE", "FR"]);
             if position < 2 {
-                if self.random.percent(60) {
+                if position == 1 && self.random.percent(75) {
+                    self.move_unreported(index)?;
+                } else if self.random.percent(60) {
                     self.change_number_unseen(index, place);
                 }
                 let is_dated = self.random.percent(50);
@@ -111,9 +113,26 @@ impl Backend<'_> {
         let at = self.story.world.now - 3 * MINUTE;
         let account = &self.story.world.accounts[index];
         if account.current().is_some() && account.history.iter().all(|(time, _)| *time < at) {
-            let event = self.change_number((index, Stage::Present), place, at, true);
+            let names_custody = self.random.percent(50);
+            let event = self.change_number((index, Stage::Present), place, at, names_custody);
             self.story.events.push(event);
         }
+    }
+
+    /// Lets an account that has a number move to FR some time ago, without telling DE. The hold does
+    /// not cover FR, so the account's deletion removes the only record of the move.
+    fn move_unreported(&mut self, index: usize) -> Result<()> {
+        let now = self.story.world.now;
+        let mut events = self.story.events.clone();
+        events.retain(|event| event.account == index && !event.body["ip"].is_object());
+        let times = events.iter().map(|event| event.at + 2 * MINUTE);
+        let at = times.fold(now - 100 * DAY, Time::max);
+        if self.story.world.accounts[index].current().is_some() && at < now {
+            let event = self.change_number((index, Stage::Present), "FR", at, false);
+            self.send(std::slice::from_ref(&event))?;
+            self.story.events.push(event);
+        }
+        Ok(())
     }
 
     fn confirm_in(&mut self, seconds: i64, index: usize, place: Place) -> Result<()> {

@@ -9,10 +9,10 @@ use crate::timeline::Stage;
 /// A jurisdiction.
 pub(crate) type Place = &'static str;
 
-/// DE keeps a login for this long, and a number for this long after its end. FR has no limit.
+/// The European policy keeps a login for this long, and a number for this long after its end.
 pub(crate) const KEPT_IN_DE: i64 = 180 * DAY;
 
-/// How an account stopped having a number in one jurisdiction.
+/// How an account stopped having a number in one jurisdiction. It may keep the number after a move.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum End {
     #[default]
@@ -94,6 +94,13 @@ impl Holding {
         }
     }
 
+    /// Returns whether the account moved in a minute between its last confirmation and the window,
+    /// and the backend did not tell this jurisdiction.
+    pub(crate) fn has_moved_before(&self, window: Window) -> bool {
+        matches!(self.end, End::Moved(at)
+            if minute(self.last_confirmation()) < minute(at) && at < minute(window.from))
+    }
+
     /// Returns whether an answer about the window must count the holding, if it is still stored.
     pub(crate) fn overlaps(&self, window: Window) -> bool {
         self.start() < window.to && window.from < self.until()
@@ -116,9 +123,20 @@ pub(crate) struct Login {
     pub(crate) stored: Stage,
 }
 
+/// An event that can end a number in a jurisdiction that was not told of the account's move.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Report<'a> {
+    Deletion(Window),
+    /// The account has come back, with the same number or another one.
+    Confirmation(&'a Holding),
+    Nothing,
+}
+
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Account {
     pub(crate) name: String,
+    /// Whether the backend writes the id of the logins in the other letter case.
+    pub(crate) has_two_spellings: bool,
     /// In the order of time.
     pub(crate) holdings: Vec<Holding>,
     pub(crate) logins: Vec<Login>,
@@ -126,7 +144,7 @@ pub(crate) struct Account {
     pub(crate) deletions: Vec<Window>,
     /// Records up to this time may have been erased before any hold was placed.
     pub(crate) erased_until: Time,
-    /// Whether a hold protects the records from before [`Stage::History`].
+    /// Whether a hold protects the records in DE from before [`Stage::History`].
     pub(crate) is_held: bool,
     /// Records up to this time may have been erased later, unless the hold protects them.
     pub(crate) erased_today: Time,
@@ -143,6 +161,42 @@ impl Account {
             name if name.len() != 36 => name.clone(),
             name if *name == name.to_lowercase() => name.to_uppercase(),
             name => name.to_lowercase(),
+        }
+    }
+
+    /// Returns the id under which the backend sends the logins, or else the other events.
+    pub(crate) fn spelling(&self, logins: bool) -> String {
+        if logins && self.has_two_spellings {
+            return self.in_other_case();
+        }
+        self.name.clone()
+    }
+
+    /// Returns the next thing that a holding's jurisdiction heard after a move of which it was not told.
+    pub(crate) fn report_after(&self, holding: &Holding) -> Report<'_> {
+        let mut holdings = self.holdings.iter();
+        let next =
+            holdings.find(|next| next.place == holding.place && next.start() > holding.start());
+        let deletion = self.deletions.iter().find(|deletion| {
+            holding.start() < deletion.to && next.is_none_or(|next| deletion.from < next.start())
+        });
+        match (deletion, next) {
+            (Some(deletion), _) => Report::Deletion(*deletion),
+            (None, Some(next)) => Report::Confirmation(next),
+            (None, None) => Report::Nothing,
+        }
+    }
+
+    /// Returns the earliest time at which a holding's number can have left its jurisdiction's records.
+    pub(crate) fn on_record_until(&self, holding: &Holding) -> Time {
+        match (holding.end, self.report_after(holding)) {
+            (End::Moved(_), Report::Deletion(deletion)) => deletion.from,
+            (End::Moved(_), Report::Confirmation(next)) if next.number == holding.number => {
+                self.on_record_until(next)
+            }
+            (End::Moved(_), Report::Confirmation(next)) => next.start(),
+            (End::Moved(_), Report::Nothing) => Time::MAX,
+            _ => holding.until(),
         }
     }
 
@@ -164,6 +218,9 @@ impl Account {
 pub(crate) struct World {
     /// The start of [`Stage::Present`].
     pub(crate) now: Time,
+    /// Whether FR has the European policy of DE, with its searches, and answers German courts.
+    /// Otherwise FR answers only French courts, and keeps its records without a limit.
+    pub(crate) searches_abroad: bool,
     pub(crate) accounts: Vec<Account>,
 }
 
@@ -182,13 +239,13 @@ impl World {
 
     /// Returns whether a record whose age counts from `at` may be too old by the end of a stage.
     pub(crate) fn is_past_retention(&self, place: Place, at: Time, stage: Stage) -> bool {
-        place == "DE" && at < self.during(stage).to - KEPT_IN_DE
+        (place == "DE" || self.searches_abroad) && at < self.during(stage).to - KEPT_IN_DE
     }
 
     /// Returns whether the provider must have a record of the time `at` when the orders arrive. Its
     /// age counts from `until`.
     fn must_keep(&self, account: &Account, place: Place, at: Time, until: Time) -> bool {
-        let is_held = account.is_held && at < self.during(Stage::History).from;
+        let is_held = account.is_held && place == "DE" && at < self.during(Stage::History).from;
         let tested = if is_held {
             Stage::History
         } else {
@@ -233,34 +290,43 @@ impl World {
         times.filter(|at| *at <= latest).collect()
     }
 
-    /// Returns the time of the move that ended a holding, if the other jurisdiction must still have
-    /// the record of it.
-    pub(crate) fn provable_move(&self, account: &Account, holding: &Holding) -> Option<Time> {
+    /// Returns the holding with which the account moved away from this one, if the other jurisdiction
+    /// must still have the record of that.
+    pub(crate) fn proof_of_move<'a>(
+        &self,
+        account: &'a Account,
+        holding: &Holding,
+    ) -> Option<&'a Holding> {
         let End::Moved(at) = holding.end else {
             return None;
         };
         let mut holdings = account.holdings.iter();
-        holdings
-            .any(|next| self.kept_confirmations(account, next).contains(&at))
-            .then_some(at)
+        holdings.find(|next| self.kept_confirmations(account, next).contains(&at))
     }
 
     /// Returns whether a holding's jurisdiction may count it as in force in a minute of the window.
     /// Vaults know no seconds, and neither a move nor an unconfirmed ending ends a number there.
     pub(crate) fn may_overlap(&self, account: &Account, holding: &Holding, window: Window) -> bool {
-        let latest_end = match holding.end {
-            End::Between(_, latest) if !account.may_be_unconfirmed(holding) => latest,
+        let latest_end = match (holding.end, account.report_after(holding)) {
+            (End::Between(_, latest), _) if !account.may_be_unconfirmed(holding) => latest,
+            (End::Moved(_), Report::Deletion(deletion)) => deletion.to,
+            (End::Moved(_), Report::Confirmation(next)) => next.start(),
             _ => Time::MAX,
         };
         holding.start() < window.widened().to && window.widened().from <= latest_end
     }
 
-    /// Returns whether the records that a jurisdiction had stored before `known_at` show that
-    /// another account had taken a holding's number over by the minute before `at`.
+    /// Returns whether a search sees a holding's number in another holding.
+    pub(crate) fn is_compared(&self, holding: &Holding, other: &Holding) -> bool {
+        other.number == holding.number && (other.place == holding.place || self.searches_abroad)
+    }
+
+    /// Returns whether the records that were stored before `known_at` show a search that another
+    /// holding had taken this one's number over by the minute before `at`.
     pub(crate) fn shows_takeover(&self, holding: &Holding, at: Time, known_at: Time) -> bool {
         self.accounts.iter().any(|account| {
             account.holdings.iter().any(|next| {
-                (&next.number, next.place) == (&holding.number, holding.place)
+                self.is_compared(holding, next)
                     && self.must_keep_holding(account, next)
                     && self.during(next.stored).to < known_at
                     && minute(holding.last_confirmation()) < minute(next.start())
@@ -272,13 +338,14 @@ impl World {
         })
     }
 
-    /// Describes an account's events in the order of time. It leaves out logins outside `window`.
-    pub(crate) fn history(&self, name: &str, window: Window) -> String {
+    /// Describes an account's events in the order of time. It leaves out logins outside `windows`.
+    pub(crate) fn history(&self, name: &str, windows: &[Window]) -> String {
         let Some(account) = self.account(name) else {
             return format!("    there is no account {name}\n");
         };
         let mut events = account.history.clone();
-        events.retain(|(at, text)| !text.starts_with("uses") || window.widened().contains(*at));
+        let is_shown = |at: Time| windows.iter().any(|window| window.widened().contains(at));
+        events.retain(|(at, text)| !text.starts_with("uses") || is_shown(*at));
         events.sort();
         let lines = events
             .iter()
