@@ -119,6 +119,13 @@ pub fn assemble(
     Ok((tables, files))
 }
 
+/// Puts the first line of the provider's letterhead at the top of the page among a report's `files`.
+pub fn name_provider(files: &mut [(String, String)], tables: &Tables, letterhead: &[String]) {
+    if let Some((_, page)) = files.iter_mut().find(|(name, _)| name == "index.html") {
+        *page = tables.page(letterhead.first().map(String::as_str));
+    }
+}
+
 /// Returns a policy's rule for hiding small counts.
 pub fn display_rule(policy: &Policy) -> DisplayRule {
     policy

@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_casework::files;
 use bailiwick_casework::profile::Profile;
-use bailiwick_casework::report::{OPENINGS, assemble, display_rule, leaves, parts};
+use bailiwick_casework::report::{OPENINGS, assemble, display_rule, leaves, name_provider, parts};
 use bailiwick_client::certificates::{needed, read_certificates};
 use bailiwick_client::intake::find_request;
 use bailiwick_client::mirror::LogFolder;
@@ -442,7 +442,8 @@ pub fn build(
             ),
         ));
     }
-    let (tables, files) = assemble(period, trust, openings, |forum| rule_of(profile, forum))?;
+    let (tables, mut files) = assemble(period, trust, openings, |forum| rule_of(profile, forum))?;
+    name_provider(&mut files, &tables, &profile.letterhead);
     std::fs::create_dir_all(out).for_file(out)?;
     if std::fs::read_dir(out).for_file(out)?.next().is_some() {
         let what = format!("{} is not empty", out.display());

@@ -2,7 +2,7 @@
 
 use axum::http::StatusCode;
 use bailiwick_api::desk::{OfQuarter, QuarterReport, ReportFile};
-use bailiwick_casework::report::{assemble, display_rule, opened_in};
+use bailiwick_casework::report::{assemble, display_rule, name_provider, opened_in};
 use bailiwick_service::access::Post;
 use bailiwick_service::failure::Failure;
 use bailiwick_service::http::{Call, Problem};
@@ -46,7 +46,8 @@ pub(super) async fn build(desk: Call<Desk>, asked: OfQuarter) -> Result<QuarterR
             .get(&forum)
             .map(|file| display_rule(&file.policy)))
     };
-    let (tables, files) = assemble(period, trust, openings, rule_of).map_err(report_problem)?;
+    let (tables, mut files) = assemble(period, trust, openings, rule_of).map_err(report_problem)?;
+    name_provider(&mut files, &tables, &desk.config.letterhead);
     report.closed = tables.closed;
     report.files = files
         .into_iter()

@@ -13,6 +13,8 @@ pub(crate) const COMMAND: &str = "<p><code>bailiwick report verify FOLDER</code>
 /// The label that earlier reports have for `offence_not_covered`. It sorts among the other labels
 /// as the present one does, so their bars are in the same order.
 pub(crate) const OFFENCE: &str = "offence not serious enough";
+/// The start of the notes on pages that do not mention corrected orders.
+pub(crate) const NOTES: &str = "<p><small>Countries that";
 /// The style sheet of the report pages that the first versions of Bailiwick made. Such a page is
 /// recognised by it.
 pub(crate) const STYLE: &str = "\

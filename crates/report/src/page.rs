@@ -20,6 +20,13 @@ pub(crate) const COMMAND: &str = "<p><code>bailiwick report verify . --trust tru
     The file trust.toml says whose signatures you believe: ask the committees for theirs.</p>";
 /// The label for `offence_not_covered`, which several rules give as their code.
 pub(crate) const OFFENCE: &str = "offence does not justify it";
+/// The name at the top of a page whose provider is not known.
+const UNNAMED: &str = "Bailiwick";
+/// The maximum length of a provider's name, in characters.
+const PROVIDER_CHARS: usize = 100;
+/// The start of the notes below the table of countries.
+const NOTES: &str = "<p><small>A corrected order makes a second request, if its first version had been entered. \
+    Countries that";
 /// The number of countries that get their own bar in the report's chart of requests.
 const BARS: usize = 15;
 const MONTHS: [&str; 4] = [
@@ -112,14 +119,14 @@ impl PageDesign {
     }
 
     /// Renders everything before the heading.
-    fn render_head(self, period: Quarter, period_text: &str) -> String {
+    fn render_head(self, period: Quarter, period_text: &str, provider_html: &str) -> String {
         match self {
             Self::Earlier => earlier::render_head(period, period_text),
             Self::Present => format!(
                 "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
                  <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
                  <title>Transparency report {period}</title>\n<style>\n{STYLE}</style>\n</head>\n<body>\n\
-                 <header class=\"bar\"><span class=\"home\">Bailiwick</span> <span>Transparency report, {period_text}</span></header>\n\
+                 <header class=\"bar\"><span class=\"home\">{provider_html}</span> <span>Transparency report, {period_text}</span></header>\n\
                  <main>\n"
             ),
         }
@@ -148,8 +155,28 @@ impl PageDesign {
     }
 }
 
+/// Returns a provider's name as the page shows it.
+pub(crate) fn provider_html(name: Option<&str>) -> String {
+    let name = name.map(str::trim).filter(|name| !name.is_empty());
+    let name: String = name
+        .unwrap_or(UNNAMED)
+        .chars()
+        .take(PROVIDER_CHARS)
+        .collect();
+    escape_html(&name)
+}
+
+/// Returns the provider's name on a published page. No log has it, so any short text without markup counts.
+pub(crate) fn published_provider(page: &str) -> &str {
+    // An escaped character takes up to six bytes.
+    page.split_once("<span class=\"home\">")
+        .and_then(|(_, rest)| rest.split('<').next())
+        .filter(|name| name.len() <= 6 * PROVIDER_CHARS)
+        .unwrap_or(UNNAMED)
+}
+
 /// Renders the whole page.
-pub(crate) fn render_page(tables: &Tables, look: PageDesign) -> String {
+pub(crate) fn render_page(tables: &Tables, look: PageDesign, provider_html: &str) -> String {
     let mut all = Figures::default();
     let mut countries: BTreeMap<String, Figures> = BTreeMap::new();
     let mut drills = Sum::default();
@@ -175,7 +202,7 @@ pub(crate) fn render_page(tables: &Tables, look: PageDesign) -> String {
         MONTHS[(period.of_year() - 1) as usize],
         period.year()
     );
-    let mut html = look.render_head(period, &period_text);
+    let mut html = look.render_head(period, &period_text, provider_html);
     html.push_str("<h1>Who asked about our users, and what they got</h1>\n");
     if !tables.closed {
         let uncounted = match users {
@@ -374,6 +401,7 @@ pub(crate) fn with_present_wording(published: &str) -> String {
     published
         .replacen(earlier::COMMAND, COMMAND, 1)
         .replacen(earlier::OFFENCE, OFFENCE, 1)
+        .replacen(earlier::NOTES, NOTES, 1)
 }
 
 /// Translates a refusal code into plain words.
@@ -433,8 +461,9 @@ fn every_country(html: &mut String, tables: &Tables, countries: &BTreeMap<String
             escape_html(&users),
         );
     }
-    html.push_str(
-        "</table>\n<p><small>Countries that are not listed asked for nothing of what is kept in the places named \
+    let _ = write!(
+        html,
+        "</table>\n{NOTES} are not listed asked for nothing of what is kept in the places named \
          below. A number with a plus is the least that it can be: for that country, small numbers are not shown.",
     );
     let mut rows = tables.main.rows.iter();

@@ -126,8 +126,13 @@ impl Tables {
             ("report.csv", self.main.csv()),
             ("short.csv", self.short.csv()),
             ("report.json", self.to_json()),
-            ("index.html", page::render_page(self, PageDesign::Present)),
+            ("index.html", self.page(None)),
         ])
+    }
+
+    /// Renders `index.html` with the provider's name at its top.
+    pub fn page(&self, provider: Option<&str>) -> String {
+        page::render_page(self, PageDesign::Present, &page::provider_html(provider))
     }
 
     fn to_json(&self) -> String {

@@ -143,7 +143,8 @@ pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> 
         &computed_files["report.json"],
     )?;
     let published = page::with_present_wording(file("index.html")?);
-    let page = page::render_page(&tables, PageDesign::detect(&published));
+    let provider = page::published_provider(&published);
+    let page = page::render_page(&tables, PageDesign::detect(&published), provider);
     compare_lines("index.html", &published, &page)?;
     let checked =
         |table: &Table, taken: &[String]| (table.rows.len() - taken.len()) * table.columns.len();

@@ -234,6 +234,20 @@ fn committed_vectors_are_what_the_code_makes() {
     assert!(!openings.has_tags() && checked.auditors_only.is_empty());
 }
 
+#[test]
+fn a_page_names_its_provider_as_text_and_still_verifies() {
+    let (openings, mut files) = read_published_report(&vector_path("report"));
+    let parts = [part(&openings)];
+    let tables = check(&files, &parts).unwrap().tables;
+    let page = tables.page(Some("Smith & <Sons>"));
+    assert!(page.contains(">Smith &amp; &lt;Sons&gt;</span>"), "{page}");
+    assert!(page.contains("A corrected order makes a second request"));
+    for (name, is_valid) in [("Smith", true), ("<b>Smith", false)] {
+        files.insert("index.html".to_owned(), page.replace("Smith", name));
+        assert_eq!(check(&files, &parts).is_ok(), is_valid, "{name}");
+    }
+}
+
 /// A report that was published by the first release must remain verifiable.
 #[test]
 fn a_released_report_is_verified_as_before() {
