@@ -1,6 +1,8 @@
 //! Reads the headers that decide how the desk treats an e-mail: who vouches for its sender
 //! (RFC 8601), whether a program sent it (RFC 3834), and whether it is a bounce (RFC 3464).
 
+use crate::authentication::{AuthenticationResults, DmarcResult, skip_comments, split_word};
+
 /// The maximum size of a `Message-ID` that is repeated in a reply.
 const MESSAGE_ID_BYTES: usize = 250;
 const RESULTS: &str = "authentication-results";
@@ -51,27 +53,23 @@ impl<'a> Headers<'a> {
         };
         self.all("from").count() == 1
             && self.dmarc_result(server).is_some_and(|result| {
-                let mut words = result.split_whitespace();
-                words.next() == Some("dmarc=pass")
-                    && words.any(|word| word.strip_prefix("header.from=").is_some_and(is_sender))
+                result.outcome == "pass" && result.domain.as_deref().is_some_and(is_sender)
             })
     }
 
     /// Returns whether `server` could not check DMARC, because a DNS look-up failed.
     pub(crate) fn has_failed_lookup(&self, server: &str) -> bool {
         self.dmarc_result(server)
-            .is_some_and(|result| result.split_whitespace().next() == Some("dmarc=temperror"))
+            .is_some_and(|result| result.outcome == "temperror")
     }
 
     /// Returns the first DMARC result in the headers that `server` has written in a row at the top.
     /// The sender may have written any later one.
-    fn dmarc_result(&self, server: &str) -> Option<String> {
+    fn dmarc_result(&self, server: &str) -> Option<DmarcResult> {
         let is_unnamed = server == UNNAMED_SERVER;
-        let is_own = |value: &String| {
-            let first = value.split([';', ' ', '\t']).find(|word| !word.is_empty());
-            first.is_some_and(|word| {
-                word.eq_ignore_ascii_case(server) || (is_unnamed && word.contains('='))
-            })
+        let is_own = |header: &AuthenticationResults| {
+            header.first_word.eq_ignore_ascii_case(server)
+                || (is_unnamed && header.first_word.contains('='))
         };
         self.fields
             .iter()
@@ -79,20 +77,21 @@ impl<'a> Headers<'a> {
             .take_while(|(name, _)| name == RESULTS)
             // Nothing tells a second header without a name from the sender's own.
             .take(if is_unnamed { 1 } else { usize::MAX })
-            .map(|(_, value)| without_comments(value))
+            .map(|(_, value)| AuthenticationResults::parse(value))
             .take_while(is_own)
-            .find_map(|value| {
-                let mut results = value.split(';').map(str::trim);
-                results
-                    .find(|result| result.starts_with("dmarc="))
-                    .map(str::to_owned)
-            })
+            .find_map(|header| header.dmarc())
+    }
+
+    /// Returns whether a program has sent the e-mail in reply to another, as for an absence.
+    pub(crate) fn is_auto_replied(&self) -> bool {
+        self.all("auto-submitted")
+            .any(|value| keyword(value) == "auto-replied")
     }
 
     /// Returns whether the e-mail is an automatic reply, a report or mail from a list.
     pub(crate) fn is_automatic(&self) -> bool {
         (self.fields.iter()).any(|(name, value)| match name.as_str() {
-            "auto-submitted" => without_comments(value).trim() != "no",
+            "auto-submitted" => keyword(value) != "no",
             "precedence" => ["bulk", "junk", "list", "auto_reply"].contains(&value.trim()),
             "return-path" => value.trim() == "<>",
             "content-type" => value.trim().starts_with("multipart/report"),
@@ -142,21 +141,7 @@ impl<'a> Headers<'a> {
     }
 }
 
-/// Removes comments and quoted strings, in which a server repeats the sender's own text.
-fn without_comments(value: &str) -> String {
-    let (mut depth, mut is_quoted) = (0_usize, false);
-    let mut plain = String::new();
-    let mut letters = value.chars();
-    while let Some(letter) = letters.next() {
-        match letter {
-            '\\' => _ = letters.next(),
-            '"' if depth == 0 => is_quoted = !is_quoted,
-            _ if is_quoted => {}
-            '(' => depth += 1,
-            ')' => depth = depth.saturating_sub(1),
-            _ if depth == 0 => plain.push(letter),
-            _ => {}
-        }
-    }
-    plain
+/// Returns the first word of a header's value, without its comments and parameters.
+fn keyword(value: &str) -> String {
+    split_word(skip_comments(value), &[';']).0
 }

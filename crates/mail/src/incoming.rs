@@ -114,6 +114,10 @@ fn parse(file: &[u8], written: Timestamp, server: Option<&str>) -> Option<Incomi
         is_authenticated,
         has_failed_lookup: server.is_some_and(|server| headers.has_failed_lookup(server)),
         is_automatic,
+        is_auto_reply: headers.is_auto_replied()
+            && warning.is_empty()
+            && mail.attachments.is_empty()
+            && mail.left_out == 0,
         is_bounce,
         is_urgent: headers.has_priority()
             || (lower_subject.split(|letter: char| !letter.is_alphabetic())).any(is_urgent),

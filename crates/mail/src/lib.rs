@@ -4,13 +4,15 @@
 //! This crate is internal. Other programs should use `bailiwick-client`.
 //!
 //! ```text
-//! MAILDIR/new/    delivered, and not yet at the desk
-//! MAILDIR/cur/    at the desk
+//! MAILDIR/new/          delivered, and not yet at the desk
+//! MAILDIR/cur/          at the desk
+//! MAILDIR/last-fetch    touched after each successful fetch, if a program fetches the mailbox
 //! ```
 //!
 //! An e-mail leaves `new` only after the desk has it on disk, and the desk recognises one that it
 //! gets twice. A crash just after sending repeats an e-mail, with the same `Message-ID`.
 
+mod authentication;
 mod desk;
 mod headers;
 mod incoming;
@@ -42,6 +44,10 @@ const INTERVAL: Duration = Duration::from_secs(2);
 const BATCH: usize = 20;
 /// How long an e-mail that the desk did not take waits, so that it does not hold up the others.
 const RETRY_AFTER: Duration = Duration::from_secs(30);
+/// The file in the Maildir whose time of modification is that of the last successful fetch.
+const LAST_FETCH: &str = "last-fetch";
+/// How old that file may be. The shipped unit allows one fetch this much time.
+const MAX_FETCH_AGE: Duration = Duration::from_secs(600);
 
 /// The options of `bailiwick mail`.
 #[derive(Clone, Debug, Args)]
@@ -156,8 +162,22 @@ impl<D: Desk> Bridge<D> {
         let others = self.sending_fault.iter().chain(&self.maildir_fault);
         Report {
             attempt: self.attempt,
-            faults: others.cloned().chain(stuck).collect(),
+            faults: others
+                .cloned()
+                .chain(stuck)
+                .chain(self.fetch_fault())
+                .collect(),
         }
+    }
+
+    /// Returns a fault if the mailbox is fetched, and that has not succeeded for too long.
+    fn fetch_fault(&self) -> Option<String> {
+        let file = std::fs::metadata(self.options.maildir.join(LAST_FETCH)).ok()?;
+        let age = file.modified().ok()?.elapsed().ok()?;
+        (age > MAX_FETCH_AGE).then(|| {
+            let minutes = age.as_secs() / 60;
+            format!("the mailbox has not been fetched for {minutes} minutes")
+        })
     }
 
     /// Fails only if the desk does.

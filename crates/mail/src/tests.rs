@@ -106,10 +106,60 @@ fn only_our_own_servers_top_header_authenticates() {
         PASSED.replace("ag.example", "g.example"),
         PASSED.replace("ag.example", "example"),
         PASSED.replace("mx.example.org", "spf=pass"),
+        format!("{ours} dmarc=pass reason=\"header.from=ag.example\" header.from=thief.example\n"),
+        format!("{ours} dmarc=pass header.from=\"ag.example x\"\n"),
+        format!("{ours} dmarc=pass header.from=\"ag.example\"@thief.example\n"),
+        format!("{ours} dmarc=pass; spf=pass header.from=ag.example\n"),
+        format!("{ours} spf=none smtp.mailfrom=\"\\\"; dmarc=pass header.from=ag.example \"\n"),
+        format!("{ours} spf=none (\\) (x); dmarc=pass header.from=ag.example )\n"),
+        format!("{ours} spf=none dmarc=pass header.from=ag.example\n"),
     ] {
         let mail = read(format!("{forged}{ORDER}"));
         assert!(!mail.is_authenticated, "{forged}");
     }
+}
+
+#[test]
+fn every_form_of_rfc_8601_authenticates() {
+    for results in [
+        r#"mx.example.org; dmarc=pass header.from="ag.example""#,
+        r#""mx.example.org"; dmarc=pass header.from=ag.example"#,
+        r#"mx.example.org; dmarc=pass reason="a \"good\" one; (" header.from=ag.example;"#,
+        r#"mx.example.org; dmarc=pass header.from="the post"@ag.example"#,
+        "mx.example.org; dmarc=pass header.from=@ag.example",
+        "(ours) mx.example.org(x) 1; dkim=pass header.b=ab/c=; DMARC=Pass header.from=ag.example",
+        "mx.example.org;dmarc / 1 (v) = pass(p=reject (x))header . from\n\t= (y) ag.example",
+    ] {
+        let mail = read(format!("Authentication-Results: {results}\n{ORDER}"));
+        assert!(mail.is_authenticated, "{results}");
+    }
+}
+
+#[test]
+fn only_an_automatic_reply_without_an_attachment_is_harmless() {
+    let text = "From: post@ag.example\n\nI am away.\n";
+    for (value, mail, is_auto_reply) in [
+        ("auto-replied", text, true),
+        ("Auto-Replied (away); owner-email=\"a@b\"", text, true),
+        ("auto-replied", ORDER, false),
+        ("auto-generated", text, false),
+    ] {
+        let mail = read(format!("Auto-Submitted: {value}\n{mail}"));
+        assert_eq!(mail.is_auto_reply, is_auto_reply, "{value}");
+    }
+}
+
+#[test]
+fn a_mailbox_that_is_no_longer_fetched_is_a_fault() -> anyhow::Result<()> {
+    let maildir = tempfile::tempdir()?;
+    let desk = NotingDesk::default();
+    let bridge = Bridge::new(options(maildir.path(), &[]), &desk);
+    let file = std::fs::File::create(maildir.path().join(LAST_FETCH))?;
+    assert!(bridge.report().faults.is_empty());
+    file.set_modified(std::time::SystemTime::now() - MAX_FETCH_AGE * 2)?;
+    let fault = "the mailbox has not been fetched for 20 minutes";
+    assert_eq!(bridge.report().faults, [fault]);
+    Ok(())
 }
 
 #[test]

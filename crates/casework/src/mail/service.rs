@@ -28,6 +28,9 @@ pub struct Incoming {
     pub has_failed_lookup: bool,
     /// Whether a program has sent the e-mail, which must then get no automatic reply.
     pub is_automatic: bool,
+    /// Whether the e-mail is marked `auto-replied` and has no attachment, so that it changes no order.
+    #[serde(default)]
+    pub is_auto_reply: bool,
     /// Whether the e-mail reports that another one cannot be delivered.
     pub is_bounce: bool,
     /// Whether the sender calls the e-mail urgent.

@@ -23,7 +23,7 @@ use tokio_util::sync::CancellationToken;
 use super::incoming::NoRoom;
 use crate::Desk;
 
-/// The maximum number of faults that are kept from a report. The service has three kinds.
+/// The maximum number of faults that are kept from a report. The service has four kinds.
 const MAX_FAULTS: usize = 4;
 /// The maximum number of references, and of receipt codes, in one e-mail. Each is looked up.
 const MAX_REFERENCES: usize = 64;
