@@ -151,6 +151,10 @@ impl SealedFile {
     }
 }
 
+/// The part of an order's first file in which a desk stores the four bytes of its case number, so
+/// that the vaults can find the request by it. No file has that many parts.
+pub const CASE_NUMBER_PART: u8 = 254;
+
 /// A piece of a [`SealedFile`] that is too large to be submitted with its request. Only the whole file can be opened.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]

@@ -6,15 +6,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::order::CASE_NUMBER_PART;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_policy::searchable;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, RequestId, RequestState, Timestamp};
 
 use super::requests::{MIN_ID_PREFIX_DIGITS, by_request, request_view};
+use crate::requests::file_parts::part_key;
 use crate::state::PAGE;
 use crate::state::rows::RequestRow;
-use crate::state::tables::REQUESTS;
+use crate::state::tables::{FILES, REQUESTS};
 
 /// Selects a page of requests, which are ordered by log time and then by id.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -46,6 +48,8 @@ pub struct CasePage {
 struct Word<'a> {
     text: String,
     authorities: BTreeSet<&'a Name>,
+    /// The word as a desk's case number, if it has that form.
+    case_number: Option<[u8; 4]>,
 }
 
 impl Word<'_> {
@@ -62,9 +66,14 @@ impl Word<'_> {
     }
 }
 
-fn all_match(words: &[Word<'_>], id: &RequestId, request: &DisclosureRequest) -> bool {
+fn all_match(
+    store: &dyn ReadStore,
+    words: &[Word<'_>],
+    id: &RequestId,
+    request: &DisclosureRequest,
+) -> Result<bool, StoreError> {
     if words.is_empty() {
-        return true;
+        return Ok(true);
     }
     let names = [
         request.reference.as_str(),
@@ -72,7 +81,19 @@ fn all_match(words: &[Word<'_>], id: &RequestId, request: &DisclosureRequest) ->
         request.entered_by.as_str(),
     ]
     .map(searchable);
-    words.iter().all(|word| word.matches(id, request, &names))
+    for word in words
+        .iter()
+        .filter(|word| !word.matches(id, request, &names))
+    {
+        let Some(number) = word.case_number else {
+            return Ok(false);
+        };
+        let stored = store.get(FILES, &part_key(id, 0, CASE_NUMBER_PART))?;
+        if stored.is_none_or(|stored| stored != number) {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }
 
 /// Returns a page of the requests that match a query at `now`.
@@ -90,6 +111,10 @@ pub fn search_cases(
         .map(|(text, authorities)| Word {
             text: searchable(text),
             authorities: authorities.iter().collect(),
+            case_number: Some(searchable(text))
+                .filter(|text| text.len() == 8)
+                .and_then(|text| u32::from_str_radix(&text, 16).ok())
+                .map(u32::to_be_bytes),
         })
         .collect();
     let limit = query.limit.clamp(1, PAGE);
@@ -98,7 +123,7 @@ pub fn search_cases(
     let mut passed = 0;
     for found in by_request::<RequestRow>(store, REQUESTS) {
         let (id, row) = found?;
-        if !all_match(&words, &id, &row.request) {
+        if !all_match(store, &words, &id, &row.request)? {
             continue;
         }
         let state = row.state_at(now);

@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use bailiwick_envelope::leaf::LeafKind;
+use bailiwick_envelope::order::{CASE_NUMBER_PART, FilePart, SealedFile};
 use bailiwick_shard::query::{CasePage, CaseQuery, history, search_cases};
 use bailiwick_shard::{CommandBody, Outcome, RequestState};
 use bailiwick_types::RequestId;
@@ -58,6 +59,15 @@ fn a_case_is_found_by_number_reference_or_authority_after_it_has_ended() {
     let mut world = filled();
     let german = entered(&mut world, 1, "412 Js 3345/26");
     let greek = entered(&mut world, 2, "ΑΒΜ 12/Дело-7");
+    let file = SealedFile {
+        number: 0,
+        sealed: vec![0x0a, 0x2b, 0x3c, 0x4d].into(),
+    };
+    let mut part = FilePart::of(&file).next().unwrap();
+    part.part = CASE_NUMBER_PART;
+    let request = german;
+    let kept = world.by("intake-1", CommandBody::KeepFilePart { request, part });
+    assert_eq!(kept, Outcome::Accepted);
     deliver(&mut world, german);
     let number = german.to_string();
     for (text, found) in [
@@ -66,6 +76,8 @@ fn a_case_is_found_by_number_reference_or_authority_after_it_has_ended() {
         ("Js 3345", vec![german]),
         ("αβμ дело", vec![greek]),
         (&number[..8], vec![german]),
+        ("0a2B3c4d Paris", vec![german]),
+        ("0a2b3c4e", vec![]),
         ("Parquet Paris, 3345/26", vec![german]),
         ("intake-1", vec![greek, german]),
         ("Berlin 3345/26", vec![]),
