@@ -95,7 +95,7 @@ impl Story<'_> {
 
         self.choose_authority(order.sender.0).await?;
         self.inspect("transcription").await?;
-        self.type_in(&order, "other").await?;
+        self.type_in(&order, "fraud").await?;
         let request = browser.script(ADDRESSES, json!([REQUEST])).await?;
         let request = request[0].as_str().context("a request's address")?;
         self.inspect("transcription to sign").await?;
@@ -160,7 +160,7 @@ impl Story<'_> {
             .await?;
         self.use_by_keys(READ).await?;
         self.choose_authority(order.sender.0).await?;
-        self.type_in(&order, "insult").await?;
+        self.type_in(&order, "defamation").await?;
         let request = browser.script(ADDRESSES, json!([REQUEST])).await?;
         let request = request[0].as_str().context("a request's address")?;
         let page_of = |person| request.replace(&format!("/{CLERK}/"), &format!("/{person}/"));
@@ -239,7 +239,7 @@ impl Story<'_> {
             "officer": "not-listed", "reference": order.reference, "legal_basis": "Regulation (EU) 2023/1543", "issued_at": to,
             "scope.subjects": order.accounts.join("\n"), "scope.kinds": ["phone", "ip"], "scope.purpose": "identify",
             "scope.from": from, "scope.to": to, "offence.label": "sold goods that never existed", "offence.code": offence,
-            "offence.maximum_years": "5", "case_type": "fraud", "subject_role": "suspect", "terms_violation": "true",
+            "offence.maximum_years": "5", "subject_role": "suspect", "terms_violation": "true",
         });
         browser.script(FILL_IN, json!([typed])).await?;
         browser.find(CHECK).await?.click().await?;

@@ -1,6 +1,7 @@
 //! The French and German names of the offence codes that the sample policies and orders use.
 
 use bailiwick_answer::Language;
+use bailiwick_policy::vocabulary::CaseType;
 
 use crate::texts::offences::*;
 
@@ -26,7 +27,10 @@ pub(crate) fn translate(language: Language, code: &str) -> Option<&'static str> 
         "seditious-speech" => SEDITIOUS_SPEECH,
         "terrorist-offence" => TERRORIST_OFFENCE,
         "unlicensed-assembly" => UNLICENSED_ASSEMBLY,
-        _ => return None,
+        _ => {
+            let kind = CaseType::from_word(code).filter(|_| language != Language::English)?;
+            return Some(super::codes::case_type(language, kind));
+        }
     };
     (language != Language::English).then(|| language.of(name))
 }

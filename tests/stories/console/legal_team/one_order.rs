@@ -36,8 +36,8 @@ fn typed(reference: &str, targets: &str, day: &str) -> Value {
         "officer": "not-listed", "reference": reference, "legal_basis": "Regulation (EU) 2023/1543",
         "issued_at": format!("{day}T22:00"), "scope.subjects": targets, "scope.kinds": ["phone"],
         "scope.purpose": "identify", "scope.from": format!("{day}T20:10"), "scope.to": format!("{day}T20:20"),
-        "offence.label": "sold tickets that never existed", "offence.code": "other", "offence.maximum_years": "5",
-        "case_type": "fraud", "subject_role": "suspect", "terms_violation": "true",
+        "offence.label": "sold tickets that never existed", "offence.code": "fraud", "offence.maximum_years": "5",
+        "subject_role": "suspect", "terms_violation": "true",
     })
 }
 
@@ -157,7 +157,7 @@ impl Story<'_> {
         browser.find("#officer").await?;
         self.fill_in(json!({"scope.subjects": "0171 3920079"}), CHECK)
             .await?;
-        browser.find("#case_type").await?;
+        browser.find("[name='offence.code']").await?;
         self.fill_in(typed("31 Gs 48/26", "0171 3920079", &yesterday()), CHECK)
             .await?;
         browser.find(READY).await?;

@@ -230,7 +230,7 @@ impl Story<'_> {
 
     /// Types in the order whose form the browser shows, signs that, and returns the URL of its request.
     async fn transcribe(&self, order: &MailedOrder) -> anyhow::Result<String> {
-        self.type_in(order, "other").await?;
+        self.type_in(order, "fraud").await?;
         let request = self.address(REQUEST).await?;
         self.sign_statement(&request, TRANSCRIBED).await?;
         Ok(request)

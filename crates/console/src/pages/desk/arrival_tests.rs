@@ -270,6 +270,7 @@ async fn a_clerk_chooses_from_lists_and_types_only_what_the_order_needs() {
             r#"value="european-production-order" checked"#,
             r#"name="officer" value="judge-weber">"#,
             r#"name="offence.code" value="insult">"#,
+            r#"name="offence.code" value="fraud"> Fraud"#,
             r#"id="issued_at-error""#,
         ],
     );
@@ -277,6 +278,7 @@ async fn a_clerk_chooses_from_lists_and_types_only_what_the_order_needs() {
         "forum",
         "issuer",
         "valid_from",
+        "case_type",
         "validator.authority",
         "threat.victim",
     ] {

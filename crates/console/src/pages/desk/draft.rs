@@ -13,7 +13,7 @@ use bailiwick_policy::{Order, OrderRefusal};
 use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp};
 
 use super::authority_search::is_search;
-use super::lists::Lists;
+use super::lists::{Lists, case_type_of};
 use super::lookup::Lookup;
 use super::preservation;
 use super::targets::{SUBJECTS, TypedTarget, scope_of};
@@ -327,6 +327,16 @@ impl OrderDraft {
                 }
             }
         }
+        if draft
+            .value("case_type")
+            .or(stated.value("case_type"))
+            .is_none()
+            && let Some(kind) = draft.value("offence.code").and_then(case_type_of)
+        {
+            draft
+                .set("case_type", kind.as_str())
+                .expect("an order takes every kind of case");
+        }
         (draft, wrong)
     }
 
@@ -457,6 +467,25 @@ mod tests {
         let stand = draft.stand();
         assert!(stand.order.is_none());
         assert_eq!(stand.wrong[0].0, "scope.to");
+    }
+
+    #[test]
+    fn the_kind_of_case_follows_from_the_offence_unless_it_is_typed() {
+        for (typed, kind) in [
+            (&[("offence.code", "fraud")][..], Some("fraud")),
+            (&[("offence.code", "terrorist-offence")], Some("terrorism")),
+            (&[("offence.code", "insult")], None),
+            (
+                &[("offence.code", "other"), ("case_type", "theft")],
+                Some("theft"),
+            ),
+        ] {
+            let draft = OrderDraft {
+                typed: pairs(typed),
+                ..OrderDraft::default()
+            };
+            assert_eq!(draft.stand().filled.value("case_type"), kind);
+        }
     }
 
     #[test]

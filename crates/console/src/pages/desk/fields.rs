@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use bailiwick_answer::Language;
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_intake::{Input, input};
-use bailiwick_policy::vocabulary::{IssuerKind, Priority};
+use bailiwick_policy::vocabulary::{CaseType, IssuerKind, Priority};
 use bailiwick_types::{Name, Timestamp};
 
 use super::authority_search::{AUTHORITY_NAME, SEARCHES, label};
@@ -335,6 +335,10 @@ impl OrderForm<'_> {
                         .terms(order)
                         .any(|terms| terms.validated_others && !may_issue(&terms.issuers))
             }
+            // The list of offences has the kinds of case too, so few offences leave this open.
+            "case_type" if !is_stated && lists.law().is_some() => {
+                order.value("offence.code").is_some() && order.value(key).is_none()
+            }
             "scope.purpose" => !asks_for_numbers_only(order),
             "terms_violation" => lists
                 .law()
@@ -395,7 +399,16 @@ impl OrderForm<'_> {
                     Some(name) => (code.to_string(), capitalised(name)),
                     None => in_words(code),
                 };
-                special.into_iter().map(offence).chain([other]).collect()
+                let ordinary = CaseType::ALL
+                    .iter()
+                    .filter(|kind| !matches!(kind, CaseType::Other | CaseType::NotSpecified))
+                    .filter(|kind| special.iter().all(|code| code.as_str() != kind.as_str()))
+                    .map(|kind| {
+                        let name = codes::case_type(self.language, *kind);
+                        (kind.to_string(), name.to_owned())
+                    });
+                let listed = special.iter().copied().map(offence);
+                listed.chain(ordinary).chain([other]).collect()
             }
             _ => Vec::new(),
         }
