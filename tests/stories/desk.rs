@@ -429,8 +429,12 @@ async fn refusals(cluster: &Running) -> anyhow::Result<()> {
         status == 403 && error_of(&refused).1 == "not_a_caller",
         "{refused}"
     );
-    // A recipient's certificate has the wrong role for this API.
+    // A recipient may only ask about unread mail.
     let (status, refused) = client(cluster, "desk-1")?
+        .json("GET", "/v1/policies", &Value::Null)
+        .await?;
+    ensure!(status == 403, "{refused}");
+    let (status, refused) = client(cluster, "auditor-1")?
         .json("GET", "/v1/policies", &Value::Null)
         .await?;
     let role = ("certificate".to_owned(), "role".to_owned());

@@ -50,7 +50,7 @@ pub fn edge(profile: &Profile) -> Result<EdgeClient, Failure> {
         .edge
         .as_ref()
         .ok_or_else(|| missing("edge", "an edge"))?;
-    let address = edge_address(url).ok_or_else(|| {
+    let address = https_address(url).ok_or_else(|| {
         let why = "an edge's address is https://host:port";
         Failure::usage(
             format!("invalid edge address: {url}"),
@@ -65,8 +65,8 @@ pub fn edge(profile: &Profile) -> Result<EdgeClient, Failure> {
     ))
 }
 
-/// Returns the `host:port` in an edge's address.
-fn edge_address(url: &str) -> Option<&str> {
+/// Returns the `host:port` in the address of an edge or a desk.
+pub(crate) fn https_address(url: &str) -> Option<&str> {
     url.strip_prefix("https://")
         .map(|rest| rest.trim_end_matches('/'))
         .filter(|address| address.contains(':') && !address.contains('/'))
@@ -83,7 +83,7 @@ pub fn identity(profile: &Profile) -> Result<std::sync::Arc<TlsIdentity>, Failur
         profile
             .edge
             .as_deref()
-            .and_then(edge_address)
+            .and_then(https_address)
             .map(str::to_owned),
     );
     revocations::load_for_command(&profile.tls, &profile.trust_domain, &servers).or_usage(

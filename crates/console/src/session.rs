@@ -76,6 +76,8 @@ struct Drafts {
     answers: Mutex<VecDeque<(RequestId, String)>>,
     /// The salted text that was signed for each request. Later changes to the form do not touch it.
     signed: Mutex<VecDeque<(RequestId, String)>>,
+    /// The search that the user has chosen to approve for each order, by the order's digest.
+    searches: Mutex<VecDeque<(Digest, Option<RequestId>)>>,
     /// The order drafts, each with the time of its last change. They contain personal data, so none
     /// is kept unchanged for longer than a [`WORKDAY`].
     orders: Mutex<VecDeque<(Digest, Instant, Arc<OrderDraft>)>>,
@@ -85,22 +87,32 @@ impl Session {
     /// Returns the saved checklist answers for a request, in the format of
     /// [`bailiwick_policy::checklist::text_of`], or an empty string if there are none.
     pub(crate) fn draft(&self, of: RequestId) -> String {
-        text_for(&lock(&self.drafts.answers), of).unwrap_or_default()
+        value_for(&lock(&self.drafts.answers), of).unwrap_or_default()
     }
 
     /// Saves the checklist answers for a request, replacing any earlier ones.
     pub(crate) fn keep_draft(&self, of: RequestId, answers: String) {
-        keep_text(&mut lock(&self.drafts.answers), of, answers);
+        keep_value(&mut lock(&self.drafts.answers), of, answers);
     }
 
     /// Returns the checklist text that the user last signed for a request.
     pub(crate) fn signed_answers(&self, of: RequestId) -> Option<String> {
-        text_for(&lock(&self.drafts.signed), of)
+        value_for(&lock(&self.drafts.signed), of)
     }
 
     /// Saves the checklist text that the user has signed for a request.
     pub(crate) fn keep_signed(&self, of: RequestId, answers: String) {
-        keep_text(&mut lock(&self.drafts.signed), of, answers);
+        keep_value(&mut lock(&self.drafts.signed), of, answers);
+    }
+
+    /// Returns the search that the user has chosen to approve for an order.
+    pub(crate) fn search_for(&self, order: Digest) -> Option<RequestId> {
+        value_for(&lock(&self.drafts.searches), order).flatten()
+    }
+
+    /// Records or forgets the search that the user has chosen to approve for an order.
+    pub(crate) fn note_search(&self, order: Digest, search: Option<RequestId>) {
+        keep_value(&mut lock(&self.drafts.searches), order, search);
     }
 
     /// Returns the user's cached draft of an order, or `None` if it has expired or this user has
@@ -158,18 +170,18 @@ impl Session {
     }
 }
 
-fn text_for(texts: &VecDeque<(RequestId, String)>, of: RequestId) -> Option<String> {
-    texts
+fn value_for<K: Copy + PartialEq, V: Clone>(values: &VecDeque<(K, V)>, of: K) -> Option<V> {
+    values
         .iter()
-        .find(|(request, _)| *request == of)
-        .map(|(_, text)| text.clone())
+        .find(|(key, _)| *key == of)
+        .map(|(_, value)| value.clone())
 }
 
-fn keep_text(texts: &mut VecDeque<(RequestId, String)>, of: RequestId, text: String) {
-    texts.retain(|(request, _)| *request != of);
-    texts.push_back((of, text));
-    while texts.len() > MAX_ANSWER_DRAFTS {
-        texts.pop_front();
+fn keep_value<K: PartialEq, V>(values: &mut VecDeque<(K, V)>, of: K, value: V) {
+    values.retain(|(key, _)| *key != of);
+    values.push_back((of, value));
+    while values.len() > MAX_ANSWER_DRAFTS {
+        values.pop_front();
     }
 }
 

@@ -52,7 +52,11 @@ impl Service for Desk {
         if caller.role == PeerRole::Backend && self.config.backends.contains(&caller.id) {
             return Ok(vec![AccessRole::Backend]);
         }
-        if !self.config.callers.contains(&caller.id) {
+        let is_recipient = caller.role == PeerRole::Recipient;
+        if is_recipient && self.recipients.contains_key(&caller.id) {
+            return Ok(vec![AccessRole::Recipient]);
+        }
+        if is_recipient || !self.config.callers.contains(&caller.id) {
             let reason = "this desk's configuration does not name it among its callers";
             let status = StatusCode::FORBIDDEN;
             return Err(Problem::new(status, "certificate", "not_a_caller", reason));

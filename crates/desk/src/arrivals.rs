@@ -189,7 +189,7 @@ impl Desk {
             arrival.title.clone(),
             arrival.version_received_at().into(),
             due,
-            arrival.order_files().to_vec(),
+            arrival.files_to_enter(),
         );
         // Earlier releases, which kept no findings, built another order from the same typed fields.
         detail.entered_order = arrival
@@ -361,7 +361,7 @@ pub(super) async fn close(
 
 pub(super) async fn file(desk: Call<Desk>, asked: OfArrivalFile) -> Result<OrderFile, Problem> {
     let arrival = desk.inbox.get(asked.arrival).ok_or_else(no_such_arrival)?;
-    desk.file(asked.arrival, arrival.order_files(), asked.file)
+    desk.file(asked.arrival, &arrival.files_to_enter(), asked.file)
         .await
 }
 
@@ -373,7 +373,7 @@ pub(super) async fn order(desk: Call<Desk>, asked: OfRequest) -> Result<KeptOrde
         .of_request(asked.jurisdiction, asked.request)
         .ok_or_else(no_such_arrival)?;
     let mut kept = KeptOrder::new(entry.order, id);
-    kept.has_unread_mail = Some(desk.inbox.has_unread_message(id));
+    kept.has_unread_mail = Some(desk.inbox.is_held_by_mail(id));
     kept.restored_from = desk.inbox.unchecked_since(id).map(Into::into);
     Ok(kept)
 }

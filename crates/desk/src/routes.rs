@@ -166,6 +166,12 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             mail::messages::file,
         ),
         get(
+            "/v1/requests/{jurisdiction}/{request}/unread",
+            "readUnreadMail",
+            "Say whether an e-mail holds a request's records back.",
+            mail::later::read,
+        ),
+        get(
             "/v1/mail",
             "listMail",
             "List the e-mails that a clerk has yet to sort.",

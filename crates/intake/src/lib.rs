@@ -34,6 +34,7 @@ mod json;
 mod mail;
 mod received;
 mod remark;
+pub mod superseded;
 mod value;
 mod xml;
 

@@ -396,7 +396,7 @@ operations! {
     /// Read an edge's health and queues.
     EdgeStatus = 0x0801, "edge-status", &[Operator, Backend] => Edge;
     /// Use the intake desk's service.
-    UseDesk = 0x0a00, "use-desk", &[Backend, Intake] => Intake;
+    UseDesk = 0x0a00, "use-desk", &[Backend, Intake, Recipient] => Intake;
 
     // Add new operations below this marker.
     @later

@@ -65,9 +65,13 @@ class Checks:
             if mail.place is Place.MAILDIR:
                 continue
             assert mail.name in ids, f"{mail} is lost"
-            message = self.ask(f"/v1/arrivals/{ids[mail.name]}/messages")["own"]
+            conversation = self.ask(f"/v1/arrivals/{ids[mail.name]}/messages")
+            message = conversation["own"]
             compare(f"the place of {mail}", message["state"], mail.place.name.lower())
-            if mail.place is not Place.ORDER:
+            if mail.place is Place.ORDER:
+                expected = [ids.get(other.name) for other in self.model.later(mail.case)]
+                compare(f"the later e-mails of {mail}", [other["id"] for other in conversation["later"]], expected)
+            else:
                 compare(f"the case of {mail}", message.get("case"), mail.case and ids[mail.case.order.name])
 
     def check_acknowledgements(self):
@@ -104,7 +108,9 @@ class Checks:
         for arrival, case in cases.items():
             own = [row for row in rows if row.get("arrival") == arrival]
             duties = [task["duty"] for row in own for task in row["tasks"]]
-            compare(f"whether {case} has unread mail", "read-message" in duties, bool(self.model.unread(case)))
+            is_ready = case.stage in (Stage.APPROVED, Stage.OPENED, Stage.QUEUED)
+            must_read = self.model.is_held(case) if is_ready else bool(self.model.unread(case))
+            compare(f"whether {case} has unread mail", "read-message" in duties, must_read)
             if not case.is_open:
                 compare(f"the work on the finished {case}", [duty for duty in duties if duty in DUTIES.values()], [])
                 continue
@@ -113,7 +119,7 @@ class Checks:
             compare(f"whether {case} is an emergency", own[0]["urgency"] == "emergency", case.is_emergency)
             if self.office.acknowledgements(case.order):
                 compare(f"the number of {case}", own[0]["number"], self.office.case_number(case))
-            if self.model.unread(case):
+            if must_read:
                 compare(f"the next step of {case}", duties[0], "read-message")
             elif case.stage in DUTIES:
                 assert DUTIES[case.stage] in duties, f"{case} is {case.stage.name}, but its tasks are {duties}"

@@ -8,6 +8,7 @@ from model import COURTS, STRANGER, Kind, Link, Mail, Place, Stage
 ORDERS = 4
 OTHER_MAILS = 14
 MINUTES_APART = 15
+LATER_MAILS_WITH_BUTTONS = 3
 # How likely an e-mail about a case is, by the case's stage. Most come when records are about to leave.
 FOLLOW_UP_WEIGHTS = {
     Stage.WAITING: 0.5, Stage.ENTERED: 1, Stage.APPROVED: 4, Stage.OPENED: 4, Stage.QUEUED: 8, Stage.ANSWERED: 0.3, Stage.WITHDRAWN: 0.1,
@@ -42,7 +43,7 @@ class Generator:
         return [case for case in self.model.cases if case.order.is_genuine and case.order.about is None]
 
     def is_held_back(self, case):
-        return case.stage in (Stage.APPROVED, Stage.OPENED) and bool(self.model.unread(case))
+        return case.stage in (Stage.APPROVED, Stage.OPENED) and self.model.is_held(case)
 
     def writing(self):
         if self.orders_left:
@@ -55,7 +56,7 @@ class Generator:
     def mail_service(self):
         if any(mail.place is Place.MAILDIR for mail in self.model.mails):
             yield 10, ("exchange_mail",)
-        elif any(case.stage is Stage.QUEUED for case in self.model.cases):
+        elif any(case.stage is Stage.QUEUED and not self.model.is_held(case) for case in self.model.cases):
             yield 5, ("exchange_mail",)
 
     def casework(self):
@@ -66,23 +67,29 @@ class Generator:
     def sorting(self):
         for mail in self.model.mails:
             if mail.place in (Place.UNREAD, Place.SUGGESTED):
-                yield 2, (self.treatment(mail), mail)
+                yield 2, (self.treatment(mail, mail.case), mail)
             elif mail.place in (Place.ORDER, Place.UNSORTED) and not mail.is_genuine:
                 yield 1, ("discard", mail)
             elif mail.place in (Place.ORDER, Place.UNSORTED) and mail.about:
                 yield 2, ("move_in", mail)
             elif mail.place is Place.DISCARDED and mail.is_genuine:
                 yield 2, ("restore", mail)
+        for case in self.real_cases():
+            for position, mail in enumerate(self.model.later(case)):
+                if mail.is_genuine and mail.about is case:
+                    yield 3, ("file_later", mail, self.treatment(mail, case))
+                elif mail.is_genuine and not mail.about and position < LATER_MAILS_WITH_BUTTONS:
+                    yield 1, ("call_new_order", mail, case)
 
-    def treatment(self, mail):
+    def treatment(self, mail, case):
         """Returns what a careful clerk does with an e-mail that is shown in a case."""
         if not mail.is_genuine:
             return "move_out"
         # A correction that asks for a number which the court already has needs no second answer.
-        is_answered = (mail.case, mail.account) in self.model.answers
-        if mail.kind is Kind.CORRECTION and mail.case.stage is not Stage.WITHDRAWN and not is_answered:
+        is_answered = (case, mail.account) in self.model.answers
+        if mail.kind is Kind.CORRECTION and case.stage is not Stage.WITHDRAWN and not is_answered:
             return "correct"
-        return "withdraw" if mail.kind is Kind.WITHDRAWAL and mail.case.is_open else "read"
+        return "withdraw" if mail.kind is Kind.WITHDRAWAL and case.is_open else "read"
 
     def mishaps(self):
         """Yields the steps that no case needs: crashes, the clerks' mistakes, and attempts that must fail."""
@@ -121,6 +128,8 @@ class Generator:
     def follow_up(self, case):
         self.others_left -= 1
         court = case.order.sender
+        if self.random.random() < 0.1:
+            return self.mail(Kind.REMINDER, court, True, about=case, link=Link.REPLY, is_automatic=True)
         other_court = next(address for address in COURTS if address != court)
         kind = self.pick([(3, Kind.REMINDER), (3, Kind.CORRECTION), (1, Kind.WITHDRAWAL)])
         sender, is_verified, is_genuine = self.pick([
@@ -131,6 +140,9 @@ class Generator:
             (1, (STRANGER, True, False)),
         ])
         mail = self.mail(kind, sender, is_verified, is_genuine=is_genuine, about=case, link=self.pick_evenly(Link))
+        # A withdrawal often has the case number only in its scan.
+        if kind is Kind.WITHDRAWAL and self.random.random() < 0.5:
+            mail.link = Link.NONE
         # A correction that keeps the account must be approved anew too.
         if self.random.random() < 0.3:
             mail.account = case.version.account

@@ -25,7 +25,8 @@ Stage = enum.Enum("Stage", "WAITING ENTERED APPROVED OPENED QUEUED ANSWERED WITH
 Situation = enum.Enum("Situation", """
     ANSWERED EMERGENCY_FIRST OPENING_HELD SENDING_HELD ANSWER_OVERTAKEN OLD_FORM_SENT CORRECTED_AFTER_APPROVAL
     WITHDRAWN_AFTER_ENTRY JOINED_BY_NUMBER JOINED_BY_THREAD JOINED_BY_REPLY SUGGESTED MOVED_IN RESTORED
-    DELIVERED_TWICE RESTARTED_WITH_UNREAD
+    DELIVERED_TWICE RESTARTED_WITH_UNREAD HELD_BY_LATER_MAIL CALLED_NEW_ORDER WITHDRAWN_BY_LATER_MAIL
+    EMERGENCY_DID_NOT_WAIT AUTOMATIC_REPLY_AFTER_APPROVAL
 """)
 
 
@@ -45,9 +46,26 @@ class Mail:
     place: Place = Place.MAILDIR
     # The case in which the desk must show it.
     case: "Case | None" = None
+    # Whether it is marked as an automatic reply, such as a note of absence.
+    is_automatic: bool = False
+    was_moved: bool = False
+    is_called_new_order: bool = False
+    # The cases out of which a clerk has taken it.
+    left: "set[Case]" = dataclasses.field(default_factory=set)
 
     def __str__(self):
         return self.name
+
+    @property
+    def may_change_order(self) -> bool:
+        return self.was_moved or not self.is_automatic
+
+    @property
+    def is_unexplained(self) -> bool:
+        """Whether no clerk has said what it is."""
+        if self.place is Place.ORDER:
+            return self.case.is_open and not self.case.was_entered and not self.is_called_new_order
+        return self.place in (Place.UNSORTED, Place.SUGGESTED, Place.UNREAD)
 
     def describe(self):
         about = f" about {self.about} (link: {self.link.name})" if self.about else ""
@@ -90,8 +108,24 @@ class Model:
         self.situations = collections.Counter()
 
     def unread(self, case):
-        """Returns the e-mails that hold a case's records back."""
-        return [mail for mail in self.mails if mail.case is case and mail.place in (Place.UNREAD, Place.SUGGESTED)]
+        """Returns the e-mails in a case that hold its records back."""
+        return [mail for mail in self.mails if mail.case is case and mail.place in (Place.UNREAD, Place.SUGGESTED) and mail.may_change_order]
+
+    def later(self, case: Case) -> list[Mail]:
+        """Returns the court's e-mails outside an entered case, whose scans could be about it."""
+        if case.stage in (Stage.WAITING, Stage.WITHDRAWN):
+            return []
+        from_court = (mail for mail in self.mails if mail.is_verified and mail.sender == case.order.sender and mail.may_change_order)
+        return [
+            mail for mail in from_court
+            if mail.arrived_at > case.order.arrived_at and mail.is_unexplained and mail.case is not case and case not in mail.left
+        ]
+
+    def waits_for_later(self, case: Case) -> bool:
+        return bool(self.later(case)) and not case.is_emergency
+
+    def is_held(self, case: Case) -> bool:
+        return bool(self.unread(case)) or self.waits_for_later(case)
 
     def yearly_figures(self, year):
         """Returns the number of orders in a year's sheet, and the number that the sheet says it may lack."""
@@ -112,7 +146,8 @@ class Model:
             if mail.place is Place.MAILDIR:
                 self._receive(mail)
         for case in self.cases:
-            if case.stage is Stage.QUEUED:
+            if case.stage is Stage.QUEUED and not self.is_held(case):
+                self._note(Situation.EMERGENCY_DID_NOT_WAIT, bool(self.later(case)))
                 case.stage = Stage.ANSWERED
                 self.answers.append((case, case.version.account))
                 self._note(Situation.ANSWERED)
@@ -122,7 +157,7 @@ class Model:
 
     def approve(self, case):
         case.stage = Stage.APPROVED
-        case.has_old_form |= not self.unread(case)
+        case.has_old_form |= not self.is_held(case)
 
     def open_records(self, case):
         case.stage, case.has_old_form = Stage.OPENED, True
@@ -136,6 +171,7 @@ class Model:
 
     def open_in_vain(self, case):
         self._note(Situation.OPENING_HELD)
+        self._note(Situation.HELD_BY_LATER_MAIL, not self.unread(case))
 
     def send_in_vain(self, case):
         """A clerk sends a form that was loaded before the latest e-mail or correction."""
@@ -157,12 +193,25 @@ class Model:
         self._note(Situation.WITHDRAWN_AFTER_ENTRY, mail.case.was_entered)
         mail.place, mail.case.stage = Place.READ, Stage.WITHDRAWN
 
+    def call_new_order(self, mail: Mail, case: Case) -> None:
+        self._note(Situation.CALLED_NEW_ORDER)
+        mail.is_called_new_order = True
+
+    def file_later(self, mail: Mail, treatment: str) -> None:
+        """A clerk opens a later e-mail from the page of the case that it is about, and says what it means."""
+        self._note(Situation.WITHDRAWN_BY_LATER_MAIL, treatment == "withdraw")
+        self._take_out(mail)
+        mail.case, mail.was_moved = mail.about, True
+        getattr(self, treatment)(mail)
+
     def move_in(self, mail):
         self._note(Situation.MOVED_IN)
         self._take_out(mail)
+        mail.was_moved = True
         self._attach(mail, mail.about, Place.UNREAD)
 
     def move_out(self, mail):
+        mail.left.add(mail.case)
         self._take_out(mail)
         mail.place = Place.UNSORTED
 
@@ -191,7 +240,8 @@ class Model:
 
     def _attach(self, mail, case, place):
         mail.place, mail.case = place, case
-        if case.stage is Stage.QUEUED:
+        self._note(Situation.AUTOMATIC_REPLY_AFTER_APPROVAL, not mail.may_change_order and case.stage in (Stage.APPROVED, Stage.OPENED, Stage.QUEUED))
+        if case.stage is Stage.QUEUED and mail.may_change_order:
             self._note(Situation.ANSWER_OVERTAKEN)
             case.stage = Stage.OPENED
 

@@ -8,9 +8,10 @@ import itertools
 import pathlib
 import re
 import secrets
+import subprocess
 
 from browser import Browser
-from model import COURTS, Kind, Link
+from model import COURTS, Case, Kind, Link, Mail
 from services import CLERK, MAIL_SERVER, wait_for
 
 REVIEWERS = ["anna", "ben", "dora", "emil"]
@@ -36,6 +37,7 @@ class Office:
         # For each case, the form for its answer in a tab that the clerk has left open.
         self.old_forms = {}
         self.sent_mails = {}
+        self.has_opened_by_command = False
 
     def sent(self):
         """Returns the e-mails that have left, oldest first."""
@@ -77,6 +79,8 @@ class Office:
             "Message-ID": message_id(mail),
             "Subject": f"{subject}, Ihr Zeichen {self.case_number(mail.about)}" if mail.link is Link.NUMBER else subject,
         }
+        if mail.is_automatic:
+            headers["Auto-Submitted"] = "auto-replied"
         if mail.link is Link.THREAD:
             headers["In-Reply-To"] = message_id(mail.about.order)
         elif mail.link is Link.REPLY:
@@ -99,8 +103,8 @@ class Office:
         rest = {
             "officer": "not-listed", "reference": f"1 Js {case}", "legal_basis": "Regulation (EU) 2023/1543",
             "issued_at": f"{version.arrived_at:%Y-%m-%dT%H:%M}", "zone": "", "scope.subjects": version.account, "scope.kinds": "phone",
-            "scope.purpose": "identify", "offence.label": f"sold tickets that never existed, as {version} says", "offence.code": "other",
-            "offence.maximum_years": "5", "case_type": "fraud", "subject_role": "suspect", "terms_violation": "true",
+            "scope.purpose": "identify", "offence.label": f"sold tickets that never existed, as {version} says", "offence.code": "fraud",
+            "offence.maximum_years": "5", "subject_role": "suspect", "terms_violation": "true",
         }
         if case.is_emergency:
             rest |= {"threat.victim": "child", "threat.statement": "An invented danger."}
@@ -140,12 +144,32 @@ class Office:
         form = wait_for(f"the button '{what}'", lambda: browser.load(self.request_page(case)).form("/state", what))
         browser.sign(browser.send(form, {"what": what}), "/decide")
 
+    def open_by_command(self, case: Case) -> subprocess.CompletedProcess[str]:
+        """Opens the records as a recipient whose profile names the desk, and leaves them to be opened again."""
+        request = [self.requests[case][-1], "--jurisdiction", "DE", "--no-acknowledgement"]
+        return self.services.attempt(self.services.recipient_with_desk(), "disclose", "open", *request)
+
+    def open_with_and_without_desk(self, case: Case) -> None:
+        """A command opens records that are not held back, and warns only while the desk is down."""
+        with_desk = self.open_by_command(case)
+        self.services.kill_desk()
+        without_desk = self.open_by_command(case)
+        self.services.restart_desk()
+        for done, is_warned in [(with_desk, False), (without_desk, True)]:
+            assert self.phones[case.version.account] in done.stdout, f"the command has not opened {case}: {done.stderr}"
+            assert ("could not ask the desk" in done.stderr) == is_warned, done.stderr
+
     def open_records(self, case):
+        if not self.has_opened_by_command:
+            self.has_opened_by_command = True
+            self.open_with_and_without_desk(case)
         page = self.clerk.post_multipart(f"{self.request_page(case)}/answer", [("files", "")])
         assert page.status == 200, f"the records of {case} were not opened: {page}"
         self.old_forms[case] = self.answer_form(case, f"{self.order_page(case)}/mail")
 
     def open_in_vain(self, case):
+        done = self.open_by_command(case)
+        assert done.returncode != 0 and "held back" in done.stderr and not done.stdout, f"the command has ignored the mail about {case}: {done}"
         self.clerk.post_multipart(f"{self.request_page(case)}/answer", [("files", "")])
 
     def answer_form(self, case, action):
@@ -185,10 +209,26 @@ class Office:
         self.change_order(mail, "withdraw")
 
     def change_order(self, mail, action):
-        """The desk stops the old requests in the background if the vaults are slow, and says when it has."""
         self.file(mail, action)
-        path = f"/v1/arrivals/{self.ids[mail.case.order.name]}/messages"
-        wait_for(f"the requests of {mail.case} to stop", lambda: not self.services.ask(path)["is_withdrawing"])
+        self.wait_until_stopped(mail.case)
+
+    def wait_until_stopped(self, case: Case) -> None:
+        """The desk stops the old requests in the background if the vaults are slow, and says when it has."""
+        path = f"/v1/arrivals/{self.ids[case.order.name]}/messages"
+        wait_for(f"the requests of {case} to stop", lambda: not self.services.ask(path)["is_withdrawing"])
+
+    def later_link(self, mail: Mail, case: Case) -> str:
+        return f"/mail/{self.ids[mail.name]}?case={self.ids[case.order.name]}"
+
+    def call_new_order(self, mail: Mail, case: Case) -> None:
+        page = self.clerk.load(f"{self.order_page(case)}/case")
+        self.clerk.submit(page, self.later_link(mail, case), {"action": "new-order"}, "new-order")
+
+    def file_later(self, mail: Mail, treatment: str) -> None:
+        page = self.clerk.load(self.later_link(mail, mail.about))
+        assert f'<button id="{treatment}"' in page.source, f"'{treatment}' is not offered for {mail} on the page with {page}"
+        self.clerk.submit(page, f"/mail/{self.ids[mail.name]}", {"action": treatment})
+        self.wait_until_stopped(mail.about)
 
     def to_do(self):
         """Returns the rows of the clerks' list, once it does not say that a jurisdiction has failed to answer."""

@@ -16,7 +16,7 @@ from office import Office
 from services import Services
 
 # This seed alone leads to every situation, which keeps the usual run short.
-FIRST_SEED = 1439
+FIRST_SEED = 7567
 # A run fails if so many further seeds do not lead to every situation.
 MAX_EXTRA_SEEDS = 20
 

@@ -5,6 +5,7 @@ import json
 import socket
 import subprocess
 import time
+import tomllib
 
 from browser import PATIENCE_SECONDS
 
@@ -28,9 +29,19 @@ class Services:
         self.maildir, self.outbox = folder / "mail/Maildir", folder / "mail/outbox"
         self.desk = None
 
-    def run(self, person, *arguments):
+    def recipient_with_desk(self) -> str:
+        """Writes a copy of the recipient's profile that names the desk, and returns its name."""
+        address = tomllib.loads((self.folder / "clerk/clerk.toml").read_text())["listen"]
+        profile = (self.folder / "profiles/desk-1.toml").read_text()
+        (self.folder / "profiles/with-desk.toml").write_text(f'desk = "https://{address}"\n{profile}')
+        return "with-desk"
+
+    def attempt(self, person: str, *arguments: object) -> subprocess.CompletedProcess[str]:
         command = [self.program, "--profile", self.folder / f"profiles/{person}.toml", *arguments]
-        done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE_SECONDS)
+        return subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE_SECONDS)
+
+    def run(self, person, *arguments):
+        done = self.attempt(person, *arguments)
         assert done.returncode == 0, f"{arguments} failed for {person}: {done.stderr}"
 
     def start(self, log, *arguments):
@@ -64,6 +75,7 @@ class Services:
         if self.desk:
             self.desk.kill()
             self.desk.communicate()
+            self.desk = None
 
     def restart_desk(self):
         self.kill_desk()

@@ -36,6 +36,12 @@ pub struct Conversation {
     /// Whether an unread message about the arrival is damaged, and so is not among `messages`.
     #[serde(default)]
     pub has_damaged_message: bool,
+    /// The authority's later e-mails that do not match the case, and that no clerk has explained.
+    #[serde(default)]
+    pub later: Vec<Message>,
+    /// Whether the order was entered as an emergency, so that its records do not wait for `later`.
+    #[serde(default)]
+    pub is_emergency: bool,
 }
 
 /// An e-mail or an upload.
@@ -61,6 +67,12 @@ pub struct Message {
     pub is_emergency: bool,
     /// Whether it reports that one of the desk's e-mails cannot be delivered.
     pub is_bounce: bool,
+    /// Whether it is an automatic reply without an attachment, which holds no case back.
+    #[serde(default)]
+    pub is_auto_reply: bool,
+    /// Whether it holds back the earlier cases of its authority, until a clerk says what it is.
+    #[serde(default)]
+    pub is_unexplained: bool,
 }
 
 /// Where a message has been filed.
@@ -156,6 +168,8 @@ pub enum FilingAction {
     Correct,
     /// Record that the authority has withdrawn the case's order.
     Withdraw,
+    /// Start one more case with the same files, for a further order among them.
+    FurtherOrder,
 }
 
 /// The result of a [`Filing`].

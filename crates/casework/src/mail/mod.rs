@@ -20,6 +20,7 @@ use bailiwick_types::{Digest, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+pub use bailiwick_intake::superseded;
 use messages::{Conversation, Filing, FilingResult};
 use note::MailNote;
 
@@ -46,6 +47,24 @@ pub struct CaseMail {
     pub sent: Vec<SentMail>,
     /// The e-mails that have come in reply.
     pub replies: Vec<MailItem>,
+}
+
+/// The desk's reply to a command that is about to open records.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct UnreadMail {
+    /// Whether an e-mail holds the request's records back.
+    pub has_unread_mail: bool,
+}
+
+impl Described for UnreadMail {
+    const NAME: Option<&'static str> = Some("UnreadMail");
+
+    fn schema(schemas: &mut Schemas) -> Value {
+        let meaning = "Whether an e-mail holds the request's records back.";
+        Object::new("Whether a request's records must wait for a clerk.")
+            .field::<bool>(schemas, "has_unread_mail", meaning, false)
+            .finish(false)
+    }
 }
 
 /// What a clerk needs for a letter about an order that has not been entered.

@@ -1,5 +1,5 @@
-//! The desk's note to the reviewers of a request: who sent its order, and whether a message about it is
-//! unread. Reviewers have no connection to the desk, so the vaults keep the note with the order's files.
+//! The desk's note to the reviewers of a request: its case number, who sent its order, and whether a
+//! message about it is unread. Reviewers have no connection to the desk, so the vaults keep the note with the order's files.
 //!
 //! # Security
 //! The note has no text, address or name, and is neither encrypted nor signed. It only informs people.
@@ -8,7 +8,7 @@
 use bailiwick_api::order::{ReadFilePart, ReadOrder, SubmitFilePart};
 use bailiwick_api::request::RequestView;
 use bailiwick_client::{CallFailure, Cluster, SendError, calls};
-use bailiwick_envelope::order::{FilePart, SealedFile};
+use bailiwick_envelope::order::{CASE_NUMBER_PART, FilePart, SealedFile};
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
 use serde::{Deserialize, Serialize};
 
@@ -23,6 +23,9 @@ const NOTE_PART: u8 = u8::MAX;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct MailNote {
+    /// The first bytes of the case's id, which are its number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub case_number: Option<[u8; 4]>,
     /// The sender of the order.
     pub sender: SenderCheck,
     /// Whether the case has a message that no clerk has read.
@@ -46,33 +49,42 @@ impl MailNote {
         request: RequestId,
     ) -> Result<(), CallFailure> {
         let json = serde_json::to_vec(&self).expect("a note has only flags and words");
-        let file = SealedFile {
-            number: 0,
-            sealed: json.into(),
-        };
-        let mut part = FilePart::of(&file).next().expect("JSON is never empty");
-        part.part = NOTE_PART;
+        let number = self
+            .case_number
+            .map(|number| (CASE_NUMBER_PART, number.to_vec()));
         let shard = ShardId::home(jurisdiction);
-        let message = SubmitFilePart::new(shard, request, part);
-        cluster
-            .ask_shard(shard, calls::SUBMIT_FILE_PART, &message)
-            .await
+        for (place, bytes) in number.into_iter().chain([(NOTE_PART, json)]) {
+            let file = SealedFile {
+                number: 0,
+                sealed: bytes.into(),
+            };
+            let mut part = FilePart::of(&file).next().expect("neither part is empty");
+            part.part = place;
+            let message = SubmitFilePart::new(shard, request, part);
+            cluster
+                .ask_shard(shard, calls::SUBMIT_FILE_PART, &message)
+                .await?;
+        }
+        Ok(())
     }
 
-    /// Reads a request's note as an approver. A request that is no longer open has none, because the
-    /// desk cannot update it.
+    /// Reads a request's note as an approver. A request that is no longer open has only its case
+    /// number, because the desk cannot update the rest.
     pub async fn read(cluster: &Cluster, view: &RequestView) -> Self {
-        if !view.state.is_open() {
-            return Self::default();
-        }
         let (shard, request) = (ShardId::home(view.request.jurisdiction), view.id);
         let message = ReadFilePart::new(ReadOrder { shard, request }, 0, NOTE_PART);
         let reading = cluster.send(shard, calls::READ_FILE_PART, &message);
-        let note = match tokio::time::timeout(READ_TIMEOUT, reading).await {
+        let note: Option<Self> = match tokio::time::timeout(READ_TIMEOUT, reading).await {
             Ok(Ok(Some(json))) => serde_json::from_slice(&json).ok(),
             Ok(Ok(None) | Err(SendError::TooOld(_))) => Some(Self::default()),
             _ => None,
         };
+        if !view.state.is_open() {
+            return Self {
+                case_number: note.and_then(|note| note.case_number),
+                ..Self::default()
+            };
+        }
         note.unwrap_or(Self {
             is_unknown: true,
             ..Self::default()

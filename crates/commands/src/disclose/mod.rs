@@ -8,6 +8,7 @@ mod access;
 pub mod search;
 pub mod serve;
 mod served_search;
+mod unread_mail;
 mod whole_order;
 
 use std::path::{Path, PathBuf};
@@ -145,6 +146,7 @@ pub fn run(verb: &DiscloseVerb, global: &GlobalOptions) -> Result<(), Failure> {
             let text = std::fs::read_to_string(file).for_file(file)?;
             let view = read_named(caller, &options.request, jurisdiction).await?;
             access::check_not_stopped(&caller.cluster, &view).await?;
+            unread_mail::check(&caller.profile, &view).await?;
             access::record(&caller.profile, "write-answer", &view)?;
             let mut answer =
                 Answer::load(&caller.profile, &caller.cluster, &view, &options.answer).await?;
@@ -181,6 +183,7 @@ async fn open(
             ),
         ));
     }
+    unread_mail::check(&caller.profile, &view).await?;
     let wanted = AnswerOptions {
         // Only a package needs to be encrypted to the authority, because no other output of this
         // command is sent there.

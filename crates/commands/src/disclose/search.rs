@@ -94,6 +94,7 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
     let recipient = caller.recipient()?;
     let view = read_named(caller, &options.request, options.jurisdiction).await?;
     check_is_search(&view)?;
+    super::unread_mail::check(&caller.profile, &view).await?;
     let wait = options.wait_seconds;
     let gaps = search_gaps(&caller.cluster, &view)
         .await

@@ -11,7 +11,7 @@ use bailiwick_casework::whole_order::enclosures::OrderLetter;
 use bailiwick_client::named::RequestName;
 use bailiwick_service::failure::{Failure, ForFile};
 
-use super::{PackageOptions, access, write_package};
+use super::{PackageOptions, access, unread_mail, write_package};
 use crate::caller::Caller;
 use crate::lookup::read_named;
 
@@ -39,6 +39,7 @@ pub(super) async fn run(
         let text = std::fs::read_to_string(file).for_file(file)?;
         let view = read_named(caller, name, jurisdiction).await?;
         access::check_not_stopped(&caller.cluster, &view).await?;
+        unread_mail::check(&caller.profile, &view).await?;
         access::record(&caller.profile, "write-answer", &view)?;
         let mut answer =
             Answer::load(&caller.profile, &caller.cluster, &view, &options.answer).await?;

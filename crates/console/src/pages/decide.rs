@@ -13,7 +13,7 @@ use bailiwick_envelope::second_look::{LookAction, SecondLookStatement};
 
 use super::case::facts::describe_selection;
 use super::case::links::questions_asked;
-use super::case::{Answers, incomplete};
+use super::case::{Answers, earlier_answers, incomplete};
 use super::sign::{SigningPrompt, Statement, path_of, to_sign};
 use crate::page_error::PageError;
 use crate::session::SignedAction;
@@ -32,11 +32,13 @@ pub(crate) async fn review(
     let CaseReply {
         file, links, mail, ..
     } = visit.read(&of).await?;
-    let (decision, text) = match answers.decided(file.now.panel, questions_asked(&links))? {
+    let further = questions_asked(file.request.purpose, &links);
+    let (decision, text) = match answers.decided(file.now.panel, further)? {
         Ok(decided) => decided,
         Err(open) => return Ok(incomplete(&visit, &of, &file, &links, mail, &open).await),
     };
     let statement = prepare(&visit, &of, decision, &text).await?;
+    earlier_answers::note(&visit, &file, Some(decision));
     let shown = SigningPrompt {
         title: visit.say(decide::TITLE),
         sentence: sentence(&visit, &file, decision),
@@ -50,6 +52,7 @@ pub(crate) async fn review(
 /// takes back their own decision.
 pub(crate) async fn take_back(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
     let file: CaseFile = visit.read(&of).await?;
+    earlier_answers::note(&visit, &file, None);
     let path = format!(
         "{}/{}",
         visit.upstream_path(&of),
@@ -352,10 +355,43 @@ mod tests {
             page.text
         );
         let approve = [("decision", "approve"), ("reason", "")];
-        let page = review(&world, QUESTIONS.len(), approve, &ada).await;
+        let page = review(&world, QUESTIONS.len() + 1, approve, &ada).await;
         let sentence = "You approve that desk-1 finds out who used the phone numbers";
         assert!(page.text.contains(sentence), "{}", page.text);
         assert!(!page.text.contains("You approve the disclosure"));
+    }
+
+    #[tokio::test]
+    async fn signed_answers_about_an_order_carry_over_from_its_search() {
+        let world = World::new();
+        let ada = world.cookie();
+        let case = &world.approver.case;
+        let show = |byte, purpose| {
+            let mut case = case.lock().expect("unpoisoned");
+            (case.request.id.0, case.request.purpose) = ([byte; 32], purpose);
+        };
+        let filled_in = async |purpose| {
+            show(2, purpose);
+            let page = world.get(&next_case(), &ada).await.text;
+            let is_filled = |at: &usize| page.contains(&format!("q{at}\" value=\"yes\" checked"));
+            (1..=16).filter(is_filled).collect::<Vec<usize>>()
+        };
+        show(1, Purpose::Search);
+        let approve = [("decision", "approve"), ("reason", "")];
+        let prompt = review(&world, QUESTIONS.len() + 1, approve, &ada).await;
+        assert!(filled_in(Purpose::Identify).await.is_empty(), "unsigned");
+        show(1, Purpose::Search);
+        sign(&world, &prompt, &ada).await;
+        assert_eq!(filled_in(Purpose::Identify).await, [1, 2, 3]);
+        // This form also asks for the date.
+        assert_eq!(filled_in(Purpose::Search).await, [1, 2, 3, 15]);
+
+        {
+            let mut case = case.lock().expect("unpoisoned");
+            let order = case.order.as_mut().expect("it came with its order");
+            order.files.push(bailiwick_types::Digest([9; 32]));
+        }
+        assert!(filled_in(Purpose::Identify).await.is_empty(), "corrected");
     }
 
     /// A reviewer who missed a question gets the form back with the other answers kept.

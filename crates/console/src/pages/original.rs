@@ -19,6 +19,7 @@ use axum::http::header::{CONTENT_DISPOSITION, CONTENT_SECURITY_POLICY, CONTENT_T
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use bailiwick_api::desk::{OfRequest, OrderFile};
+use bailiwick_casework::mail::superseded;
 use bailiwick_envelope::order::ATTACHMENTS;
 use bailiwick_envelope::sha256;
 use bailiwick_intake::{Attachment, Fax, Mail, UnreadFormat};
@@ -116,10 +117,15 @@ struct Unpacked {
     files: Vec<Attachment>,
     /// Whether the sandbox failed, so that the file may have contents that are not listed.
     has_failed: bool,
+    /// Whether the file belongs to an earlier version of the order.
+    is_superseded: bool,
 }
 
 /// Has the sandbox take a file apart.
 fn unpack(contents: Vec<u8>) -> Unpacked {
+    let original = superseded::original(&contents);
+    let is_superseded = original.is_some();
+    let contents = original.unwrap_or(contents);
     let opened = bailiwick_sandbox::open_message(&contents);
     let has_failed = opened.is_none();
     let (mail, within) = opened.unwrap_or_default();
@@ -141,6 +147,7 @@ fn unpack(contents: Vec<u8>) -> Unpacked {
         mail,
         files,
         has_failed,
+        is_superseded,
     }
 }
 
@@ -183,6 +190,7 @@ struct Item {
     text: Option<String>,
     is_pdf: bool,
     is_picture: bool,
+    is_superseded: bool,
     /// The pages, if the file is a fax.
     pages: Vec<ShownPage>,
     note: Option<&'static str>,
@@ -266,6 +274,7 @@ async fn show(
                 mut mail,
                 files,
                 has_failed,
+                is_superseded,
             } = unpacked.await.map_err(|_| PageError::Malformed)?;
             for (at, attachment) in files.into_iter().enumerate() {
                 // Small attachments of an e-mail are also stored as separate files, so list each
@@ -280,6 +289,7 @@ async fn show(
                 } else {
                     let mut item = Item {
                         name: attachment.name,
+                        is_superseded,
                         link: format!("{}/original/{file}/{at}", shell.here),
                         ..Item::of(&visit, &attachment.contents, mail.take())
                     };
@@ -303,8 +313,8 @@ async fn show(
             break;
         }
     }
-    // An e-mail comes before its attachments.
-    items.sort_by_key(|item| item.facts.is_empty());
+    // An e-mail comes before its attachments, and the present version before earlier ones.
+    items.sort_by_key(|item| (item.is_superseded, item.facts.is_empty()));
     name_the_unnamed(&mut items, visit.say(arrival::FILE));
     let mut shown = page(&OriginalPage { shell, items });
     shown
@@ -321,6 +331,11 @@ async fn take(
     let (_, contents) = fetch(&visit, &place.upstream(&visit)?, place.file).await?;
     let contents = contents.ok_or(PageError::NotFound)?;
     let item = place.item;
+    let version = if superseded::is_wrapped(&contents) {
+        "superseded"
+    } else {
+        "original"
+    };
     let unpacked = tokio::task::spawn_blocking(move || {
         let Unpacked { mail, files, .. } = unpack(contents);
         let attachment = files.into_iter().nth(item)?;
@@ -339,7 +354,7 @@ async fn take(
         .await
         .map_err(|_| PageError::Malformed)?
         .ok_or(PageError::NotFound)?;
-    let name = format!("original-{}-{}.{ending}", place.file + 1, place.item);
+    let name = format!("{version}-{}-{}.{ending}", place.file + 1, place.item);
     let headers = [
         (CONTENT_TYPE, media_type.to_owned()),
         (
@@ -368,6 +383,15 @@ fn download_ending(file: &Attachment) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_superseded_file_is_shown_as_it_was_sent_and_marked() {
+        let scan = b"%PDF-1.7 \xff".to_vec();
+        for (file, is_superseded) in [(superseded::wrap(&scan), true), (scan.clone(), false)] {
+            let unpacked = unpack(file);
+            assert!(unpacked.is_superseded == is_superseded && unpacked.files[0].contents == scan);
+        }
+    }
 
     #[test]
     fn files_are_numbered_only_if_several_have_no_name() {

@@ -33,6 +33,7 @@ use std::time::Duration;
 use arc_swap::ArcSwap;
 use axum::http::StatusCode;
 use bailiwick_api::desk::ArrivalNotes;
+use bailiwick_casework::mail::superseded;
 use bailiwick_envelope::sha256;
 use bailiwick_service::files;
 use bailiwick_service::http::Problem;
@@ -185,6 +186,19 @@ impl Inbox {
         Ok(known > 0 || self.insert(id, title, received_at, contents, mail)?)
     }
 
+    /// Stores the arrival `id`, although another one has the same files. Returns false if the inbox has no room.
+    pub(super) fn add_copy(
+        &self,
+        id: Digest,
+        title: String,
+        received_at: Timestamp,
+        contents: &[Vec<u8>],
+        mail: MailRecord,
+    ) -> io::Result<bool> {
+        let _adding = self.adding.lock().unwrap_or_else(PoisonError::into_inner);
+        self.insert(id, title, received_at, contents, mail)
+    }
+
     /// Returns false if the inbox has no room. The caller must have locked `adding`.
     fn insert(
         &self,
@@ -326,10 +340,11 @@ impl Inbox {
 
     /// Reads the file that has this SHA-256, from any version of the arrival's order.
     pub(super) fn file(&self, id: Digest, digest: &Digest) -> io::Result<Vec<u8>> {
-        let corrected = self
-            .get(id)
-            .and_then(|case| case.mail.versions.message_with(digest));
-        let id = corrected.unwrap_or(id);
+        let versions = self.get(id).ok_or(io::ErrorKind::NotFound)?.mail.versions;
+        if let Some(original) = versions.original_of(digest) {
+            return Ok(superseded::wrap(&self.file(id, &original)?));
+        }
+        let id = versions.message_with(digest).unwrap_or(id);
         let number = self
             .get(id)
             .and_then(|arrival| arrival.files.iter().position(|file| file == digest))

@@ -4,7 +4,7 @@
 //! Every message is stored as a [`Case`] with its own id and files. It has a case of its own only while
 //! it is an order.
 
-use bailiwick_casework::mail::messages::{Message, MessageState, SenderCheck};
+use bailiwick_casework::mail::messages::{FilingAction, Message, MessageState, SenderCheck};
 use bailiwick_types::{Digest, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -41,6 +41,8 @@ pub(super) enum FilingError {
     Entered,
     /// A correction or a withdrawal rests on the message, so it stays in its case.
     InUse,
+    /// The inbox has no room for a further case.
+    InboxFull,
 }
 
 /// The field by which an order names its authority.
@@ -69,7 +71,7 @@ impl Case {
 
     /// Returns whether this message may correct or withdraw the order of `case`, and no clerk has read it.
     pub(crate) fn is_unread_reply(&self, case: Digest) -> bool {
-        !self.mail.is_bounce && self.is_unread_in(case)
+        self.mail.may_change_order() && self.is_unread_in(case)
     }
 
     /// Returns the cases in which this message waits to be read.
@@ -139,7 +141,7 @@ impl Case {
     }
 
     /// Returns the title without the number that the desk has put before that of an e-mail.
-    fn subject(&self) -> &str {
+    pub(super) fn subject(&self) -> &str {
         if self.is_mailed() {
             subject_of_title(&self.title)
         } else {
@@ -190,11 +192,39 @@ impl Case {
             case: case.map(|(id, _)| id),
             is_emergency: self.mail.is_emergency(),
             is_bounce: self.mail.is_bounce,
+            is_auto_reply: self.mail.is_auto_reply,
+            is_unexplained: self.is_unexplained(),
+        }
+    }
+
+    /// Changes this message as a clerk has decided for `case`.
+    pub(super) fn apply(&mut self, action: FilingAction, case: Digest, now: Timestamp) {
+        match action {
+            FilingAction::Read | FilingAction::Correct | FilingAction::Withdraw => {
+                self.mark_read(case, now);
+                self.mail.is_explained = true;
+            }
+            FilingAction::Dismiss => {
+                self.take_out(case);
+                self.mail.is_explained &= !self.mail.is_aside;
+            }
+            FilingAction::Move => self.mail.is_explained = false,
+            FilingAction::NewOrder => {
+                self.make_order();
+                self.take_out(case);
+                self.mail.is_explained = true;
+            }
+            FilingAction::FurtherOrder => self.mail.is_explained |= !self.mail.is_aside,
+            FilingAction::Discard => self.discard(now),
+            FilingAction::Restore => {
+                self.restore();
+                self.mail.is_explained = false;
+            }
         }
     }
 
     /// Records that a clerk has read this message for `case`.
-    pub(super) fn mark_read(&mut self, case: Digest, now: Timestamp) {
+    fn mark_read(&mut self, case: Digest, now: Timestamp) {
         if self.mail.reply_to == Some(case) && self.is_unsorted() {
             self.closed_at = Some(now);
         }
@@ -239,6 +269,7 @@ impl Case {
         self.mail.reply_to = Some(case);
         self.mail.is_aside = true;
         self.mail.is_moved = true;
+        self.mail.is_auto_reply = false;
         self.mail.versions = Versions::default();
         self.closed_at = None;
     }

@@ -114,6 +114,7 @@ impl Mailroom {
             is_aside: !is_registered || !cases.is_empty(),
             is_untrusted: !is_verified,
             is_bounce: mail.is_bounce && answered.is_some(),
+            is_auto_reply: mail.is_auto_reply,
             confirms_receipt: mail.receipts.iter().any(|code| {
                 self.find_dispatch(|sent| sent.receipt == Some(*code))
                     .is_some()
@@ -148,14 +149,14 @@ impl Mailroom {
             UNVERIFIED
         };
         let title = format!("[{}] {warning}{}", id.short(), mail.title);
-        for case in named.iter().filter(|_| !record.is_bounce) {
+        for case in named.iter().filter(|_| record.may_change_order()) {
             self.stop_answers(*case, now)?;
         }
         if twin.is_some() {
             self.inbox
                 .update(id, |twin| twin.adopt_check(title, record))?;
         } else {
-            for case in cases.iter().filter(|_| !record.is_bounce) {
+            for case in cases.iter().filter(|_| record.may_change_order()) {
                 self.stop_answers(*case, now)?;
             }
             if !self.inbox.add_mail(id, title, received_at, files, record)? {
@@ -287,6 +288,7 @@ impl Case {
         self.notes.emergency |= later.is_emergency() && self.notes.typed.is_empty();
         self.mail.fingerprint = later.fingerprint;
         self.mail.is_untrusted &= later.is_untrusted;
+        self.mail.is_auto_reply &= later.is_auto_reply;
         self.mail.sender = later.sender;
         self.mail.authorities = later.authorities;
         self.mail.check = later.check;

@@ -6,15 +6,18 @@ use std::io;
 use axum::http::StatusCode;
 use bailiwick_api::desk::OfArrival;
 use bailiwick_casework::mail::messages::{
-    Conversation, Filing, FilingAction, FilingResult, OrderChange,
+    Conversation, Filing, FilingAction, FilingResult, Message, MessageState, OrderChange,
 };
+use bailiwick_casework::mail::superseded;
+use bailiwick_envelope::order::ORIGINALS_BYTES;
+use bailiwick_envelope::sha256;
 use bailiwick_service::access::{Post, forbidden};
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Timestamp};
 
 use super::filing::FilingError;
-use super::{Mailroom, lock};
+use super::{MailRecord, Mailroom, lock};
 use crate::Desk;
 use crate::arrivals::no_such_arrival;
 use crate::case::Case;
@@ -50,6 +53,11 @@ impl From<FilingError> for Problem {
                 "arrival",
                 "message_in_use",
                 "a correction or a withdrawal rests on the message",
+            ),
+            FilingError::InboxFull => (
+                "files",
+                "inbox_full",
+                "the inbox is full: ask the desk's operator to raise inbox_gib",
             ),
         };
         Self::new(StatusCode::CONFLICT, field, code, reason)
@@ -90,8 +98,17 @@ impl Inbox {
                 .then(|| message.describe(other, Some((id, &stored))))
         });
         messages.sort_by_key(|message| message.at);
+        let mut later = self.collect(|other, message| {
+            message.is_later_mail(id, &stored).then(|| Message {
+                state: MessageState::Suggested,
+                ..message.describe(other, Some((id, &stored)))
+            })
+        });
+        later.sort_by_key(|message| message.at);
         let versions = &stored.mail.versions;
         Some(Conversation {
+            later,
+            is_emergency: stored.is_entered_emergency(),
             own: stored.describe(id, home.as_ref().map(|(id, case)| (*id, case))),
             messages,
             sent: stored
@@ -119,6 +136,18 @@ impl Inbox {
             has_damaged_message: self.has_damaged_message(id),
         })
     }
+
+    /// Returns the SHA-256 of each file of a case's present order, with that of its wrapped form. A
+    /// damaged or oversized file is left out, because it must not prevent a correction.
+    fn wrap_order(&self, id: Digest) -> Vec<(Digest, Digest)> {
+        let wrap = |file: &Digest| {
+            let wrapped = superseded::wrap(&self.file(id, file).ok()?);
+            (wrapped.len() <= ORIGINALS_BYTES).then(|| (*file, sha256(&wrapped)))
+        };
+        let case = self.get(id);
+        let files = case.iter().flat_map(Case::order_files);
+        files.filter_map(wrap).collect()
+    }
 }
 
 impl Mailroom {
@@ -127,49 +156,91 @@ impl Mailroom {
     pub(super) fn file(&self, decision: Decision) -> io::Result<Result<(), FilingError>> {
         let _state = lock(&self.state);
         let (id, now) = (decision.change.message, decision.change.at);
-        let message = self.inbox.get(id).ok_or(io::ErrorKind::NotFound)?;
+        let mut message = self.inbox.get(id).ok_or(io::ErrorKind::NotFound)?;
+        let case = decision.case.unwrap_or(id);
+        // A later e-mail that holds the case back can be filed like one that matches it.
+        let stored = self.inbox.get(case);
+        let is_later = stored.is_some_and(|stored| message.is_later_mail(case, &stored));
+        if is_later {
+            message.keep_unread_in(case);
+        }
         if let Err(error) = self.check(&decision, &message) {
             return Ok(Err(error));
         }
-        let case = decision.case.unwrap_or(id);
         let is_change = matches!(
             decision.action,
             FilingAction::Correct | FilingAction::Withdraw
         );
         // A message that has waited as an order of its own would otherwise count as a second one.
-        let is_joining = decision.action == FilingAction::Move
-            || (is_change && case != id && !message.mail.is_aside && message.entries.is_empty());
-        if is_joining {
-            self.move_message(id, case, now)?;
+        let is_about_case = is_change || (is_later && decision.action == FilingAction::Read);
+        let is_free = case != id && message.mail.reply_to.is_none() && message.entries.is_empty();
+        let is_move = decision.action == FilingAction::Move;
+        if is_move || is_change {
+            self.stop_answers(case, now)?;
+        }
+        if is_move || (is_about_case && is_free) {
+            self.move_message(id, case)?;
+        } else if is_about_case && is_later {
+            self.inbox
+                .update(id, |message| message.keep_unread_in(case))?;
         }
         if is_change {
-            self.stop_answers(case, now)?;
+            let earlier = self.inbox.wrap_order(case);
             self.inbox.update(case, |stored| match decision.action {
                 FilingAction::Correct => {
+                    stored.mail.versions.supersede(earlier);
                     stored.correct(case, &message, decision.change, decision.due);
                 }
                 _ => stored.withdraw(decision.change),
             })?;
         }
-        self.inbox.update(id, |message| match decision.action {
-            FilingAction::Read | FilingAction::Correct | FilingAction::Withdraw => {
-                message.mark_read(case, now);
-            }
-            FilingAction::Dismiss => message.take_out(case),
-            FilingAction::Move => {}
-            FilingAction::NewOrder => {
-                message.make_order();
-                message.take_out(case);
-            }
-            FilingAction::Discard => message.discard(now),
-            FilingAction::Restore => message.restore(),
-        })?;
+        self.inbox
+            .update(id, |message| message.apply(decision.action, case, now))?;
         Ok(Ok(()))
     }
 
+    /// Starts a case for a further order in the message `id`, and returns it. A case that nobody has
+    /// typed into is returned again, so that a second click adds none.
+    pub(super) fn start_further_case(&self, id: Digest) -> io::Result<Result<Digest, FilingError>> {
+        let _state = lock(&self.state);
+        let message = self.inbox.get(id).ok_or(io::ErrorKind::NotFound)?;
+        let came_with = Some(message.mail.came_with.unwrap_or(id));
+        let untouched = self.inbox.collect(|other, case| {
+            let is_untouched = case.is_waiting() && case.notes.typed.is_empty();
+            (other != id && case.mail.came_with == came_with && is_untouched).then_some(other)
+        });
+        if let Some(case) = untouched.first() {
+            return Ok(Ok(*case));
+        }
+        let files: Vec<Vec<u8>> = (0..message.files.len())
+            .map(|number| self.inbox.read(id, &number.to_string()))
+            .collect::<io::Result<_>>()?;
+        let case = Digest(bailiwick_random::bytes());
+        let title = if message.is_mailed() {
+            format!("[{}] {}", case.short(), message.subject())
+        } else {
+            message.title
+        };
+        let mail = message.mail;
+        let record = MailRecord {
+            is_explained: true,
+            came_with,
+            fingerprint: mail.fingerprint,
+            thread_id: mail.thread_id,
+            sender: mail.sender,
+            authorities: mail.authorities,
+            address: mail.address,
+            check: mail.check,
+            is_urgent: mail.is_urgent,
+            ..MailRecord::default()
+        };
+        let at = message.received_at;
+        let has_room = self.inbox.add_copy(case, title, at, &files, record)?;
+        Ok(has_room.then_some(case).ok_or(FilingError::InboxFull))
+    }
+
     /// Puts the message `id` into `case`, together with its own follow-ups.
-    fn move_message(&self, id: Digest, case: Digest, now: Timestamp) -> io::Result<()> {
-        self.stop_answers(case, now)?;
+    fn move_message(&self, id: Digest, case: Digest) -> io::Result<()> {
         for (other, _) in self.inbox.select(|other| other.is_in(id)) {
             self.inbox.update(other, |stored| {
                 if other == case {
@@ -274,6 +345,13 @@ pub(crate) async fn file(
     };
     let mailroom = desk.mailroom.clone();
     desk.in_inbox(move |_| mailroom.file(decision)).await??;
+    if filing.action == FilingAction::FurtherOrder {
+        let mailroom = desk.mailroom.clone();
+        let case = desk.in_inbox(move |_| mailroom.start_further_case(id));
+        return Ok(FilingResult {
+            case: Some(case.await??),
+        });
+    }
     // The decision is stored. If the vaults do not answer, the desk keeps trying and the page says so.
     if desk.stop_requests(case.unwrap_or(id)).await.is_err() {
         tracing::warn!("the requests of a changed order have not been stopped yet");

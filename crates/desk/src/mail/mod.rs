@@ -5,6 +5,7 @@
 //! incoming       a new order, a reply to a case, or an e-mail of an unknown sender
 //! threads        the case to which an e-mail belongs
 //! references     the cases that it may be about, because it names their authority's reference
+//! later          the cases that it holds back without a match, until a clerk says what it is
 //! filing         where a message stands, and what a clerk's decision does to it
 //! versions       the corrections and the withdrawal of an order
 //! vaults         what the vaults and the reviewers are told of both
@@ -20,6 +21,7 @@ pub(super) mod clerks;
 mod filing;
 mod incoming;
 pub(super) mod interim;
+pub(super) mod later;
 mod logged_entry;
 pub(super) mod messages;
 mod outgoing;
@@ -61,6 +63,12 @@ pub(super) struct MailRecord {
     /// Whether anybody could have sent the e-mail, and no clerk has taken it as an order.
     is_untrusted: bool,
     is_bounce: bool,
+    /// Whether the e-mail is an automatic reply without an attachment.
+    is_auto_reply: bool,
+    /// Whether a clerk has said what the e-mail is, although it may still be on a list.
+    is_explained: bool,
+    /// The arrival with which this order came, if a clerk has started a further case from that one.
+    came_with: Option<Digest>,
     /// Whether the e-mail quotes the receipt code of an answer, which its sender has therefore opened.
     confirms_receipt: bool,
     /// The id by which replies to the e-mail are recognised.
@@ -116,6 +124,11 @@ impl Dispatch {
 }
 
 impl MailRecord {
+    /// Returns whether the message could correct or withdraw an order.
+    fn may_change_order(&self) -> bool {
+        !self.is_bounce && !self.is_auto_reply
+    }
+
     /// Returns the verified sender, unless several authorities share its address.
     pub(super) fn sole_sender(&self) -> Option<Name> {
         self.sender.clone().filter(|_| self.authorities.len() <= 1)

@@ -196,6 +196,7 @@ impl Mailroom {
         let next = self
             .dispatches(|it| it.is_waiting() && is_due(&it.mail.id))
             .into_iter()
+            .filter(|(case, dispatch)| !self.is_held_back(*case, dispatch))
             .min_by_key(|(_, dispatch)| dispatch.expires_at());
         let Some((arrival, Dispatch { mail, .. })) =
             next.as_ref().filter(|_| announcement.is_none())

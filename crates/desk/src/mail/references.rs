@@ -95,7 +95,9 @@ impl Mailroom {
         let later = self.inbox.collect(|other, message| {
             let is_candidate = other != id
                 && message.mail.sender.is_some()
+                && message.mail.may_change_order()
                 && message.is_waiting()
+                && !message.has_files(&case.files)
                 && message.received_at >= case.version_received_at()
                 && !message.mail.dismissed_from.contains(&id)
                 && !message.is_in(id);

@@ -51,6 +51,10 @@ impl Mailroom {
                     .mail
                     .thread_id
                     .is_some_and(|own| mail.thread.contains(&own)),
+                // The authority was given one number for all orders of its e-mail.
+                stored.mail.came_with.is_some_and(|first| {
+                    answered == Some(first) || mail.case_numbers.contains(&first.short())
+                }),
             ];
             let case = stored.mail.reply_to.filter(|_| stored.mail.is_aside);
             let rank = Reverse((signs, stored.received_at));
@@ -108,6 +112,9 @@ impl Mailroom {
         let (unread, _) = self.inbox.measure(|reply| {
             reply.is_unread_reply(case) && !(is_copy && reply.mail.confirms_receipt)
         });
-        dispatch.has_records() && (unread > 0 || self.inbox.has_damaged_message(case))
+        dispatch.has_records()
+            && (unread > 0
+                || self.inbox.has_damaged_message(case)
+                || self.inbox.waits_for_later_mail(case))
     }
 }

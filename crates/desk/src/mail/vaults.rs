@@ -42,6 +42,7 @@ impl Inbox {
             let latest = case.mail.versions.corrections.last();
             let order = latest.and_then(|latest| self.get(latest.change.message));
             let note = MailNote {
+                case_number: id.0.first_chunk().copied(),
                 sender: order.as_ref().unwrap_or(&case).sender_check(&case),
                 has_unread: self.has_damaged_message(id)
                     || unread.iter().any(|(_, message)| {
@@ -104,8 +105,9 @@ impl Desk {
     pub(crate) async fn check_version(&self, id: Digest, files: &[Digest]) -> Result<(), Problem> {
         self.stop_requests(id).await?;
         let case = self.inbox.get(id).ok_or_else(no_such_arrival)?;
-        let is_outdated = case.mail.versions.count() > 0
-            && !files.iter().all(|file| case.order_files().contains(file));
+        let present = case.files_to_enter();
+        let is_outdated =
+            case.mail.versions.count() > 0 && !files.iter().all(|file| present.contains(file));
         let reason = if case.mail.versions.is_withdrawn() {
             "the authority has withdrawn the order"
         } else if is_outdated {

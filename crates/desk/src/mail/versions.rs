@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_casework::mail::messages::OrderChange;
+use bailiwick_envelope::order::ATTACHMENTS;
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -20,6 +21,9 @@ pub(crate) struct Versions {
     /// The versions after the first, oldest first.
     pub(super) corrections: Vec<Correction>,
     pub(super) withdrawal: Option<OrderChange>,
+    /// The SHA-256 of each file of the earlier versions, and that of its wrapped form.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    superseded: Vec<(Digest, Digest)>,
     /// The requests for earlier versions. They stay among the case's entries, because the yearly sheet
     /// and the notices to users need them.
     pub(super) replaced: BTreeSet<RequestId>,
@@ -81,6 +85,21 @@ impl Versions {
             .map(|correction| correction.change.message)
     }
 
+    /// Returns the file of an earlier version whose wrapped form has this SHA-256.
+    pub(crate) fn original_of(&self, wrapped: &Digest) -> Option<Digest> {
+        let mut files = self.superseded.iter();
+        files.find_map(|(original, own)| (own == wrapped).then_some(*original))
+    }
+
+    /// Records files that a correction supersedes, each with the SHA-256 of its wrapped form.
+    pub(super) fn supersede(&mut self, files: Vec<(Digest, Digest)>) {
+        for file in files {
+            if !self.superseded.contains(&file) {
+                self.superseded.push(file);
+            }
+        }
+    }
+
     /// Records that the present version needs no entry, or no further one.
     pub(crate) fn end_wait(&mut self) {
         self.awaits_entry = false;
@@ -132,6 +151,22 @@ impl Case {
     pub(crate) fn order_files(&self) -> &[Digest] {
         let latest = self.mail.versions.corrections.last();
         latest.map_or(&self.files, |latest| &latest.files)
+    }
+
+    /// Returns the SHA-256 of each file that reviewers get: those of the present version, and then the
+    /// wrapped files of earlier ones.
+    pub(crate) fn files_to_enter(&self) -> Vec<Digest> {
+        let present = self.order_files();
+        let superseded = self.mail.versions.superseded.iter();
+        let wrapped = superseded
+            .filter(|(original, _)| !present.contains(original))
+            .map(|(_, wrapped)| wrapped);
+        present
+            .iter()
+            .chain(wrapped)
+            .take(ATTACHMENTS)
+            .copied()
+            .collect()
     }
 
     /// Returns the time at which the present version arrived.

@@ -100,6 +100,14 @@ fn urgency_of(message: &Case) -> Urgency {
     }
 }
 
+fn as_unread(id: Digest, message: &Case) -> UnreadMessage {
+    UnreadMessage {
+        id,
+        received_at: message.received_at,
+        urgency: urgency_of(message),
+    }
+}
+
 impl Listing<'_> {
     /// Lists cases with their tasks, in no particular order.
     pub(super) fn cases<'r>(
@@ -121,6 +129,7 @@ impl Listing<'_> {
             }
         }
         let unread = self.unread_messages();
+        let unexplained = self.inbox.select(Case::is_unexplained);
         // The hold on a restored case also covers the other arrivals of its order.
         let is_held = matches!(scope, Scope::Case(id) if self.inbox.unchecked_since(id).is_some());
         cases.extend(self.inbox.collect(|id, case| {
@@ -136,6 +145,18 @@ impl Listing<'_> {
             }
             standing.is_unchecked |= is_held;
             let mut listed = self.listed(&standing, parts, case.received_at);
+            // Later mail becomes the case's task only when its records are about to be used.
+            let uses_records = |duty| matches!(duty, Duty::Find | Duty::Open | Duty::Send);
+            if listed.tasks.iter().any(|task| uses_records(task.duty))
+                && !case.is_entered_emergency()
+            {
+                let later = unexplained
+                    .iter()
+                    .filter(|(_, mail)| mail.is_later_mail(id, case))
+                    .map(|(other, mail)| as_unread(*other, mail));
+                standing.unread.extend(later);
+                listed = self.listed(&standing, parts, case.received_at);
+            }
             (scope != Scope::Open || is_open(&listed)).then(|| {
                 name(&mut listed, id, case);
                 listed
@@ -167,11 +188,7 @@ impl Listing<'_> {
 
     fn unread_messages(&self) -> Unread {
         let messages = self.inbox.collect(|id, message| {
-            let unread = UnreadMessage {
-                id,
-                received_at: message.received_at,
-                urgency: urgency_of(message),
-            };
+            let unread = as_unread(id, message);
             Some((unread, message.unread_in())).filter(|(_, cases)| !cases.is_empty())
         });
         let mut unread = Unread::new();

@@ -29,6 +29,8 @@ worded_enum! {
         Reviewer => "reviewer",
         /// A clerk or caseworker of the recipient's trust file, unless `disclose serve` names only others.
         AnswerClerk => "answer-clerk",
+        /// A certificate of the role `recipient`, whose card is among the desk's `recipients`.
+        Recipient => "recipient",
     }
 }
 

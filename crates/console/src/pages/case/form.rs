@@ -17,6 +17,8 @@ pub(in crate::pages) struct Form {
     /// The first error to correct: the id of its field, and a message.
     pub(in crate::pages) problem: Option<(String, String)>,
     pub(in crate::pages) questions: Vec<Question>,
+    /// Whether some answers are the reviewer's own for the order's search.
+    pub(in crate::pages) is_prefilled: bool,
     /// The label of the button that approves the request or lets it continue.
     pub(in crate::pages) approve: &'static str,
     pub(in crate::pages) can_approve: bool,
@@ -171,6 +173,7 @@ pub(in crate::pages) fn form(
     Form {
         problem: open.and_then(|open| problem(visit.language, open, &questions)),
         questions,
+        is_prefilled: false,
         approve: visit.say(case::APPROVE),
         can_approve: now.approve,
         is_development: visit.console.authenticator.is_some(),

@@ -28,7 +28,10 @@ pub(in crate::pages) struct Head {
     pub(in crate::pages) previous: Option<PreviousCase>,
     pub(in crate::pages) authority: String,
     pub(in crate::pages) reference: String,
+    /// The request's own number.
     pub(in crate::pages) number: String,
+    /// The number by which the desk and the authority know the case, if the desk has told it.
+    pub(in crate::pages) case_number: Option<String>,
     pub(in crate::pages) jurisdiction: String,
     pub(in crate::pages) clerk: String,
     pub(in crate::pages) standing: RequestStatus,
@@ -49,6 +52,7 @@ impl Head {
             authority,
             reference: request.reference.clone(),
             number: case_number(request.id),
+            case_number: None,
             jurisdiction: request.jurisdiction.to_string(),
             clerk: request.entered_by.to_string(),
             standing: RequestStatus::new(&Reader::new(visit, seat), request),

@@ -3,6 +3,7 @@
 
 use bailiwick_answer::Language;
 use bailiwick_casework::review::links::{LinkFinding, LinkReport};
+use bailiwick_envelope::request::Purpose;
 
 use super::facts::Fact;
 use crate::moments;
@@ -12,10 +13,10 @@ use crate::words::Text;
 /// The translations of `bailiwick_policy::checklist::LINK_QUESTIONS`.
 pub(super) const QUESTIONS: [Text; 2] = [text::QUESTION_1, text::QUESTION_2];
 
-/// Returns how many of the [`QUESTIONS`] an approval must answer.
-pub(in crate::pages) fn questions_asked(links: &[LinkReport]) -> usize {
+/// Returns how many of the [`QUESTIONS`] an approval must answer. The date matters to a search too.
+pub(in crate::pages) fn questions_asked(purpose: Purpose, links: &[LinkReport]) -> usize {
     let has_findings = links.iter().any(|link| !link.findings().is_empty());
-    usize::from(!links.is_empty()) + usize::from(has_findings)
+    usize::from(purpose == Purpose::Search || !links.is_empty()) + usize::from(has_findings)
 }
 
 /// Returns the fact that lists the findings, if the request follows a search.
@@ -79,7 +80,7 @@ mod tests {
             rivals: 0,
         };
         for (links, asked) in [(vec![], 0), (vec![link(false)], 1), (vec![link(true)], 2)] {
-            assert_eq!(questions_asked(&links), asked);
+            assert_eq!(questions_asked(Purpose::Identify, &links), asked);
             for given in 0..=2 {
                 let mut form = json!({"decision": "approve"});
                 for number in 1..=CHECKLIST.len() + given {

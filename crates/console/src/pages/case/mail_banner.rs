@@ -7,7 +7,6 @@ use bailiwick_casework::mail::note::MailNote;
 use crate::words::office::mail as w;
 
 /// The data for `templates/mail_banner.html`.
-#[derive(Default)]
 pub(super) struct MailBanner {
     /// The CSS class and the text of each paragraph.
     pub(super) lines: Vec<(&'static str, &'static str)>,

@@ -3,6 +3,7 @@
 
 mod addresses;
 mod doubts;
+pub(super) mod earlier_answers;
 pub(super) mod facts;
 pub(super) mod findings;
 mod form;
@@ -83,8 +84,7 @@ pub(crate) async fn show(visit: Visit, CasePath(of): CasePath) -> Result<Respons
         mail,
     } = visit.read(&of).await?;
     let events = timeline(&visit, &of, &file).await;
-    let mut shown = case_page(&visit, &of, &file, &links, events, None);
-    shown.mail_banner = MailBanner::new(visit.language, mail);
+    let mut shown = case_page(&visit, &file, &links, mail, events, None);
     shown
         .facts
         .extend(addresses::facts(visit.language, &file, &matches));
@@ -114,10 +114,7 @@ pub(super) async fn incomplete(
     open: &OpenInput,
 ) -> Response {
     let events = timeline(visit, of, file).await;
-    let shown = page(&CasePage {
-        mail_banner: MailBanner::new(visit.language, mail),
-        ..case_page(visit, of, file, links, events, Some(open))
-    });
+    let shown = page(&case_page(visit, file, links, mail, events, Some(open)));
     (StatusCode::UNPROCESSABLE_ENTITY, shown).into_response()
 }
 
@@ -138,24 +135,28 @@ pub(crate) async fn keep_answers(
 
 fn case_page(
     visit: &Visit,
-    of: &OfRequest,
     file: &CaseFile,
     links: &[LinkReport],
+    mail: MailNote,
     events: Vec<Event>,
     open: Option<&OpenInput>,
 ) -> CasePage {
     let language = visit.language;
     let obstacle = obstacle(visit, file);
     let own = file.own.as_ref();
-    let draft = visit.session.draft(of.request);
+    let draft = visit.session.draft(file.request.id);
+    let prefilled = earlier_answers::find(visit, file).filter(|_| draft.is_empty());
     let has_decided = file.now.obstacle.as_deref() == Some("decided");
     let mut sections = facts::sections(visit, file);
     let mut foremost = facts::take_foremost(language, &mut sections);
     foremost.extend(links::fact(language, links));
     CasePage {
         shell: Shell::for_visit(visit, language.of(case::TITLE)),
-        head: Head::new(visit, file, None),
-        mail_banner: MailBanner::default(),
+        head: Head {
+            case_number: mail.case_number.map(hex::encode),
+            ..Head::new(visit, file, None)
+        },
+        mail_banner: MailBanner::new(language, mail),
         warning: warning(language, file),
         facts: foremost,
         sections,
@@ -170,15 +171,16 @@ fn case_page(
         order: order_text(file),
         signed_answers: visit
             .session
-            .signed_answers(of.request)
+            .signed_answers(file.request.id)
             .filter(|_| has_decided),
-        form: obstacle.is_none().then(|| {
-            form(
+        form: obstacle.is_none().then(|| Form {
+            is_prefilled: prefilled.is_some(),
+            ..form(
                 visit,
                 &file.now,
-                &draft,
+                prefilled.as_deref().unwrap_or(&draft),
                 open,
-                links::questions_asked(links),
+                links::questions_asked(file.request.purpose, links),
             )
         }),
         obstacle: obstacle.or_else(|| {

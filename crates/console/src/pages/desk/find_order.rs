@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use bailiwick_api::desk::OrderPackage;
 use bailiwick_casework::found::FoundFile;
+use bailiwick_casework::mail::superseded;
 pub(super) use bailiwick_casework::mail::with_attachments;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_intake::{ReadError, Received};
@@ -52,9 +53,10 @@ pub(super) fn draft_of(files: &[Vec<u8>]) -> Result<OrderDraft, ReadError> {
     {
         let package = package(&files[own]);
         // The e-mail in which an order arrived cannot be one of the attachments that the order
-        // lists.
-        let is_listed = |at: usize| at != own && !matches!(read[at], Err(ReadError::Mail));
-        let files = match_file_order(digests(&|at| at != own), &package)
+        // lists, and neither can the files of an earlier version.
+        let is_present = |at: usize| at != own && !superseded::is_wrapped(&files[at]);
+        let is_listed = |at: usize| is_present(at) && !matches!(read[at], Err(ReadError::Mail));
+        let files = match_file_order(digests(&is_present), &package)
             .or_else(|| match_file_order(digests(&is_listed), &package))
             .unwrap_or_else(|| digests(&|at| at != own));
         let source = Arc::new(Source::Own(package));
@@ -233,6 +235,15 @@ mod tests {
         assert!(matches!(&*draft.source, Source::Own(_)));
         assert_eq!(draft.files, [], "the order lists no files");
         assert_eq!(draft.dropped, [digest(ORDER), digest(&mail)]);
+    }
+
+    #[test]
+    fn a_superseded_file_is_never_taken_for_the_order() {
+        let earlier = superseded::wrap(ORDER.as_bytes());
+        let letter = draft_of(&[b"A correction".to_vec(), earlier.clone()]).expect("a letter");
+        assert!(matches!(&*letter.source, Source::Paper) && letter.files[1] == sha256(&earlier));
+        let own = draft_of(&[ORDER.as_bytes().to_vec(), earlier]).expect("an order");
+        assert_eq!(own.files, [], "the order lists no files");
     }
 
     /// Browsers sort files by name, but the officer signed them in a different sequence.

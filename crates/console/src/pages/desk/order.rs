@@ -85,6 +85,13 @@ pub(super) struct OrderSection {
 }
 
 impl OrderSection {
+    /// Changes the heading that invites the clerk to enter the order, for a case that needs no entry.
+    pub(super) fn note_entered(&mut self, visit: &Visit) {
+        if self.ready[0] == visit.say(desk::READY) {
+            self.ready[0] = visit.say(desk::READY_AGAIN);
+        }
+    }
+
     /// Returns whether the order would be refused, or could be carried out only in part.
     fn has_objection(&self) -> bool {
         self.would_fail || !self.unprotected.is_empty()

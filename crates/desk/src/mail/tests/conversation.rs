@@ -2,10 +2,11 @@
 
 use bailiwick_api::desk::TypedField;
 use bailiwick_casework::mail::messages::FilingAction::{
-    self, Correct, Discard, Dismiss, Move, NewOrder, Read, Restore, Withdraw,
+    self, Correct, Discard, Dismiss, FurtherOrder, Move, NewOrder, Read, Restore, Withdraw,
 };
 use bailiwick_casework::mail::messages::MessageState::{self, Suggested, Unread, Unsorted};
 use bailiwick_casework::mail::service::words;
+use bailiwick_casework::mail::superseded;
 
 use super::*;
 use crate::mail::filing::FilingError;
@@ -124,8 +125,109 @@ fn only_verified_mail_of_the_cases_authority_joins_it() -> io::Result<()> {
             file(&room, Read, message, case),
             Err(FilingError::NotInCase)
         );
+        assert_eq!(file(&room, Discard, message, message), Ok(()));
     }
     assert!(post_answer(&room, case, 1)?);
+    Ok(())
+}
+
+#[test]
+fn records_wait_until_a_clerk_has_said_what_a_later_e_mail_is() -> io::Result<()> {
+    for action in [NewOrder, Read, Discard, Correct, Withdraw] {
+        let data = tempfile::tempdir()?;
+        let room = open(&data);
+        let earlier = Incoming {
+            received_at: MONDAY.minus(DAY),
+            ..from(COURT)
+        };
+        let forged = Incoming {
+            is_authenticated: false,
+            ..from(COURT)
+        };
+        let [case, other] = [(); 2].map(|()| deliver(&room, &from(COURT)));
+        enter(&room, case, 0, request(), "tribunal-paris");
+        let second = (request().0, RequestId([8; 32]));
+        enter(&room, other, 0, second, "tribunal-paris");
+        for mail in [earlier, forged, from(STRANGER)] {
+            deliver(&room, &mail);
+        }
+        assert!(post_answer(&room, case, 1)?);
+
+        let message = deliver(&room, &from(COURT));
+        send_all(&room);
+        assert_eq!(delivery(&room, 1), Delivery::Waiting);
+        assert!(!post_answer(&room, case, 2)? && open(&data).inbox.is_held_by_mail(other));
+        let later = room.inbox.conversation(case).expect("a case").later;
+        assert!(matches!(&later[..], [only] if only.id == message));
+
+        assert_eq!(file(&room, action, message, case), Ok(()));
+        assert!(!open(&data).inbox.is_held_by_mail(other), "{action:?}");
+        assert_eq!(stored(&room, message).is_waiting(), action == NewOrder);
+        send_all(&room);
+        assert_eq!(is_answered(&room), !matches!(action, Correct | Withdraw));
+    }
+    Ok(())
+}
+
+#[test]
+fn an_emergency_shows_later_mail_and_waits_only_for_mail_that_matches_it() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let case = entered_case(&room);
+    room.inbox.update(case, |case| {
+        case.entries[0].order = r#"{"priority": "emergency"}"#.to_owned();
+    })?;
+    deliver(&room, &from(COURT));
+    let shown = room.inbox.conversation(case).expect("a case");
+    assert!(shown.is_emergency && shown.later.len() == 1 && post_answer(&room, case, 1)?);
+    deliver(&room, &about(&[case], COURT));
+    assert!(!post_answer(&room, case, 2)?);
+    Ok(())
+}
+
+#[test]
+fn an_automatic_reply_holds_nothing_back_unless_a_clerk_moves_it_in() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let case = entered_case(&room);
+    assert!(post_answer(&room, case, 1)?);
+    let [_, unmatched] = [about(&[case], COURT), from(COURT)].map(|mut mail| {
+        mail.is_auto_reply = true;
+        deliver(&room, &mail)
+    });
+    send_all(&room);
+    assert!(is_answered(&room) && !room.inbox.is_held_by_mail(case));
+    assert_eq!(kinds(&room), [ItemKind::Reply]);
+    assert_eq!(file(&room, Move, unmatched, case), Ok(()));
+    assert!(room.inbox.is_held_by_mail(case));
+    Ok(())
+}
+
+#[test]
+fn one_e_mail_starts_several_cases_and_its_follow_up_holds_them_all() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let first = deliver(&room, &with_reference(COURT));
+    assert_eq!(file(&room, FurtherOrder, first, first), Ok(()));
+    let second = room.start_further_case(first)?.expect("room");
+    assert_eq!(
+        room.start_further_case(first)?,
+        Ok(second),
+        "a second click"
+    );
+    assert_eq!(send_all(&room).len(), 1, "one acknowledgement");
+
+    let room = open(&data);
+    let own = room.inbox.conversation(second).expect("a case").own;
+    assert!(own.sender == SenderCheck::Verified && own.at == MONDAY && own.id != first);
+    let original = stored(&room, first).files[0];
+    assert_eq!(sha256(&room.inbox.file(second, &original)?), original);
+    enter(&room, second, 0, request(), "tribunal-paris");
+    room.link_later_mail(second, MONDAY)?;
+    assert!(stored(&room, first).is_waiting() && !room.inbox.is_held_by_mail(second));
+
+    let follow_up = deliver(&room, &about(&[first], COURT));
+    assert_eq!(stored(&room, follow_up).unread_in(), [first, second]);
     Ok(())
 }
 
@@ -216,6 +318,7 @@ fn a_damaged_message_holds_its_case_back_unless_it_was_read() -> io::Result<()> 
         let room = open(&data);
         let case = entered_case(&room);
         let other = deliver(&room, &from(COURT));
+        assert_eq!(file(&room, NewOrder, other, other), Ok(()));
         let message = deliver(&room, &about(&[case], COURT));
         if is_read {
             assert_eq!(file(&room, Read, message, case), Ok(()));
@@ -364,6 +467,13 @@ fn a_correction_replaces_the_order_in_its_case() -> io::Result<()> {
     assert_eq!(to_stop(&corrected), [request()]);
     let files = stored(&room, message).files;
     assert_eq!(corrected.order_files(), files);
+    let [present, wrapped] = corrected.files_to_enter()[..] else {
+        panic!("each version has one file");
+    };
+    let first = room.inbox.file(case, &corrected.files[0])?;
+    let shown = room.inbox.file(case, &wrapped)?;
+    assert!(present == files[0] && sha256(&shown) == wrapped);
+    assert!(shown.is_ascii() && superseded::original(&shown) == Some(first));
     let original = room.inbox.file(case, &files[0])?;
     assert_eq!(
         room.inbox.add(String::new(), MONDAY, &[original])?,
@@ -394,6 +504,12 @@ fn a_correction_replaces_the_order_in_its_case() -> io::Result<()> {
     let notes = Vec::from_iter(room.inbox.mail_notes());
     assert!(matches!(notes[..], [(key, note)]
         if key == new && note.is_corrected && note.sender == SenderCheck::OtherAuthority));
+    assert!(
+        notes[0]
+            .1
+            .case_number
+            .is_some_and(|number| case.0.starts_with(&number))
+    );
     Ok(())
 }
 

@@ -138,15 +138,21 @@ pub(super) async fn incomplete(
 pub(super) async fn with_order(
     visit: &Visit,
     id: Digest,
-    section: OrderSection,
+    mut section: OrderSection,
 ) -> Result<Response, PageError> {
     let whole = match WholeCase::read(visit, id).await {
         // The order can be read and typed while a jurisdiction's vaults are away.
         Err(PageError::Away | PageError::Refused { .. }) => None,
         whole => whole?,
     };
+    let is_folded = whole
+        .as_ref()
+        .is_some_and(|whole| !section.head.is_changed && !whole.needs_entry());
+    if is_folded || whole.as_ref().is_some_and(WholeCase::has_sent) {
+        section.note_entered(visit);
+    }
     let shown = match whole {
-        Some(whole) if !section.head.is_changed && !whole.needs_entry() => CasePage {
+        Some(whole) if is_folded => CasePage {
             order: Some(section),
             ..Box::pin(at_next_part(visit, whole)).await?
         },

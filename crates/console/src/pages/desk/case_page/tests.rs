@@ -116,6 +116,7 @@ async fn every_address_of_a_case_shows_its_state_its_next_step_and_its_history()
             (_, rest) = found.unwrap_or_else(|| panic!("{address} lacks {text}: {page}"));
         }
         assert_eq!(page.matches(r#"id="next""#).count(), 1, "{page}");
+        assert!(!page.contains("This order can be entered"), "{page}");
     }
     let refused = world.get(&path(REFUSED), &ada).await;
     assert_says(

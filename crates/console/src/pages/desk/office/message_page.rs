@@ -56,7 +56,10 @@ pub(super) async fn show(
     };
     let (case, message) = other
         .as_ref()
-        .and_then(|case| Some((case, case.messages.iter().find(|message| message.id == id)?)))
+        .and_then(|case| {
+            let mut messages = case.messages.iter().chain(&case.later);
+            Some((case, messages.find(|message| message.id == id)?))
+        })
         .unwrap_or((&own, &own.own));
     let state = message.state;
     let is_in_case = message.case.is_some();
@@ -67,7 +70,7 @@ pub(super) async fn show(
     let mut changes = case.corrections.iter().chain(&case.withdrawal);
     let is_free = !own.is_entered && (is_order || changes.all(|change| change.message != id));
     let is_aside = is_in_case || state == MessageState::Unsorted;
-    let choices: [(bool, &'static str, [Text; 2]); 7] = [
+    let choices: [(bool, &'static str, [Text; 2]); 8] = [
         (
             matches!(state, MessageState::Unread | MessageState::Suggested),
             "read",
@@ -84,9 +87,14 @@ pub(super) async fn show(
             [w::WITHDRAW, w::WITHDRAW_HINT],
         ),
         (
-            is_aside && is_free && !message.is_bounce,
+            (is_aside || message.is_unexplained) && is_free && !message.is_bounce,
             "new-order",
             [w::TAKE, w::TAKE_HINT],
+        ),
+        (
+            is_about_order,
+            "further-order",
+            [w::FURTHER, w::FURTHER_HINT],
         ),
         (
             is_in_case && is_free,
@@ -126,17 +134,22 @@ pub(super) async fn show(
 }
 
 /// `POST /mail/{message}`: carries out a decision, and leads to the page on which the work goes on.
+/// That is the case in the query, if there is one.
 pub(super) async fn file(
     visit: Visit,
     PathParameters(id): PathParameters<Digest>,
+    Query(query): Query<CaseQuery>,
     Fields(filing): Fields<Filing>,
 ) -> Result<Response, PageError> {
     let path = format!("/v1/arrivals/{id}/filing");
     let FilingResult { case } = visit.post(&path, &filing).await?;
     let case = case.unwrap_or(id);
     let next = match filing.action {
-        FilingAction::NewOrder => format!("/orders/{id}"),
-        FilingAction::Correct => format!("/orders/{case}"),
+        FilingAction::NewOrder => match query.case {
+            Some(case) => format!("/orders/{case}/case"),
+            None => format!("/orders/{id}"),
+        },
+        FilingAction::Correct | FilingAction::FurtherOrder => format!("/orders/{case}"),
         FilingAction::Move | FilingAction::Restore => format!("/mail/{id}"),
         FilingAction::Discard => "/mail".to_owned(),
         FilingAction::Read | FilingAction::Dismiss | FilingAction::Withdraw => {

@@ -114,6 +114,30 @@ async fn a_case_shows_its_first_arrival_and_what_its_messages_call_for() {
 }
 
 #[tokio::test]
+async fn one_click_says_what_a_later_e_mail_is_and_returns_to_the_case() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let path = format!("/mail/{MESSAGE}?case={CASE}");
+    for is_emergency in [false, true] {
+        let request = serve(&world, MessageState::Suggested, |case| {
+            case.later = std::mem::take(&mut case.messages);
+            case.is_emergency = is_emergency;
+        });
+        let page = world.get(&request, &ada).await.text;
+        assert!(page.contains(&format!(r#"action="{path}""#)), "{page}");
+        assert_eq!(page.contains("An emergency does not wait"), is_emergency);
+    }
+    let page = world.get(&path, &ada).await.text;
+    assert!(page.contains(r#"<button id="withdraw""#), "{page}");
+    let filing = format!("/v1/arrivals/{MESSAGE}/filing");
+    world
+        .office
+        .answer(&filing, &FilingResult { case: Some(CASE) });
+    let reply = world.post(&path, &[("action", "new-order")], &ada).await;
+    assert_eq!(reply.location(), format!("/orders/{CASE}/case"));
+}
+
+#[tokio::test]
 async fn a_message_offers_only_the_decisions_that_fit_it() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();

@@ -15,6 +15,8 @@ pub(in crate::pages::desk) struct Messages {
     pub(in crate::pages::desk) conversation: Conversation,
     pub(in crate::pages::desk) unread: Vec<MessageLine>,
     pub(in crate::pages::desk) suggested: Vec<MessageLine>,
+    /// The authority's later e-mails that do not match the case.
+    pub(in crate::pages::desk) later: Vec<MessageLine>,
     /// The sentences about the order's present version, each after its CSS class.
     pub(in crate::pages::desk) notes: Vec<(&'static str, &'static str)>,
     /// The message that has the order, if that is an e-mail.
@@ -78,7 +80,8 @@ impl Messages {
             conversation
                 .messages
                 .iter()
-                .filter(|message| message.state == state && !message.is_bounce)
+                .filter(|message| message.state == state)
+                .filter(|message| !message.is_bounce && !message.is_auto_reply)
                 .map(|message| MessageLine::new(visit, message))
                 .collect()
         };
@@ -96,6 +99,11 @@ impl Messages {
         Ok(Self {
             unread: in_state(MessageState::Unread),
             suggested: in_state(MessageState::Suggested),
+            later: conversation
+                .later
+                .iter()
+                .map(|message| MessageLine::new(visit, message))
+                .collect(),
             notes: notes
                 .into_iter()
                 .filter(|(is_so, ..)| *is_so)

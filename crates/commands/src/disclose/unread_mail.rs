@@ -1,0 +1,76 @@
+//! Asks the profile's desk whether an e-mail holds a request's records back.
+
+use std::time::Duration;
+
+use anyhow::{Context, bail};
+use axum::body::Bytes;
+use axum::http::Request;
+use bailiwick_api::request::RequestView;
+use bailiwick_casework::mail::UnreadMail;
+use bailiwick_casework::profile::Profile;
+use bailiwick_service::failure::Failure;
+use bailiwick_service::http::ApiErrorBody;
+use bailiwick_transport::http::{HttpConnection, read_body};
+use bailiwick_transport::{ExpectedPeer, TlsIdentity};
+use bailiwick_types::PeerRole;
+
+use crate::{connect, output};
+
+const TIMEOUT: Duration = Duration::from_secs(10);
+const REPLY_BYTES: usize = 64 << 10;
+
+/// Refuses a request whose records the profile's desk holds back. It only warns if the desk cannot be
+/// asked, because the command line is the way to answer an order while the desk is down.
+///
+/// # Errors
+/// Returns the refusal, or a usage [`Failure`] if the desk's address is invalid.
+pub(super) async fn check(profile: &Profile, view: &RequestView) -> Result<(), Failure> {
+    let Some(url) = &profile.desk else {
+        return Ok(());
+    };
+    let address = connect::https_address(url).ok_or_else(|| {
+        Failure::usage(
+            format!("invalid desk address: {url}"),
+            "a desk's address is https://host:port",
+            "correct `desk` in the profile",
+        )
+    })?;
+    let tls = connect::identity(profile)?;
+    let reply = tokio::time::timeout(TIMEOUT, Box::pin(ask(address, &tls, view))).await;
+    match reply.context("it does not answer").and_then(|reply| reply) {
+        Ok(reply) if reply.has_unread_mail => Err(Failure::refused(
+            "the records are held back",
+            "the desk has an unread e-mail, which may correct or withdraw the order",
+            "ask a clerk to read it on the case's page, and run the command again",
+        )),
+        Ok(_) => Ok(()),
+        Err(error) => {
+            output::note(&format!(
+                "warning: could not ask the desk at {url} about unread mail: {error:#}. Look in the \
+                 mailbox for a correction or a withdrawal before you send an answer"
+            ));
+            Ok(())
+        }
+    }
+}
+
+async fn ask(address: &str, tls: &TlsIdentity, view: &RequestView) -> anyhow::Result<UnreadMail> {
+    let mut config = (*tls.client_config_http_for(&ExpectedPeer::role(PeerRole::Intake))).clone();
+    config.alpn_protocols = vec![b"http/1.1".to_vec()];
+    let connector = std::sync::Arc::new(config).into();
+    let mut connection = HttpConnection::open(address, Some(&connector)).await?;
+    let (jurisdiction, id) = (view.request.jurisdiction, view.id);
+    let call = Request::get(format!("/v1/requests/{jurisdiction}/{id}/unread"))
+        .header("host", address)
+        .body(Bytes::new())?;
+    let response = connection.send(call).await?;
+    let status = response.status();
+    let body = read_body(response.into_body(), REPLY_BYTES).await?;
+    if status.is_success() {
+        return Ok(serde_json::from_slice(&body)?);
+    }
+    match serde_json::from_slice(&body) {
+        Ok(ApiErrorBody { error }) => bail!("{}", error.basic.message),
+        Err(_) => bail!("it answers {status}"),
+    }
+}
