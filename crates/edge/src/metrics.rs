@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use bailiwick_api::edge::{CustodyBasis, RecordResult, RecordStatus};
+use bailiwick_api::edge::{CustodyBasis, FieldErrorCode, RecordResult, RecordStatus};
 use bailiwick_service::exposition::{OfJurisdiction, WordLabel, measured, registered};
 use bailiwick_types::Timestamp;
 use prometheus_client::metrics::counter::Counter;
@@ -11,7 +11,7 @@ use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::metrics::histogram::Histogram;
 use prometheus_client::registry::{Registry, Unit};
 
-use super::refusals::Refusals;
+use super::refusals::{Refusals, Tally};
 
 /// The histogram buckets for a call's duration, in seconds. They range from one disk sync to the
 /// deadline.
@@ -203,6 +203,14 @@ impl EdgeMetrics {
                 .get_or_create(&by_status(run[0].status))
                 .inc_by(run.len() as u64);
         }
+    }
+
+    /// Counts the records that were refused while a shipper's call was read.
+    pub(super) fn invalid(&self, tally: &Tally) {
+        let refused = by_status(RecordStatus::Refused);
+        self.records.get_or_create(&refused).inc_by(tally.total());
+        let unplanned = tally.count(&FieldErrorCode::Unplanned);
+        self.unplanned.get_or_create(&refused).inc_by(unplanned);
     }
 
     /// Counts a call's accepted records, labelled with how their jurisdiction was chosen, such as by

@@ -42,6 +42,17 @@ impl Tally {
         let reason = (error.field.clone(), error.code.to_string());
         *self.0.entry(reason).or_default() += 1;
     }
+
+    /// Returns the number of refused records.
+    pub(super) fn total(&self) -> u64 {
+        self.0.values().sum()
+    }
+
+    /// Returns the number of records that were refused with `code`.
+    pub(super) fn count(&self, code: &FieldErrorCode) -> u64 {
+        let with_code = self.0.iter().filter(|((_, own), _)| own == code.as_str());
+        with_code.map(|(_, records)| records).sum()
+    }
 }
 
 /// An error code as a metric's label. It is always one of the API's words, never a caller's text.

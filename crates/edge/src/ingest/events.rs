@@ -8,6 +8,7 @@
 use std::cell::LazyCell;
 
 use bailiwick_api::edge::{BackendRecord, FieldError, FieldErrorCode, NamedEndingInput};
+use bailiwick_api::ingest::INGEST_RECORDS;
 use bailiwick_client::normalise::record_text::RecordText;
 use bailiwick_client::normalise::{
     NormalisedDeletion, parse_backend_record, parse_deletion, parse_ending,
@@ -16,16 +17,21 @@ use bailiwick_types::Timestamp;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
-use super::split::Piece;
+use super::outcomes::Outcomes;
+use super::split::{Piece, TooMany, split};
+use crate::api::USUAL_RECORD_BYTES;
 
 /// Parsed events of one kind, each with its place in the call.
-type Placed<T> = Vec<(usize, Result<T, FieldError>)>;
+type Placed<T> = Vec<(usize, T)>;
 
-/// The events of a call. A text that is none of the three kinds counts as an invalid record.
+/// The events of a call.
 pub(crate) struct Events<Record> {
     pub(crate) records: Placed<Record>,
     pub(super) endings: Placed<NamedEndingInput>,
     pub(super) deletions: Placed<NormalisedDeletion>,
+    /// The texts that are already refused. Such a text can have one byte, so it must take no memory
+    /// of its own.
+    pub(super) invalid: Outcomes,
 }
 
 /// The fields by which endings and deletions are recognised.
@@ -36,60 +42,69 @@ struct TimeFields {
 }
 
 impl<Record> Events<Record> {
-    /// Parses the `pieces` into which `body` was split, and passes each record through `validate`.
+    /// Parses a body, and passes each record through `validate`. Endings and deletions are refused
+    /// unless the sender `may_remove`.
     pub(super) fn parse(
         body: &[u8],
-        pieces: &[Piece<'_>],
+        may_remove: bool,
         now: Timestamp,
         validate: impl Fn(&RecordText<'_>) -> Result<Record, FieldError>,
-    ) -> Self {
-        let mut events = Self {
-            records: Vec::with_capacity(pieces.len()),
-            endings: Vec::new(),
-            deletions: Vec::new(),
-        };
-        let is_broken = LazyCell::new(|| pieces.iter().any(|piece| !is_object(piece.text)));
-        for (place, Piece { text, record }) in pieces.iter().enumerate() {
-            if let Some(record) = record {
-                events.records.push((place, validate(record)));
-                continue;
-            }
-            let record = parse_record_text(text);
-            let times = match record {
-                Ok(_) => TimeFields::default(),
-                Err(_) => serde_json::from_slice(text).unwrap_or_default(),
-            };
-            let is_removal = times.ended_at.is_some() || times.deleted_at.is_some();
-            if is_removal && *is_broken && !is_whole_line(body, text) {
+    ) -> Result<Self, TooMany> {
+        let mut records = Vec::with_capacity(body.len() / USUAL_RECORD_BYTES);
+        let (mut endings, mut deletions) = (Vec::new(), Vec::new());
+        let is_broken = LazyCell::new(|| has_invalid_json(body));
+        let check_removal = |field: &str, text: &[u8]| {
+            if *is_broken && !is_whole_line(body, text) {
                 let reason = "an ending or a deletion must be a line of its own if the body has invalid JSON";
-                let error = FieldError::new("record", FieldErrorCode::Syntax, reason);
-                events.records.push((place, Err(error)));
-            } else if times.ended_at.is_some() {
-                events.endings.push((place, parse_ending(text)));
-            } else if times.deleted_at.is_some() {
-                events.deletions.push((place, parse_deletion(text, now)));
-            } else {
-                let record = record.and_then(|record| validate(&record.into()));
-                events.records.push((place, record));
+                return Err(FieldError::new("record", FieldErrorCode::Syntax, reason));
             }
-        }
-        events
+            if !may_remove {
+                let reason = "this certificate may only store records: send endings and deletions \
+                              with one that is not in the edge's `store_only`";
+                return Err(FieldError::new(field, "not_allowed", reason));
+            }
+            Ok(())
+        };
+        let mut sort = |place: usize, Piece { text, record }: Piece<'_>| {
+            let parsed = record.map_or_else(|| parse_record_text(text).map(RecordText::from), Ok);
+            let error = match parsed {
+                Ok(record) => return validate(&record).map(|valid| records.push((place, valid))),
+                Err(error) => error,
+            };
+            let times: TimeFields = serde_json::from_slice(text).unwrap_or_default();
+            if times.ended_at.is_some() {
+                check_removal("ended_at", text)?;
+                endings.push((place, parse_ending(text)?));
+            } else if times.deleted_at.is_some() {
+                check_removal("deleted_at", text)?;
+                deletions.push((place, parse_deletion(text, now)?));
+            } else {
+                return Err(error);
+            }
+            Ok(())
+        };
+        let (mut invalid, mut place) = (Outcomes::default(), 0);
+        split(body, INGEST_RECORDS, |piece| {
+            if let Err(error) = sort(place, piece) {
+                invalid.refuse(place, error);
+            }
+            place += 1;
+        })?;
+        Ok(Self {
+            records,
+            endings,
+            deletions,
+            invalid,
+        })
     }
+}
 
-    /// Turns every ending and deletion into an invalid record, for a sender that may only store.
-    pub(super) fn refuse_removals(&mut self) {
-        let reason = "this certificate may only store records: send endings and deletions with \
-                      one that is not in the edge's `store_only`";
-        let endings = self.endings.drain(..).map(|(place, _)| (place, "ended_at"));
-        let deletions = self
-            .deletions
-            .drain(..)
-            .map(|(place, _)| (place, "deleted_at"));
-        for (place, field) in endings.chain(deletions) {
-            let error = FieldError::new(field, "not_allowed", reason);
-            self.records.push((place, Err(error)));
-        }
-    }
+fn has_invalid_json(body: &[u8]) -> bool {
+    let mut is_broken = false;
+    let whole = split(body, INGEST_RECORDS, |piece| {
+        is_broken = is_broken || !is_object(piece.text);
+    });
+    is_broken || whole.is_err()
 }
 
 fn is_object(text: &[u8]) -> bool {
@@ -116,18 +131,31 @@ pub(super) fn parse_record_text(text: &[u8]) -> Result<BackendRecord, FieldError
 mod tests {
     use super::*;
 
-    fn parse(body: &str) -> Events<()> {
-        let pieces = crate::ingest::split::split(body.as_bytes(), 100).expect("a few texts");
+    fn parse(body: &str, may_remove: bool) -> Events<()> {
         let now = Timestamp::from_seconds(1_800_000_000);
-        Events::parse(body.as_bytes(), &pieces, now, |_| Ok(()))
+        Events::parse(body.as_bytes(), may_remove, now, |_| Ok(())).expect("few enough texts")
     }
 
     fn valid_places<T>(events: &Placed<T>) -> Vec<usize> {
-        events
-            .iter()
-            .filter(|(_, event)| event.is_ok())
-            .map(|(place, _)| *place)
-            .collect()
+        events.iter().map(|(place, _)| *place).collect()
+    }
+
+    fn count(events: Events<()>) -> usize {
+        let valid = events.records.len() + events.endings.len() + events.deletions.len();
+        valid + events.invalid.into_reply().refused as usize
+    }
+
+    #[test]
+    fn bad_lines_take_no_memory_of_their_own() {
+        for line in ["xx", "{}", r#"{"ended_at":1}"#, r#"{"deleted_at":1}"#] {
+            let body = format!("{line}\n").repeat(50_000);
+            let mut events = None;
+            let memory = allocation_counter::measure(|| events = Some(parse(&body, true)));
+            let (peak, limit) = (memory.bytes_max, body.len() as u64);
+            assert!(peak <= limit, "{line}: {peak} bytes for a body of {limit}");
+            let reply = events.expect("a result").invalid.into_reply();
+            assert_eq!((reply.refused, reply.refusals.len()), (50_000, 100));
+        }
     }
 
     #[test]
@@ -143,12 +171,11 @@ mod tests {
             r#"{"account":"a","deleted_at":1795503600,"ip":{"address":"192.0.2.5"}}"#,
             "-- restarted --",
         ];
-        let events = parse(&lines.join("\n"));
+        let events = parse(&lines.join("\n"), true);
         assert_eq!(valid_places(&events.endings), [0]);
         assert_eq!(valid_places(&events.deletions), [2]);
         assert!(valid_places(&events.records).contains(&1));
-        let count = events.records.len() + events.endings.len() + events.deletions.len();
-        assert_eq!(count, lines.len(), "every text gets a result");
+        assert_eq!(count(events), lines.len(), "every text gets a result");
     }
 
     #[test]
@@ -158,15 +185,10 @@ mod tests {
             r#"{"account":"a","ip":{"address":"192.0.2.5","seen_at":1795503600}}"#,
             r#"{"account":"a","deleted_at":1795503600}"#,
         ];
-        let mut events = parse(&lines.join("\n"));
-        events.refuse_removals();
+        let events = parse(&lines.join("\n"), false);
         assert!(events.endings.is_empty() && events.deletions.is_empty());
         assert_eq!(valid_places(&events.records), [1]);
-        assert_eq!(
-            events.records.len(),
-            lines.len(),
-            "every text gets a result"
-        );
+        assert_eq!(count(events), lines.len(), "every text gets a result");
     }
 
     #[test]
@@ -178,7 +200,10 @@ mod tests {
             ("[{\"x\":1}, failed to save, D]", 0),
             ("{\"a\": oops, \"row\":\n  D\n}", 0),
         ] {
-            let events = parse(&body.replace('D', r#"{"account":"a","deleted_at":1795503600}"#));
+            let events = parse(
+                &body.replace('D', r#"{"account":"a","deleted_at":1795503600}"#),
+                true,
+            );
             assert_eq!(valid_places(&events.deletions).len(), deletions, "{body}");
         }
     }

@@ -9,6 +9,7 @@
 //! ```
 
 mod events;
+mod outcomes;
 mod split;
 
 use std::sync::Arc;
@@ -26,7 +27,6 @@ use bailiwick_api::edge::{
 };
 use bailiwick_api::ingest::{INGEST_BODY_BYTES, INGEST_RECORDS, Ingested};
 use bailiwick_api::schema::{Described, Schemas};
-use bailiwick_client::normalise::NormalisedDeletion;
 use bailiwick_client::normalise::record_text::RecordText;
 use bailiwick_service::clock;
 use bailiwick_service::http::{Route, refuse};
@@ -38,7 +38,6 @@ use super::admission::ValidRecord;
 use super::api::{USUAL_RECORD_BYTES, compute};
 use super::endings::OverBudget;
 use super::put::bare_result;
-use super::refusals::Tally;
 use events::Events;
 use split::TooMany;
 
@@ -90,21 +89,21 @@ async fn ingest(
     let records = body.len() / USUAL_RECORD_BYTES;
     let (reader, sender) = (edge.clone(), caller.clone());
     let parse = move || read_events(&reader, &sender.id, &body);
-    let mut events = compute(records, parse).await?.map_err(|_| {
+    let events = compute(records, parse).await?.map_err(|_| {
         let reason = format!("a call can have at most {INGEST_RECORDS} records");
         refuse(StatusCode::PAYLOAD_TOO_LARGE, "body", "too_many", &reason)
     })?;
-    if edge.config.store_only.contains(&caller.id) {
-        events.refuse_removals();
-    }
-    let mut outcomes = Outcomes::default();
+    let mut outcomes = events.invalid;
+    edge.metrics.invalid(&outcomes.tally);
     // Every event states its own time. Records go first, because vaults of an earlier release
     // refuse an ending that comes before its number.
     for (places, records) in batches(events.records, BATCH_RECORDS) {
+        let records = records.into_iter().map(Ok).collect();
         let results = edge.put(&caller.id, records).await?;
         outcomes.add(places, results).map_err(send_again)?;
     }
     for (places, endings) in batches(events.endings, BATCH_RECORDS) {
+        let endings = endings.into_iter().map(Ok).collect();
         let results = edge
             .end_numbers(Some(&caller.id), endings, OverBudget::Accept)
             .await;
@@ -112,10 +111,11 @@ async fn ingest(
     }
     for (places, deletions) in batches(events.deletions, CONCURRENT_DELETIONS) {
         let calls: Vec<_> = deletions
-            .into_iter()
-            .map(|deletion| delete(&edge, &caller.id, deletion))
+            .iter()
+            .map(|deletion| edge.delete_everywhere(&caller.id, deletion))
             .collect();
         let results = join_all(calls).await;
+        let results = results.into_iter().map(deletion_result).collect();
         outcomes.add(places, results).map_err(send_again)?;
     }
     // Count refusals only now, or a repeated call would count them again.
@@ -131,9 +131,9 @@ pub(super) fn read_events(
     body: &[u8],
 ) -> Result<Events<ValidRecord>, TooMany> {
     let now = clock::now();
-    let pieces = split::split(body, INGEST_RECORDS)?;
+    let may_remove = !edge.config.store_only.contains(backend);
     let validate = |text: &RecordText<'_>| edge.validate(backend, text, now);
-    Ok(Events::parse(body, &pieces, now, validate))
+    Events::parse(body, may_remove, now, validate)
 }
 
 /// Returns whether a body is declared as protobuf. Such a body can contain JSON texts, of which
@@ -154,17 +154,6 @@ fn batches<T>(events: Vec<(usize, T)>, size: usize) -> Vec<(Vec<usize>, Vec<T>)>
     (0..count)
         .map(|_| events.by_ref().take(size).unzip())
         .collect()
-}
-
-async fn delete(
-    edge: &Edge,
-    backend: &Name,
-    deletion: Result<NormalisedDeletion, FieldError>,
-) -> RecordResult {
-    match deletion {
-        Ok(deletion) => deletion_result(edge.delete_everywhere(backend, &deletion).await),
-        Err(error) => bare_result(RecordStatus::Refused, Some(error)),
-    }
 }
 
 /// Combines the jurisdictions' results of a deletion. A jurisdiction that this edge does not serve
@@ -197,63 +186,6 @@ fn send_again(cause: FieldError) -> Response {
     )
 }
 
-/// The final result of one event.
-enum Outcome {
-    Stored,
-    Duplicate,
-    Refused(FieldError),
-}
-
-/// The results of a call's events so far, by their places in the call.
-#[derive(Default)]
-struct Outcomes {
-    by_place: Vec<(usize, Outcome)>,
-    tally: Tally,
-}
-
-impl Outcomes {
-    /// Adds the results of the events at `places`. Returns the cause instead if an event must be
-    /// sent again.
-    fn add(&mut self, places: Vec<usize>, results: Vec<RecordResult>) -> Result<(), FieldError> {
-        for (place, result) in places.into_iter().zip(results) {
-            let outcome = match (result.status, result.error) {
-                (RecordStatus::Stored, _) => Outcome::Stored,
-                (RecordStatus::Duplicate, _) => Outcome::Duplicate,
-                (RecordStatus::Refused, Some(error)) if !is_temporary(&error) => {
-                    self.tally.add(&error);
-                    Outcome::Refused(error)
-                }
-                (RecordStatus::Refused | RecordStatus::Unknown, error) => {
-                    let unknown = "the vaults did not confirm every record";
-                    return Err(error
-                        .unwrap_or_else(|| FieldError::new("body", "outcome_unknown", unknown)));
-                }
-            };
-            self.by_place.push((place, outcome));
-        }
-        Ok(())
-    }
-
-    fn into_reply(mut self) -> Ingested {
-        self.by_place.sort_by_key(|(place, _)| *place);
-        let mut reply = Ingested::default();
-        for (_, outcome) in self.by_place {
-            match outcome {
-                Outcome::Stored => reply.stored += 1,
-                Outcome::Duplicate => reply.duplicate += 1,
-                Outcome::Refused(error) => reply.refuse(error),
-            }
-        }
-        reply
-    }
-}
-
-/// Returns whether a refused event is not at fault, because the vaults refused its whole block or
-/// a daily budget is used up.
-fn is_temporary(error: &FieldError) -> bool {
-    error.code == FieldErrorCode::ShardRefused || error.code.as_str() == FieldErrorCode::OVER_BUDGET
-}
-
 fn status(reply: &Ingested) -> StatusCode {
     if reply.stored + reply.duplicate == 0 {
         StatusCode::UNPROCESSABLE_ENTITY
@@ -267,6 +199,7 @@ mod tests {
     use RecordStatus::{Duplicate, Refused, Stored, Unknown};
     use axum::http::header::RETRY_AFTER;
 
+    use super::outcomes::Outcomes;
     use super::*;
 
     fn result(status: RecordStatus, code: Option<&str>) -> RecordResult {

@@ -8,8 +8,6 @@
 use bailiwick_client::normalise::record_text::RecordText;
 use serde::de::IgnoredAny;
 
-use crate::api::USUAL_RECORD_BYTES;
-
 /// The error for a body with more than the allowed number of records.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct TooMany;
@@ -21,17 +19,18 @@ pub(super) struct Piece<'a> {
     pub(super) record: Option<RecordText<'a>>,
 }
 
-/// Splits an HTTP body into the text of each JSON record. Malformed text between records is
-/// returned as separate elements, so that it can be refused.
-pub(super) fn split<'a>(body: &'a [u8], limit: usize) -> Result<Vec<Piece<'a>>, TooMany> {
-    let mut pieces = Vec::with_capacity(limit.min(body.len() / USUAL_RECORD_BYTES));
+/// Passes the text of each JSON record in an HTTP body to `take`. Malformed text between records is
+/// passed on too, so that it can be refused.
+pub(super) fn split<'a>(
+    body: &'a [u8],
+    limit: usize,
+    mut take: impl FnMut(Piece<'a>),
+) -> Result<(), TooMany> {
+    let mut room = limit;
     let mut keep = |text: &'a [u8], record: Option<RecordText<'a>>| {
-        pieces.push(Piece { text, record });
-        if pieces.len() > limit {
-            Err(TooMany)
-        } else {
-            Ok(())
-        }
+        room = room.checked_sub(1).ok_or(TooMany)?;
+        take(Piece { text, record });
+        Ok(())
     };
     let text = body
         .strip_prefix(b"\xef\xbb\xbf")
@@ -47,7 +46,7 @@ pub(super) fn split<'a>(body: &'a [u8], limit: usize) -> Result<Vec<Piece<'a>>, 
         }
         rest = after;
     }
-    Ok(pieces)
+    Ok(())
 }
 
 /// Passes each JSON object at the start of `text` to `keep`, and returns the rest of the text from
@@ -133,7 +132,8 @@ mod tests {
     fn pieces(body: &str) -> String {
         let [bare, usual] = [RECORD, USUAL_RECORD].map(|record| {
             let body = body.replace('R', record);
-            let pieces = split(body.as_bytes(), 10).expect("a few");
+            let mut pieces = Vec::new();
+            split(body.as_bytes(), 10, |piece| pieces.push(piece)).expect("a few");
             let letter = |piece: &Piece<'_>| {
                 assert_eq!(
                     piece.record.is_some(),
@@ -191,7 +191,7 @@ mod tests {
     fn nesting_and_numbers_are_bounded() {
         assert_eq!(pieces(&"{\"records\":[".repeat(100_000)), "");
         assert_eq!(pieces(&"{\"a\":".repeat(100_000)), "x");
-        assert!(split("x\n".repeat(11).as_bytes(), 10).is_err());
+        assert!(split("x\n".repeat(11).as_bytes(), 10, drop).is_err());
     }
 
     #[test]
@@ -218,7 +218,8 @@ mod tests {
             ],
         }
         .fuzz(|body| {
-            let texts = split(body, 1000).map_err(|_| "too many".to_owned())?;
+            let mut texts = Vec::new();
+            split(body, 1000, |piece| texts.push(piece)).map_err(|_| "too many".to_owned())?;
             let mut faults = texts
                 .iter()
                 .filter_map(|piece| super::super::events::parse_record_text(piece.text).err());

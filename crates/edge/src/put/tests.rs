@@ -173,7 +173,7 @@ fn a_record_costs_at_most_three_allocations_on_both_routes() -> anyhow::Result<(
                 events
                     .records
                     .into_iter()
-                    .map(|(_, record)| record)
+                    .map(|(_, record)| Ok(record))
                     .collect()
             } else {
                 let records = edge.validate_batch(&backend, body.as_bytes());
