@@ -190,6 +190,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses calls because its queue is full"
           runbook_url: docs/runbooks.md#alert-BailiwickEdgeOverloaded
+      - alert: BailiwickFeedRefused
+        expr: sum by (backend) (increase(bailiwick_edge_feed_records_total{status="refused"}[1h])) > 20 > sum by (backend) (increase(bailiwick_edge_feed_records_total{status="accepted"}[1h]))
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "the edges refuse most records of backend {{ $labels.backend }}"
+          runbook_url: docs/runbooks.md#alert-BailiwickFeedRefused
+      - alert: BailiwickFeedSilent
+        expr: count_over_time((sum by (backend) (increase(bailiwick_edge_feed_records_total[1h])) > 0)[7d:1h]) >= 24 unless sum by (backend) (increase(bailiwick_edge_feed_records_total[6h])) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "backend {{ $labels.backend }} has sent no record for six hours"
+          runbook_url: docs/runbooks.md#alert-BailiwickFeedSilent
       - alert: BailiwickOutboxDamaged
         expr: time() - (bailiwick_edge_outbox_damage_timestamp_seconds != 0) < 86400
         labels: {severity: ticket}

@@ -623,6 +623,64 @@ tests:
       - alertname: BailiwickEdgeOverloaded
         eval_time: 70m
         exp_alerts: []
+  - name: FeedRefused fires
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_edge_feed_records_total{instance="edge-1:7481",job="bailiwick-edge",backend="71",status="refused"}'
+        values: '0+10x30'
+      - series: 'bailiwick_edge_feed_records_total{instance="edge-1:7481",job="bailiwick-edge",backend="71",status="accepted"}'
+        values: '0+1x30'
+      - series: 'bailiwick_edge_feed_records_total{instance="edge-1:7481",job="bailiwick-edge",backend="72",status="accepted"}'
+        values: '0+1000x30'
+    alert_rule_test:
+      - alertname: BailiwickFeedRefused
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels:
+              backend: '71'
+              severity: 'page'
+            exp_annotations:
+              summary: 'the edges refuse most records of backend 71'
+              runbook_url: docs/runbooks.md#alert-BailiwickFeedRefused
+  - name: FeedRefused is quiet
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_edge_feed_records_total{instance="edge-1:7481",job="bailiwick-edge",backend="71",status="refused"}'
+        values: '0+10x30'
+      - series: 'bailiwick_edge_feed_records_total{instance="edge-1:7481",job="bailiwick-edge",backend="71",status="accepted"}'
+        values: '0+11x30'
+    alert_rule_test:
+      - alertname: BailiwickFeedRefused
+        eval_time: 20m
+        exp_alerts: []
+  - name: FeedSilent fires
+    interval: 15m
+    input_series:
+      - series: 'bailiwick_edge_feed_records_total{instance="edge-1:7481",job="bailiwick-edge",backend="71",status="accepted"}'
+        values: '0+5x104'
+      - series: 'bailiwick_edge_feed_records_total{instance="edge-1:7481",job="bailiwick-edge",backend="72",status="accepted"}'
+        values: '0+5x140'
+    alert_rule_test:
+      - alertname: BailiwickFeedSilent
+        eval_time: 33h
+        exp_alerts:
+          - exp_labels:
+              backend: '71'
+              severity: 'ticket'
+            exp_annotations:
+              summary: 'backend 71 has sent no record for six hours'
+              runbook_url: docs/runbooks.md#alert-BailiwickFeedSilent
+  - name: FeedSilent is quiet
+    interval: 15m
+    input_series:
+      - series: 'bailiwick_edge_feed_records_total{instance="edge-1:7481",job="bailiwick-edge",backend="71",status="accepted"}'
+        values: '0+5x116 580x24'
+      - series: 'bailiwick_edge_feed_records_total{instance="edge-1:7481",job="bailiwick-edge",backend="73",status="accepted"}'
+        values: '0+9000x8 72000x130'
+    alert_rule_test:
+      - alertname: BailiwickFeedSilent
+        eval_time: 33h
+        exp_alerts: []
   - name: UnusualAccountChanges fires
     interval: 1m
     input_series:

@@ -24,7 +24,8 @@ use bailiwick_tests::{
 const PROMETHEUS_BUILT_INS: [&str; 1] = ["up"];
 /// The allowed label names. Their values are numbers, jurisdiction codes, and fixed words of the
 /// program.
-const LABELS: [&str; 15] = [
+const LABELS: [&str; 16] = [
+    "backend",
     "code",
     "answered",
     "basis",
@@ -303,7 +304,7 @@ fn check_names(scrape: &Scrape) -> anyhow::Result<()> {
             );
             let word = |c: char| c.is_ascii_lowercase() || c == '-';
             let fine = match label.as_str() {
-                "group" | "partition" | "member" => value.parse::<u64>().is_ok(),
+                "backend" | "group" | "partition" | "member" => value.parse::<u64>().is_ok(),
                 "code" => value
                     .chars()
                     .all(|c| word(c) || c == '_' || c.is_ascii_digit()),

@@ -26,6 +26,7 @@ async fn a_backend_and_its_log_shipper_lose_no_record() -> anyhow::Result<()> {
     let mut cluster = cluster(BINARY, &[]).await?;
     first_calls(&cluster).context("the first calls")?;
     one_bad_line(&cluster).await.context("one bad line")?;
+    dead_feed(&cluster).await.context("a dead feed")?;
     endings_and_deletions(&cluster)
         .await
         .context("endings and deletions")?;
@@ -130,6 +131,24 @@ async fn one_bad_line(cluster: &Running) -> anyhow::Result<()> {
     // The route takes more than the 2 MiB of the others.
     let (status, answer) = ingest(cluster, &("\n".repeat(3 << 20) + &good)).await?;
     ensure!(status == 200 && answer["duplicate"] == 1, "{answer}");
+    Ok(())
+}
+
+/// A proxy hides the clients' addresses, so every login is refused until that is corrected.
+async fn dead_feed(cluster: &Running) -> anyhow::Result<()> {
+    let good = login("line-1", "DE", &inside(window(), 3)) + "\n";
+    let hidden = good.replace("192.0.2.5", "10.0.0.1");
+    let line =
+        "edge-1: most recent records of backend-1 are refused (field ip.address, code private)";
+    for (record, expected, is_dead) in [(hidden, 422, true), (good, 200, false)] {
+        let (status, answer) = ingest(cluster, &record.repeat(2000)).await?;
+        ensure!(status == expected, "{answer}");
+        eventually("the edge's report", Duration::from_secs(60), || async {
+            let shown = done_as(cluster, BINARY, OPERATOR, &["status"]).await?;
+            Ok((shown["problems"].to_string().contains(line) == is_dead).then_some(()))
+        })
+        .await?;
+    }
     Ok(())
 }
 

@@ -27,7 +27,6 @@ use tokio::task::JoinError;
 use super::Edge;
 use super::admission::Admission;
 use super::endings::OverBudget;
-use super::refusals::Tally;
 
 /// How long a dry run waits for the cluster to report its id.
 const DESCRIBED_WITHIN: Duration = Duration::from_secs(2);
@@ -154,14 +153,12 @@ async fn put_one(
     body: Bytes,
 ) -> Result<Response, Response> {
     let record = RecordText::parse(&body).map_err(|error| {
-        let mut tally = Tally::default();
-        tally.add(&error);
-        edge.metrics.refusals.report(&tally);
+        edge.metrics.unreadable(&caller.id, &error);
         bad_request(error)
     })?;
     let record = edge.validate(&caller.id, &record, clock::now());
     let results = edge.put(&caller.id, vec![record]).await?;
-    edge.metrics.refusals.report(&Tally::from_results(&results));
+    edge.metrics.answered_each(&caller.id, &results);
     let [result] = &results[..] else {
         let status = StatusCode::INTERNAL_SERVER_ERROR;
         let reason = "one record gave several results";
@@ -175,9 +172,12 @@ async fn put_batch(
     Extension(caller): Extension<Arc<Identity>>,
     body: Bytes,
 ) -> Result<Response, Response> {
-    let records = read_batch(&edge, &caller, body).await?;
+    let records = read_batch(&edge, &caller, body).await?.map_err(|error| {
+        edge.metrics.unreadable(&caller.id, &error);
+        bad_request(error)
+    })?;
     let results = edge.put(&caller.id, records).await?;
-    edge.metrics.refusals.report(&Tally::from_results(&results));
+    edge.metrics.answered_each(&caller.id, &results);
     let count = results.len();
     Ok(results_response(
         StatusCode::OK,
@@ -191,11 +191,10 @@ async fn read_batch(
     edge: &Arc<Edge>,
     caller: &Arc<Identity>,
     body: Bytes,
-) -> Result<Vec<Admission>, Response> {
+) -> Result<Result<Vec<Admission>, FieldError>, Response> {
     let (edge, caller) = (edge.clone(), caller.clone());
     let records = body.len() / USUAL_RECORD_BYTES;
-    let validated = compute(records, move || edge.validate_batch(&caller.id, &body));
-    validated.await?.map_err(bad_request)
+    compute(records, move || edge.validate_batch(&caller.id, &body)).await
 }
 
 /// Builds the JSON response with the results of `count` records. Unlike [`Json`], it allocates its
@@ -245,7 +244,9 @@ async fn check_batch(
     Extension(caller): Extension<Arc<Identity>>,
     body: Bytes,
 ) -> Result<Json<CheckedRecords>, Response> {
-    let records = read_batch(&edge, &caller, body).await?;
+    let records = read_batch(&edge, &caller, body)
+        .await?
+        .map_err(bad_request)?;
     let admitted = edge.admit(&caller.id, records).await?;
     let results = admitted.records.into_iter().map(dry_run_result).collect();
     let cluster = tokio::time::timeout(DESCRIBED_WITHIN, edge.cluster.describe())

@@ -14,6 +14,7 @@ pub mod config;
 mod deferred;
 mod deletions;
 mod endings;
+mod feeds;
 mod guesses;
 mod high_water;
 mod ingest;
@@ -32,7 +33,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use bailiwick_api::services::JurisdictionReport;
 use bailiwick_client::leaders::LeaderWatch;
@@ -379,6 +380,7 @@ impl Health for Edge {
             .into_iter()
             .chain(awaited)
             .chain(without_numbers)
+            .chain(self.metrics.feeds.faults(Instant::now()))
             .chain(self.cluster.tls().expiring_backends())
             .chain(self.trust_comparison.faults())
             .chain(self.obstacles().iter().map(Obstacle::to_string))

@@ -1,16 +1,17 @@
 //! The edge's metrics. Users rely on their names, which tests/metrics.txt lists.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use bailiwick_api::edge::{CustodyBasis, FieldErrorCode, RecordResult, RecordStatus};
+use bailiwick_api::edge::{CustodyBasis, FieldError, FieldErrorCode, RecordResult, RecordStatus};
 use bailiwick_service::exposition::{OfJurisdiction, WordLabel, measured, registered};
-use bailiwick_types::Timestamp;
+use bailiwick_types::{Name, Timestamp};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::metrics::histogram::Histogram;
 use prometheus_client::registry::{Registry, Unit};
 
+use super::feeds::Feeds;
 use super::refusals::{Refusals, Tally};
 
 /// The histogram buckets for a call's duration, in seconds. They range from one disk sync to the
@@ -90,7 +91,9 @@ pub(super) struct EdgeMetrics {
     pub(super) outbox_damage: Gauge,
     put: Histogram,
     /// Refused records by their reason.
-    pub(super) refusals: Refusals,
+    refusals: Refusals,
+    /// The results of each backend.
+    pub(super) feeds: Feeds,
     /// Calls refused because a queue was full.
     pub(super) overloaded: Counter,
     /// Records whose exact result was withheld, because it would have tested a guess.
@@ -165,6 +168,7 @@ impl EdgeMetrics {
                 "Records that look like guesses of a stored number or address",
             ),
             refusals: Refusals::register(own),
+            feeds: Feeds::register(own),
             put: Histogram::new(PUT_SECONDS),
         };
         own.register_with_unit(
@@ -203,6 +207,31 @@ impl EdgeMetrics {
                 .get_or_create(&by_status(run[0].status))
                 .inc_by(run.len() as u64);
         }
+    }
+
+    /// Counts and logs the final results of a backend's call.
+    pub(super) fn answered(&self, backend: &Name, accepted: u64, refused: &Tally) {
+        self.refusals.report(refused);
+        self.feeds.note(backend, accepted, refused, Instant::now());
+    }
+
+    /// Works like [`Self::answered`], for a call that has a result for each record.
+    pub(super) fn answered_each(&self, backend: &Name, results: &[RecordResult]) {
+        let is_accepted = |result: &&RecordResult| {
+            matches!(
+                result.status,
+                RecordStatus::Stored | RecordStatus::Duplicate
+            )
+        };
+        let accepted = results.iter().filter(is_accepted).count() as u64;
+        self.answered(backend, accepted, &Tally::from_results(results));
+    }
+
+    /// Counts a call whose body cannot be read as one refused record.
+    pub(super) fn unreadable(&self, backend: &Name, error: &FieldError) {
+        let mut tally = Tally::default();
+        tally.add(error);
+        self.answered(backend, 0, &tally);
     }
 
     /// Counts the records that were refused while a shipper's call was read.

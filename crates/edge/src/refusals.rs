@@ -48,6 +48,12 @@ impl Tally {
         self.0.values().sum()
     }
 
+    /// Returns the most frequent reason.
+    pub(super) fn main_reason(&self) -> Option<&Reason> {
+        let most = self.0.iter().max_by_key(|(_, records)| **records);
+        most.map(|(reason, _)| reason)
+    }
+
     /// Returns the number of records that were refused with `code`.
     pub(super) fn count(&self, code: &FieldErrorCode) -> u64 {
         let with_code = self.0.iter().filter(|((_, own), _)| own == code.as_str());

@@ -83,6 +83,8 @@ async fn ingest(
 ) -> Result<Response, Response> {
     if is_protobuf(&headers) {
         let reason = "the body must be JSON: protobuf, as OTLP sends it, is not supported";
+        let error = FieldError::new("content-type", "unsupported", reason);
+        edge.metrics.unreadable(&caller.id, &error);
         let status = StatusCode::UNSUPPORTED_MEDIA_TYPE;
         return Err(refuse(status, "content-type", "unsupported", reason));
     }
@@ -119,7 +121,8 @@ async fn ingest(
         outcomes.add(places, results).map_err(send_again)?;
     }
     // Count refusals only now, or a repeated call would count them again.
-    edge.metrics.refusals.report(&outcomes.tally);
+    let accepted = outcomes.accepted();
+    edge.metrics.answered(&caller.id, accepted, &outcomes.tally);
     let reply = outcomes.into_reply();
     Ok((status(&reply), Json(reply)).into_response())
 }

@@ -51,6 +51,11 @@ impl Outcomes {
         }
     }
 
+    /// Returns the number of events that are stored, by this call or an earlier one.
+    pub(super) fn accepted(&self) -> u64 {
+        u64::from(self.stored + self.duplicate)
+    }
+
     pub(super) fn into_reply(self) -> Ingested {
         let mut reply = Ingested::default();
         for (place, error) in self.listed {
