@@ -1,6 +1,7 @@
 //! The tables `[metrics]`, `[console]` and `[public]` of an organisation's settings, which say how
-//! its services are reached. Like the [backups](crate::backups), they are in the bundle but in no
-//! roster, so they do not change the organisations' digest.
+//! its services are reached, and the provider's settings for its edges. Like the
+//! [backups](crate::backups), they are in the bundle but in no roster, so they do not change the
+//! organisations' digest.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -13,13 +14,17 @@ use crate::own_files::OwnFiles;
 use crate::roster::Roster;
 
 /// The keys of the settings that [`ServiceSettings`] holds.
-pub(crate) const SERVICE_KEYS: [&str; 3] = ["metrics", "console", "public"];
+pub(crate) const SERVICE_KEYS: [&str; 4] = ["metrics", "console", "public", FOREIGN_NUMBERS_KEY];
+const FOREIGN_NUMBERS_KEY: &str = "store_foreign_numbers";
 
 /// The settings that an organisation gives to all of its services.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct ServiceSettings {
+    /// The key of this name in every edge's configuration.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub store_foreign_numbers: bool,
     /// Where services answer health checks and Prometheus. The default is the loopback interface.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub metrics: Option<MetricsSettings>,
@@ -68,6 +73,8 @@ impl ServiceSettings {
     pub(crate) fn read(own: &Roster, own_files: &OwnFiles) -> Result<Self, CeremonyError> {
         let mut all = own_files.parsed_settings()?;
         let settings = Self {
+            store_foreign_numbers: take(&mut all, FOREIGN_NUMBERS_KEY, "true or false")?
+                .unwrap_or_default(),
             metrics: take_table(&mut all, "metrics", "an IP address without a port")?,
             console: take_table(&mut all, "console", "an IP address with a port")?,
             public: take_table(&mut all, "public", "an IP address with a port")?,
@@ -102,5 +109,17 @@ fn take_table<T: DeserializeOwned>(
         invalid_input_error(format!(
             "settings: [{key}]: {error}; it must be a table whose `listen` is {listen}"
         ))
+    })
+}
+
+/// Removes and parses one key. `form` describes the values that it can have.
+fn take<T: DeserializeOwned>(
+    settings: &mut Map<String, Value>,
+    key: &str,
+    form: &str,
+) -> Result<Option<T>, CeremonyError> {
+    let value = settings.remove(key).map(serde_json::from_value).transpose();
+    value.map_err(|error| {
+        invalid_input_error(format!("settings: {key}: {error}; it must be {form}"))
     })
 }

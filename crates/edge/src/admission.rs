@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use axum::response::Response;
-use bailiwick_api::edge::FieldError;
+use bailiwick_api::edge::{FieldError, FieldErrorCode};
 use bailiwick_client::normalise::record_text::RecordText;
 use bailiwick_client::normalise::{
-    ContentTag, NormalisedEnding, NormalisedRecord, Rules, former_ending,
+    ContentTag, NormalisedEnding, NormalisedRecord, Rules, Unserved, former_ending,
 };
 use bailiwick_client::retention::{check_retention, may_be_due, replaced_numbers};
 use bailiwick_envelope::proposal::RetentionTerms;
@@ -102,6 +102,27 @@ impl Admissions {
 }
 
 impl Edge {
+    /// Validates a record or an ending under the edge's rules, and applies `store_foreign_numbers`.
+    /// If a new number were refused, the account's former number would stay current.
+    pub(super) fn under_rules<T>(
+        &self,
+        validate: impl Fn(&Rules) -> Result<T, FieldError>,
+    ) -> Result<T, FieldError> {
+        let stores_foreign = self.config.store_foreign_numbers && self.rules.served.len() == 1;
+        validate(&self.rules).or_else(|error| {
+            // The number is at fault only if there is no residence.
+            let is_foreign =
+                error.code == FieldErrorCode::Unserved && error.field == "phone.number";
+            if !(stores_foreign && is_foreign) {
+                return Err(error);
+            }
+            validate(&Rules {
+                unserved: Unserved::Unknown,
+                ..self.rules.clone()
+            })
+        })
+    }
+
     /// Checks one record's values, and converts them to their canonical form.
     pub(super) fn validate(
         &self,
@@ -109,7 +130,7 @@ impl Edge {
         text: &RecordText<'_>,
         now: Timestamp,
     ) -> Admission {
-        let (id, mut record) = text.validate(&self.rules, now)?;
+        let (id, mut record) = self.under_rules(|rules| text.validate(rules, now))?;
         record.id = id.unwrap_or(record.id);
         super::accounts::check(&record.account, self.config.opaque_accounts)?;
         let may_end = !self.config.store_only.contains(backend);

@@ -52,6 +52,10 @@ pub struct EdgeConfig {
     /// jurisdiction.
     #[serde(default)]
     pub unserved: Unserved,
+    /// Whether to store a phone number of a country that is not served, if its record names no residence. This applies
+    /// only while the edge serves one jurisdiction.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub store_foreign_numbers: bool,
     /// What to do with a phone number that is in no numbering plan: `refuse` it, store it only if its country is known
     /// (`with-custody`), or else store it in the `unknown` jurisdiction.
     #[serde(default)]

@@ -20,7 +20,7 @@ use bailiwick_envelope::authorisation::Action;
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_service::clock;
 use bailiwick_threshold::pseudonym;
-use bailiwick_types::{Jurisdiction, Name, RejectionCode, ShardId, SubjectPseudonym};
+use bailiwick_types::{Jurisdiction, Name, RejectionCode, ShardId, SubjectPseudonym, Timestamp};
 use zeroize::Zeroizing;
 
 use super::Edge;
@@ -59,9 +59,17 @@ impl Edge {
         let now = clock::now();
         let endings = inputs
             .into_iter()
-            .map(|input| input.and_then(|input| normalise_named_ending(input, &self.rules, now)))
+            .map(|input| input.and_then(|input| self.validate_ending(&input, now)))
             .collect();
         self.store_endings(backend, endings, over_budget).await
+    }
+
+    fn validate_ending(
+        &self,
+        input: &NamedEndingInput,
+        now: Timestamp,
+    ) -> Result<NormalisedEnding, FieldError> {
+        self.under_rules(|rules| normalise_named_ending(input.clone(), rules, now))
     }
 
     /// Ends the numbers of accounts that have moved, in their former jurisdictions. Each ending comes
@@ -252,8 +260,7 @@ impl Edge {
         &self,
         input: Result<NamedEndingInput, FieldError>,
     ) -> CheckedRecord {
-        let ending =
-            input.and_then(|input| normalise_named_ending(input, &self.rules, clock::now()));
+        let ending = input.and_then(|input| self.validate_ending(&input, clock::now()));
         CheckedRecord {
             record: None,
             custody: ending.as_ref().ok().map(|ending| ending.custody),

@@ -40,6 +40,12 @@ use crate::output::{Output, note};
 
 const STATE: &str = "state.toml";
 const SETTINGS: &str = "settings.toml";
+/// The lines with which a new provider's settings begin.
+const PROVIDER_SETTINGS: &str = "\
+# While you have one jurisdiction, it also keeps the foreign numbers of users without a residence.
+store_foreign_numbers = true
+
+";
 const REGISTER: &str = "register.toml";
 const SIGNING_KEY: &str = "private/organisation.key";
 const ENCRYPTION_KEY: &str = "private/encryption.key";
@@ -74,8 +80,12 @@ impl OrgFolder {
     /// # Errors
     /// Fails if the folder already holds an organisation, or cannot be written.
     pub fn create(path: &Path, organisation: Organisation) -> Result<Self, Failure> {
+        let mut settings = DEFAULT_SETTINGS.to_owned();
+        if organisation.roster().is_provider() {
+            settings.insert_str(0, PROVIDER_SETTINGS);
+        }
         let own = OwnFiles {
-            settings: DEFAULT_SETTINGS.to_owned(),
+            settings,
             ..OwnFiles::default()
         };
         Self::create_with(path, organisation, own)

@@ -262,3 +262,37 @@ fn a_number_that_is_too_old_still_ends_the_one_in_its_former_custody() -> anyhow
     }
     Ok(())
 }
+
+#[test]
+fn a_single_jurisdiction_keeps_a_foreign_number_that_has_no_residence() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let mut edge = sample_edge(folder.path())?;
+    let custody = |edge: &Edge, residence: &str| {
+        let (number, at) = (r#""number":"+442079460001""#, "1700000000");
+        let record = format!(
+            r#"{{"records":[{{"account":"a",{residence}"phone":{{{number},"confirmed_at":{at}}}}}]}}"#
+        );
+        let record = edge.validate_batch(&name("backend-1"), record.as_bytes())?;
+        let custody = record
+            .iter()
+            .flatten()
+            .next()
+            .map(|valid| valid.record.custody);
+        let ending = format!(r#"{{"account":"a",{residence}{number},"ended_at":{at}}}"#);
+        let ending = bailiwick_client::normalise::parse_ending(ending.as_bytes())?;
+        assert_eq!(
+            edge.check_ending(Ok(ending)).custody,
+            custody,
+            "{residence}"
+        );
+        anyhow::Ok(custody)
+    };
+    edge.config.store_foreign_numbers = false;
+    assert_eq!(custody(&edge, "")?, None);
+    edge.config.store_foreign_numbers = true;
+    assert_eq!(custody(&edge, "")?, Some(france()));
+    assert_eq!(custody(&edge, r#""residence":"GB","#)?, None);
+    edge.rules.served.insert("DE".parse()?);
+    assert_eq!(custody(&edge, "")?, None);
+    Ok(())
+}

@@ -27,6 +27,7 @@ fn the_settings_reach_the_services_and_keep_the_digest() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+    renew_with(root, "p", "").unwrap();
     let join = || {
         command(root, "node join @p/p.bundle --yes --dir @v1").unwrap();
         let line = "node join @p/p.bundle --yes --dir @p1 --console https://decide.example.org";
@@ -102,4 +103,17 @@ fn settings_with_which_a_service_cannot_start_are_not_signed() {
     command(root, "org trust @p/p.roster --yes --dir @c").unwrap();
     let why = renew_with(root, "c", SETTINGS).unwrap_err().why;
     assert!(why.contains("c has no vaults"), "{why}");
+}
+
+#[test]
+fn only_a_new_provider_stores_foreign_numbers() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    let bundle = signed_bundle(root, "p");
+    assert!(bundle.services.store_foreign_numbers);
+    assert!(bundle.has_settings_of(&bundle.own_files().unwrap()));
+    // The settings of an existing provider lack the key.
+    renew_with(root, "p", "").unwrap();
+    assert!(!signed_bundle(root, "p").services.store_foreign_numbers);
 }
