@@ -343,6 +343,23 @@ shapes! {
         pub results: Vec<CheckedRecord>,
     }
 
+    /// The result of a dry run, which checks records without storing any of them.
+    #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[non_exhaustive]
+    pub struct CheckReply as CheckedRecords {
+        /// The cluster that the edge writes to. Absent if the cluster does not answer.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub cluster: Option<String>,
+        /// One result per record, in order.
+        pub results: Vec<CheckedRecord>,
+        /// The jurisdictions in which no search will find a phone number that is stored now.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub unsearchable_numbers: Vec<Jurisdiction>,
+        /// The jurisdictions in which no search will find an IP address that is stored now.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub unsearchable_addresses: Vec<Jurisdiction>,
+    }
+
     /// The result of checking one record without storing it.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     pub struct CheckedRecord {

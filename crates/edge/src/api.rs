@@ -13,15 +13,15 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use axum::{Extension, Json, Router};
 use bailiwick_api::edge::{
-    BODY_BYTES, BackendRecord, CheckedRecord, CheckedRecords, ErrorBody, FieldError,
-    FieldErrorCode, PutNamedEndings, PutRecords, PutRecordsReply, RecordResult, RecordStatus,
+    BODY_BYTES, BackendRecord, CheckReply, CheckedRecord, ErrorBody, FieldError, FieldErrorCode,
+    PutNamedEndings, PutRecords, PutRecordsReply, RecordResult, RecordStatus,
 };
 use bailiwick_client::normalise::parse_named_endings;
 use bailiwick_client::normalise::record_text::RecordText;
 use bailiwick_service::access::{AccessRole, Service, Table, forbidden, table};
 use bailiwick_service::clock;
 use bailiwick_service::http::{self, Problem, Route, refuse};
-use bailiwick_types::{Identity, Jurisdiction, PeerRole};
+use bailiwick_types::{Category, Identity, Jurisdiction, PeerRole};
 use tokio::task::JoinError;
 
 use super::Edge;
@@ -56,7 +56,7 @@ fn routes() -> Vec<Route<Arc<Edge>>> {
             &[200],
             post(put_batch),
         ),
-        Route::raw::<PutRecords, CheckedRecords>(
+        Route::raw::<PutRecords, CheckReply>(
             "/v1/records/check",
             "checkRecords",
             "Check up to 1,000 records: show how they would be stored, or why not. Nothing is \
@@ -71,7 +71,7 @@ fn routes() -> Vec<Route<Arc<Edge>>> {
             &[200],
             post(put_endings),
         ),
-        Route::raw::<PutNamedEndings, CheckedRecords>(
+        Route::raw::<PutNamedEndings, CheckReply>(
             "/v1/endings/check",
             "checkEndings",
             "Check the values of up to 1,000 endings. No number is ended or looked up.",
@@ -212,16 +212,15 @@ fn results_response(status: StatusCode, reply: &impl serde::Serialize, count: us
 async fn check_endings(
     State(edge): State<Arc<Edge>>,
     body: Bytes,
-) -> Result<Json<CheckedRecords>, Response> {
+) -> Result<Json<CheckReply>, Response> {
     let endings = tokio::task::spawn_blocking(move || parse_named_endings(&body))
         .await
         .map_err(stopping)?
         .map_err(bad_request)?;
     let results = endings.into_iter().map(|input| edge.check_ending(input));
-    Ok(Json(CheckedRecords {
-        cluster: None,
-        results: results.collect(),
-    }))
+    let mut reply = CheckReply::default();
+    reply.results = results.collect();
+    Ok(Json(reply))
 }
 
 async fn put_endings(
@@ -243,19 +242,28 @@ async fn check_batch(
     State(edge): State<Arc<Edge>>,
     Extension(caller): Extension<Arc<Identity>>,
     body: Bytes,
-) -> Result<Json<CheckedRecords>, Response> {
+) -> Result<Json<CheckReply>, Response> {
     let records = read_batch(&edge, &caller, body)
         .await?
         .map_err(bad_request)?;
     let admitted = edge.admit(&caller.id, records).await?;
-    let results = admitted.records.into_iter().map(dry_run_result).collect();
-    let cluster = tokio::time::timeout(DESCRIBED_WITHIN, edge.cluster.describe())
+    let mut reply = CheckReply::default();
+    reply.results = admitted.records.into_iter().map(dry_run_result).collect();
+    let unsearchable = |kind: Category| {
+        let custodies = edge.custodies.iter();
+        custodies
+            .filter_map(|(place, custody)| (!custody.search.contains(&kind)).then_some(*place))
+            .collect::<Vec<_>>()
+    };
+    reply.unsearchable_numbers = unsearchable(Category::Phone);
+    reply.unsearchable_addresses = unsearchable(Category::Ip);
+    reply.cluster = tokio::time::timeout(DESCRIBED_WITHIN, edge.cluster.describe())
         .await
         .ok()
         .and_then(Result::ok)
         .and_then(|described| described.cluster)
         .map(|cluster| cluster.to_string());
-    Ok(Json(CheckedRecords { cluster, results }))
+    Ok(Json(reply))
 }
 
 /// Returns the HTTP status for a call that stores a single record.

@@ -33,6 +33,10 @@ pub struct Survey {
     pub without_id: u64,
     /// The number of records whose account id is a phone number or an IP address.
     pub guessable_accounts: u64,
+    /// Whether a record has a phone number.
+    pub has_numbers: bool,
+    /// Whether a record has an IP address.
+    pub has_addresses: bool,
 }
 
 /// Runs the first pass over a whole file. `reading.times` is not set yet, because this pass
@@ -47,6 +51,7 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
     let mut foreign_ids = 0;
     let mut without_id = 0;
     let mut guessable_accounts = 0;
+    let (mut has_numbers, mut has_addresses) = (false, false);
     let mut first_line = None;
     let mut accounts = LongIds::default();
     let mut forms = TimeForms::default();
@@ -57,6 +62,8 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
         if let Ok(record) = &mut line.record {
             forms.add(line.number, record);
             accounts.add(&record.account);
+            has_numbers |= record.phone.is_some();
+            has_addresses |= record.ip.is_some();
             without_id += u64::from(record.id.is_none());
             guessable_accounts += u64::from(number_or_address(&record.account).is_some());
             foreign_ids += u64::from(record.id.as_deref().is_some_and(is_foreign));
@@ -75,6 +82,8 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
         rows,
         without_id,
         guessable_accounts,
+        has_numbers,
+        has_addresses,
         rounding: accounts.rounding(),
         times: forms.settle(options).map_err(|fault| fault.of(path))?,
     })

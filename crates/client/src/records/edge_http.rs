@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use bailiwick_api::account::{DeletionInput, DeletionReply};
 use bailiwick_api::edge::{
-    CheckedRecords, ErrorBody, FieldError, PutRecords, PutRecordsReply, RecordInput,
+    CheckReply, CheckedRecords, ErrorBody, FieldError, PutRecords, PutRecordsReply, RecordInput,
 };
 use bailiwick_transport::http::{HttpConnection, connect_tls, read_body};
 use bailiwick_transport::{ExpectedPeer, PendingHandshake, TlsIdentity, Validity};
@@ -136,6 +136,17 @@ impl EdgeClient {
             } else {
                 Err(EdgeFailure::Malformed(200))
             }
+        })
+    }
+
+    /// Asks the edge for its cluster and its settings, by checking one empty record.
+    ///
+    /// # Errors
+    /// As [`EdgeClient::check`].
+    pub fn describe(&self) -> BoxFuture<'_, Result<CheckReply, EdgeFailure>> {
+        Box::pin(async move {
+            let question = serde_json::json!({ "records": [{ "account": "" }] });
+            self.post("/v1/records/check", &question).await
         })
     }
 

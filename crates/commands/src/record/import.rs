@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use bailiwick_api::edge::{PutRecords, RecordInput};
+use bailiwick_api::edge::CheckReply;
 use bailiwick_casework::profile::Profile;
 use bailiwick_client::edge_http::{EdgeClient, EdgeFailure};
 use bailiwick_import::columns::Mapping;
@@ -20,6 +20,7 @@ use bailiwick_import::times::TimeOptions;
 use bailiwick_import::transfer::{FIRST_PATIENCE, Pace, Summary, journal_failed, transfer};
 use bailiwick_service::failure::calls::edge_failure;
 use bailiwick_service::failure::{Failure, FailureKind};
+use bailiwick_types::Jurisdiction;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
@@ -156,15 +157,18 @@ pub(super) async fn run(
     reading.rounding = survey.rounding;
     reading.times = Some(survey.times);
     let edge = edge(profile)?;
-    let cluster = cluster_behind(&edge).await.map_err(nothing_sent)?;
+    let described = describe(&edge).await.map_err(nothing_sent)?;
     let mut source = Source::open_as(file, &reading)?;
     let disk = |error| Failure::file(file, &error);
-    let mut journal = Journal::open(file, survey.digest, cluster)
+    let mut journal = Journal::open(file, survey.digest, described.cluster.clone())
         .map_err(disk)?
         .with_options(options.reading())
         .with_line_ids(options.line_ids);
     for warning in warnings(options, &survey, &reading, &journal) {
         output::note(&warning);
+    }
+    if !options.endings {
+        note_unsearchable(&survey, &described);
     }
     if options.dry_run {
         let mut checked = if options.endings {
@@ -264,6 +268,31 @@ fn warnings(
     warnings
 }
 
+/// Warns if the edge would store some of the file's records so that no search can find them.
+fn note_unsearchable(survey: &Survey, edge: &CheckReply) {
+    for (kind, is_in_file, places) in [
+        (
+            "phone numbers",
+            survey.has_numbers,
+            &edge.unsearchable_numbers,
+        ),
+        (
+            "IP addresses",
+            survey.has_addresses,
+            &edge.unsearchable_addresses,
+        ),
+    ] {
+        if is_in_file && !places.is_empty() {
+            let places: Vec<&str> = places.iter().map(Jurisdiction::as_str).collect();
+            output::note(&format!(
+                "searches for {kind} are off in {}. No search will ever find those that are stored there now, \
+                 even if you import them again. If orders may name {kind}, turn searches on first",
+                places.join(", ")
+            ));
+        }
+    }
+}
+
 /// Tells the user how many records have no country that the cluster serves.
 fn note_fallback(records: u64, go: &str) {
     if records > 0 {
@@ -298,23 +327,13 @@ fn note_changed(refused: &RefusedRows) {
     }
 }
 
-/// Asks an edge for the id of the cluster that it writes to. Fails if the edge does not support the
-/// call, because it then runs an earlier release that would store a repeated record twice.
-async fn cluster_behind(edge: &EdgeClient) -> Result<Option<String>, Failure> {
-    let nobody = RecordInput {
-        id: None,
-        account: String::new(),
-        residence: None,
-        phone: None,
-        ip: None,
-    };
-    let question = PutRecords {
-        records: vec![nobody],
-    };
+/// Asks an edge for its cluster and its settings. Fails if the edge does not support the call,
+/// because it then runs an earlier release that would store a repeated record twice.
+async fn describe(edge: &EdgeClient) -> Result<CheckReply, Failure> {
     let until = Instant::now() + FIRST_PATIENCE;
     loop {
-        match edge.check(&question).await {
-            Ok(checked) => return Ok(checked.cluster),
+        match edge.describe().await {
+            Ok(described) => return Ok(described),
             Err(EdgeFailure::Refused { status: 404, .. }) => {
                 return Err(Failure::refused(
                     "nothing was imported",
