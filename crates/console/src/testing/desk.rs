@@ -41,7 +41,12 @@ use super::name;
 const POLICY: &str = include_str!("../../../../config/policies/EU.toml");
 
 /// The accounts that have no records. All others have some in Germany.
-const WITHOUT_RECORDS: [&str; 2] = ["misspelt", "f81d4fae-7dec-11d0-a765-00a0c91e6bf6"];
+const WITHOUT_RECORDS: [&str; 4] = [
+    "misspelt",
+    "Misspelt",
+    "@Alice:example.org",
+    "f81d4fae-7dec-11d0-a765-00a0c91e6bf6",
+];
 
 /// A request whose records are ready to be opened.
 const DISCLOSED: RequestId = RequestId([2; 32]);

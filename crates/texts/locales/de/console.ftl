@@ -93,6 +93,7 @@ arrival-account-or-candidate = Ist { $typed } eine Kontokennung? Dann setzen Sie
 arrival-account-or-number = Ist { $typed } eine Kontokennung? Dann setzen Sie sie in gerade Anführungszeichen. Falls es eine Telefonnummer oder IP-Adresse ist, prüfen Sie die Ziffern, und beginnen Sie eine Nummer mit + und der Ländervorwahl.
 arrival-has-records = Zu { $target } gibt es Datensätze in { $places }.
 arrival-has-no-records = Zu { $target } gibt es keine solchen Datensätze. Vergleichen Sie die Schreibweise mit dem Original, auch die Großschreibung.
+arrival-lower-case-has-records = Zu { $lower } gibt es Datensätze in { $places }, aber die Anordnung nennt { $target }. Nur diese Schreibweise wird erfasst. Falls die Behörde das andere Konto meint, bitten Sie sie um eine Berichtigung.
 arrival-may-have-records = Zu { $target } kann es Datensätze in { $places } geben. Dort ließ sich das nicht prüfen.
 arrival-needs-search = { $target } erfordert eine Suche.
 arrival-over-cap = Mindestens { $matched } Datensätze passen, also mehr als die Höchstzahl im Formular. Verlangt die Anordnung sie alle, erhöhen Sie die Höchstzahl.

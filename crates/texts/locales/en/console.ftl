@@ -114,6 +114,9 @@ arrival-has-records = { $target } has records in { $places }.
 # Values: $target
 arrival-has-no-records = { $target } has no such records. Compare its spelling with the original, including capital letters.
 
+# Values: $target, $lower, $places
+arrival-lower-case-has-records = { $lower } has records in { $places }, but the order names { $target }. Only that spelling is entered. If the authority means the other account, ask it to correct the order.
+
 # Values: $target, $places
 arrival-may-have-records = { $target } may have records in { $places }, where it could not be checked.
 

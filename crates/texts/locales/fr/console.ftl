@@ -93,6 +93,7 @@ arrival-account-or-candidate = { $typed } est-il un identifiant de compte ? Sai
 arrival-account-or-number = { $typed } est-il un identifiant de compte ? Saisissez-le alors entre guillemets droits. S'il s'agit d'un numéro de téléphone ou d'une adresse IP, vérifiez les chiffres, et faites précéder un numéro de + et de l'indicatif du pays.
 arrival-has-records = Données trouvées pour { $target } : { $places }.
 arrival-has-no-records = Aucune donnée de ce type pour { $target }. Comparez son orthographe à l'original, majuscules comprises.
+arrival-lower-case-has-records = Il existe des données pour { $lower } ({ $places }), mais l'injonction désigne { $target }. Seule cette graphie est saisie. Si l'autorité vise l'autre compte, demandez-lui un rectificatif.
 arrival-may-have-records = Il peut y avoir des données pour { $target } là où la vérification a échoué : { $places }.
 arrival-needs-search = { $target } nécessite une recherche.
 arrival-over-cap = Au moins { $matched } enregistrements correspondent, soit plus que la limite du formulaire. Si l'injonction les demande tous, relevez la limite.

@@ -672,6 +672,26 @@ async fn the_page_says_for_each_target_whether_it_has_records() {
 }
 
 #[tokio::test]
+async fn the_page_says_if_only_the_lower_case_form_of_an_account_has_records() {
+    let desk = desk("accepts_call_backs = true");
+    let world = World::at(&desk);
+    let mila = world.cookie();
+    let (order, _) = dropped(&world, &[SCAN], &mila).await;
+    let subjects = ("scope.subjects", "@Alice:example.org\nMisspelt\nAda");
+    let page = type_in(&world, &order, &[subjects], &mila).await;
+    assert_says(
+        &page,
+        &[
+            "@Alice:example.org has no such records.",
+            "@alice:example.org has records in DE, but the order names @Alice:example.org.",
+        ],
+    );
+    assert_eq!(page.text.matches("but the order names").count(), 1);
+    world.get(&order, &mila).await;
+    assert_eq!(desk.looked.lock().expect("unpoisoned").len(), 4);
+}
+
+#[tokio::test]
 async fn the_page_finds_a_uuid_in_the_other_letter_case() {
     let world = World::at(&desk("accepts_call_backs = true"));
     let mila = world.cookie();

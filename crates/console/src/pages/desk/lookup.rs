@@ -9,6 +9,7 @@ use bailiwick_types::{Digest, Jurisdiction};
 use futures::future::join_all;
 
 use super::draft::OrderDraft;
+use super::lower_case::{self, LowerCaseHint};
 use crate::pages::jurisdiction_sentence;
 use crate::visit::Visit;
 use crate::words::{arrival, desk};
@@ -17,6 +18,7 @@ use crate::words::{arrival, desk};
 #[derive(Clone, Default)]
 pub(super) struct Lookup {
     replies: Vec<(Jurisdiction, LookupReply)>,
+    hints: Vec<LowerCaseHint>,
 }
 
 impl Lookup {
@@ -33,6 +35,7 @@ impl Lookup {
             .map(|jurisdiction| look(visit, jurisdiction, ask));
         Self {
             replies: join_all(looks).await,
+            hints: Vec::new(),
         }
     }
 
@@ -52,7 +55,8 @@ impl Lookup {
         if ask.accounts.is_empty() {
             return Self::default();
         }
-        let lookup = Self::everywhere(visit, office, &ask).await;
+        let mut lookup = Self::everywhere(visit, office, &ask).await;
+        lookup.hints = lower_case::hints(visit, office, ask, &lookup).await;
         let known = OrderDraft {
             lookup: Some(lookup.clone()),
             ..draft.clone()
@@ -104,6 +108,10 @@ impl Lookup {
                 lines.push(arrival::needs_search(language, target));
             }
         }
+        lines.extend(self.hints.iter().map(|hint| {
+            let places = join_places(&hint.places);
+            arrival::lower_case_has_records(language, &hint.account, &hint.lower_case, &places)
+        }));
         let lost: Vec<Jurisdiction> = (self.replies.iter())
             .filter_map(|(jurisdiction, reply)| reply.may_be_lost.then_some(*jurisdiction))
             .collect();
@@ -147,7 +155,13 @@ impl Lookup {
         describe_account(language, &records)
     }
 
-    fn places_with_records(&self, account: &str) -> Vec<Jurisdiction> {
+    /// Returns whether every jurisdiction has answered that an account has no records.
+    pub(super) fn has_no_records(&self, account: &str) -> bool {
+        let is_checked = |(_, reply): &(Jurisdiction, LookupReply)| reply.with_records.is_some();
+        self.replies.iter().all(is_checked) && self.places_with_records(account).is_empty()
+    }
+
+    pub(super) fn places_with_records(&self, account: &str) -> Vec<Jurisdiction> {
         self.replies
             .iter()
             .filter(|(_, reply)| {
@@ -224,6 +238,7 @@ mod tests {
         for reply in [LookupReply::unknown(germany), from_older_desk] {
             let lookup = Lookup {
                 replies: vec![(germany, reply)],
+                ..Lookup::default()
             };
             assert_eq!(
                 lookup.account_line(Language::English, "ada"),
@@ -239,6 +254,7 @@ mod tests {
         let found = serde_json::from_str(found).expect("a reply");
         let lookup = Lookup {
             replies: vec![(de, LookupReply::unknown(de)), (fr, found)],
+            ..Lookup::default()
         };
         let holdings = lookup.holdings(&["ada".to_owned(), "bob".to_owned()]);
         assert_eq!(holdings.looked, [(fr, [1].into())].into());
@@ -254,6 +270,7 @@ mod tests {
             let reply = serde_json::from_value(reply).expect("a reply");
             let lookup = Lookup {
                 replies: vec![("DE".parse().expect("a state"), reply)],
+                ..Lookup::default()
             };
             let lines = lookup.lines(Language::English, &["ada".to_owned()], false);
             let text = lines.join(" ");

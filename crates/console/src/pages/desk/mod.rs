@@ -26,6 +26,7 @@ mod found;
 mod letter;
 mod lists;
 pub(super) mod lookup;
+mod lower_case;
 mod merge;
 mod objections;
 pub(crate) mod office;
