@@ -1,5 +1,5 @@
-//! Runs syslog-ng with the sample configuration while a jurisdiction is frozen and a leader is
-//! killed. `BAILIWICK_TESTS_SHIPPED` sets the number of valid records.
+//! Runs syslog-ng with the sample configuration while a jurisdiction is frozen, the file is rotated
+//! and a leader is killed. `BAILIWICK_TESTS_SHIPPED` sets the number of valid records.
 
 use std::fs::File;
 use std::io::Write;
@@ -45,6 +45,7 @@ fn start(cluster: &Running, log: &Path) -> anyhow::Result<Group> {
     let edge = format!("127.0.0.1:{}", cluster.stage.layout.ports().edge());
     let configuration = page("deploy/shippers/syslog-ng.conf")?
         .replace("/var/log/messenger/records.ndjson", &log.to_string_lossy())
+        .replace("/var/lib/syslog-ng", &root.to_string_lossy())
         .replace("/etc/bailiwick", &root.to_string_lossy())
         .replace("edge.bailiwick.example:7400", &edge);
     ensure!(
@@ -91,8 +92,8 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
         .map(|number| login(&format!("shipped-{number}"), ["FR", "US"][number % 2], &at))
         .collect();
     let path = cluster.root().join("records.ndjson");
-    let mut log = File::create(&path)?;
-    let mut write_quarter = |quarter: usize| {
+    let write_quarter = |quarter: usize| {
+        let mut log = File::options().create(true).append(true).open(&path)?;
         let mut text = String::new();
         for (number, record) in records
             .iter()
@@ -113,7 +114,7 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
     let said = || std::fs::read_to_string(root.join("syslog-ng.log")).unwrap_or_default();
 
     write_quarter(0)?;
-    let _shipper = start(cluster, &path)?;
+    let shipper = start(cluster, &path)?;
     eventually("the first records", CATCHING_UP, async || {
         Ok((count_records(cluster, "US").await? > 0).then_some(()))
     })
@@ -133,7 +134,11 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
     })
     .await
     .with_context(said)?;
+    // The second quarter has not been accepted, and is now only in the shipper's buffer.
+    drop(shipper);
+    std::fs::remove_file(&path)?;
     write_quarter(2)?;
+    let _shipper = start(cluster, &path)?;
     let at_freeze = count_records(cluster, "US").await?;
     operated(
         cluster,
