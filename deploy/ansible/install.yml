@@ -1,6 +1,28 @@
 # Does one organisation's part of docs/install.md. Each run goes as far as the other organisation's roster allows, and says
 # what comes next. README.md explains the runs.
 
+# The roles use the same folder, system user and ports.
+- name: Check that each machine has one role
+  hosts: all
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Refuse a machine with two roles
+      vars:
+        services: [vault, approver, edge, desk, routine]
+        own_roles: "{{ group_names | intersect(services + ['administrator', 'people']) | sort }}"
+        servers: "{{ groups | dict2items | selectattr('key', 'in', services) | map(attribute='value') | flatten | unique }}"
+        same_machine: >-
+          {{ servers | map('extract', hostvars) | selectattr('login_address', 'eq', login_address)
+             | map(attribute='inventory_hostname') | list if inventory_hostname in servers else [] }}
+      ansible.builtin.fail:
+        msg: >-
+          {{ inventory_hostname ~ ' is in the groups ' ~ own_roles | join(' and ') if own_roles | length > 1
+             else same_machine | join(' and ') ~ ' have the same address' }},
+          but a machine can have only one role. Give each role a virtual machine of its own
+          (docs/install.md, "The smallest installation").
+      when: own_roles | length > 1 or same_machine | length > 1
+
 - name: Make the keys and cards
   hosts: all
   gather_facts: false

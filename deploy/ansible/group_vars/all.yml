@@ -8,6 +8,7 @@ organisation_folder: /var/lib/bailiwick-org
 backup_keys: >-
   {{ dict(bailiwick_settings | default('') | regex_findall('(?ms)^.backup[.]([^]]+)].*?^key *= *"([^"]+)[.]writer"')) }}
 
+login_address: "{{ ansible_host | default(inventory_hostname) }}:{{ ansible_port | default(22) }}"
 is_person: "{{ 'people' in group_names }}"
 member_role: >-
   {{ bailiwick_role if is_person else 'operator' if 'routine' in group_names

@@ -7,7 +7,14 @@ all:
     ansible_host: "{{ inventory_hostname }}.example.org"
     # Relative paths start at this file's folder.
     bailiwick_package: bailiwick_amd64.deb
+
+    # Decide before the first record. docs/install.md explains each choice, and none can be made up for later.
+    # - Searches: the policy needs [search], and the recipient `answers` below needs the card option --searches.
+    # - Retention: with a policy that has no [retention], such as minimal.toml, records are lost after 30 days.
+    # - Numbers in use: without phone_counts_from = "end" there, a number expires although the account still has it.
+    # - Residence: with several jurisdictions, your backend must send one with every record.
     bailiwick_policies: [FR.toml]
+
     # A file with access_key_id and secret_access_key. It may be encrypted with ansible-vault.
     bailiwick_bucket_credentials: bucket.credentials
     bailiwick_settings: |

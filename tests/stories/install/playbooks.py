@@ -127,6 +127,19 @@ def check_one_at_a_time(output):
         require(is_awaited or names == {"ops-1"}, f"the upgrade did not wait for {names}")
 
 
+def check_refuses_two_roles() -> None:
+    """Checks that the playbook stops before it logs in to a machine that has two roles."""
+    for inventory, reason in [
+        ("[vault]\none\n[edge]\none\n", "one is in the groups edge and vault"),
+        ("[vault]\none ansible_host=127.0.0.1\n[edge]\ntwo ansible_host=127.0.0.1\n", "have the same address"),
+    ]:
+        (WORK / "shared.ini").write_text(inventory)
+        command = ["ansible-playbook", "--inventory", WORK / "shared.ini", PLAYBOOKS / "install.yml"]
+        done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+        is_refused = done.returncode != 0 and reason in done.stdout and "Make the keys" not in done.stdout
+        require(is_refused, f"two roles are not refused: {done.stdout}{done.stderr}")
+
+
 def install(provider, counsel):
     for sender, receiver in [(provider, counsel), (counsel, provider)]:
         require("Send " in sender.run("install.yml"), f"{sender.name} is not told to send its roster")
@@ -150,6 +163,7 @@ def replace_program(host):
 
 
 def main(hosts):
+    check_refuses_two_roles()
     follow.create_hosts(hosts)
     shutil.copy(PROGRAM, WORK / "program")
     machines = [hosts[name] for name in follow.NAMES]
