@@ -33,6 +33,7 @@ pub mod questions;
 mod readable;
 mod reasons;
 mod record_words;
+mod repetitions;
 pub mod reply;
 mod reservations;
 pub mod retention;

@@ -25,7 +25,7 @@ use crate::elsewhere::{self, Elsewhere};
 use crate::heading::Heading;
 use crate::language::Language;
 use crate::order::print_package;
-use crate::users;
+use crate::{repetitions, users};
 
 /// The identifier of the package format that this version writes.
 pub const FORMAT: &str = "bailiwick-answer-1";
@@ -253,7 +253,7 @@ pub fn package(
         )
     });
     users::share_deletions(&mut records);
-    let records = confirmations::merge(records);
+    let records = repetitions::merge(confirmations::merge(records));
     let listed: Vec<ListedRecord<'_>> = records
         .iter()
         .map(|record| ListedRecord {

@@ -592,6 +592,42 @@ fn stored_login(from: &str, until: &str) -> AnswerRecord {
     }
 }
 
+/// Gives each login its own port, because identical logins are listed once.
+fn distinct(mut logins: Vec<AnswerRecord>) -> Vec<AnswerRecord> {
+    for (port, login) in (5000..).zip(&mut logins) {
+        login.port = Some(port);
+    }
+    logins
+}
+
+#[test]
+fn a_login_that_was_stored_several_times_is_listed_once() {
+    let copy = |id: &str, until: &str| AnswerRecord {
+        record: id.to_owned(),
+        ..stored_login("01T07:58", until)
+    };
+    let changed = |id: &str, change: fn(&mut AnswerRecord)| {
+        let mut login = copy(id, "01T08:05");
+        change(&mut login);
+        login
+    };
+    let records = vec![
+        copy("retry", "01T09:10"),
+        changed("forged", |login| login.suspect = true),
+        copy("first", "01T08:10"),
+        changed("port", |login| login.port = Some(4712)),
+        changed("address", |login| login.value = "192.0.2.8".to_owned()),
+        changed("account", |login| login.account = "zora".to_owned()),
+    ];
+    let [csv, text] = csv_and_text(&Cover::default(), Language::English, records);
+    let ids: Vec<_> = csv
+        .lines()
+        .filter_map(|line| line.split(',').nth(8))
+        .collect();
+    assert_eq!(ids, ["record", "first", "port", "address", "account"]);
+    assert!(text.contains("Number of records: 4 "), "{text}");
+}
+
 #[test]
 fn only_a_record_that_was_stored_at_once_is_certified_as_contemporaneous() {
     let claims = ["at or near", "were stored later", "does not show how soon"];
@@ -665,7 +701,11 @@ fn a_marked_record_is_not_said_to_be_from_the_time_of_the_theft() {
 #[test]
 fn the_certificate_counts_prompt_and_late_records_separately() {
     let late = stored_login("20T10:00", "20T10:10");
-    let records = vec![stored_login("01T08:00", "01T08:10"), late.clone(), late];
+    let records = distinct(vec![
+        stored_login("01T08:00", "01T08:10"),
+        late.clone(),
+        late,
+    ]);
     for language in Language::ALL {
         let [table, text] = csv_and_text(&Cover::default(), language, records.clone());
         let prompt = language.of(["two hours: 1.", "deux heures : 1.", "zwei Stunden: 1."]);
@@ -1083,7 +1123,7 @@ fn doubtful_logins() -> Vec<AnswerRecord> {
         ..stored_login("01T07:58", "01T08:10")
     };
     let unknown = record("zoe", "192.0.2.7", Some(4711));
-    vec![stored_login("20T10:00", "20T10:10"), unknown, forged]
+    distinct(vec![stored_login("20T10:00", "20T10:10"), unknown, forged])
 }
 
 #[test]

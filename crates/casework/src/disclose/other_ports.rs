@@ -48,7 +48,12 @@ pub(super) fn remove<'a>(
                         is_whole_minute: false,
                     })
                     .collect();
-                search.other_logins.extend(logins);
+                for (index, login) in logins.iter().enumerate() {
+                    // A retry may have stored a login several times.
+                    if !logins[..index].contains(login) {
+                        search.other_logins.push(*login);
+                    }
+                }
                 search.other_ports += 1;
                 unlinked.insert((account, search.address));
             } else {

@@ -87,11 +87,13 @@ impl Login {
 }
 
 impl FoundPerson {
-    /// Returns the time and the port of the person's login, if there is only one and it shows its second.
+    /// Returns the time and the port of the person's login, if all its records show the same second and port.
     pub(crate) fn only_login(&self) -> Option<(Timestamp, Option<u16>)> {
-        let [login] = &self.logins[..] else {
+        let (login, others) = self.logins.split_first()?;
+        let shown = |login: &Login| (login.minute, login.second, login.port);
+        if others.iter().any(|other| shown(other) != shown(login)) {
             return None;
-        };
+        }
         let seconds = u64::from(login.minute) * 60 + u64::from(login.second?);
         Some((Timestamp::from_seconds(seconds), login.port))
     }
@@ -311,6 +313,19 @@ mod tests {
         let opened = result.clone().choose_people(&[]);
         assert_eq!(opened.is_err(), result.needs_choice());
         (numbers(&result.people), opened.is_ok())
+    }
+
+    #[test]
+    fn a_login_that_was_stored_twice_is_one_login_of_one_user() {
+        let mut order = order();
+        order.scope.connections = vec![used(PORT)];
+        let mut result = searched(&[1]);
+        result.people[0].logins = vec![login(PORT, 0), late(login(PORT, 0))];
+        result.match_logins(&order, address());
+        assert_eq!((numbers(&result.people), result.users.len()), (vec![1], 1));
+        assert!(result.rivals.is_empty() && !result.needs_choice());
+        let at = Timestamp::from_seconds(AT.into());
+        assert_eq!(result.people[0].only_login(), Some((at, PORT)));
     }
 
     #[test]
