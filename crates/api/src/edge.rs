@@ -67,7 +67,8 @@ shapes! {
     #[serde(deny_unknown_fields)]
     pub struct RecordInput one of (phone: PhoneRecord, ip: IpRecord) {
         /// The record's id, a lower-case UUID. If it is omitted, the edge derives it from the
-        /// record's content, so that a record that is sent twice is stored once.
+        /// record's content, so that a record that is sent twice is stored once. An edge that conceals
+        /// addresses gives an IP address a random id instead.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub id: Option<String> as Option<Uuid>,
         /// The subject's account id at the service, 1 to 128 bytes. It never leaves the edge in clear.
@@ -93,7 +94,8 @@ shapes! {
     #[non_exhaustive]
     pub struct BackendRecord as RecordInput one of (phone: PhoneRecord, ip: IpRecord) {
         /// The record's id, a lower-case UUID. If it is omitted, the edge derives it from the
-        /// record's content, so that a record that is sent twice is stored once.
+        /// record's content, so that a record that is sent twice is stored once. An edge that conceals
+        /// addresses gives an IP address a random id instead.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub id: Option<String> as Option<Uuid>,
         /// The subject's account id at the service, 1 to 128 bytes. It never leaves the edge in clear.
@@ -358,6 +360,9 @@ shapes! {
         /// The jurisdictions in which no search will find an IP address that is stored now.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub unsearchable_addresses: Vec<Jurisdiction>,
+        /// Whether an IP address without its own id gets a random one, so that a retry stores it again.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        pub conceals_addresses: bool,
     }
 
     /// The result of checking one record without storing it.

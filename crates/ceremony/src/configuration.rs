@@ -200,6 +200,7 @@ impl Generator<'_> {
             "record_key": self.unpacked_path("keys/record.key"),
             "unknown": self.served_jurisdictions().first(),
             "opaque_accounts": true,
+            "conceal_addresses": self.bundle.services.edge.as_ref().map(|edge| edge.conceal_addresses),
             "store_foreign_numbers": self.bundle.services.store_foreign_numbers.then_some(true),
         })
     }

@@ -66,7 +66,7 @@ pub use recovery_wait::{RECOVERY_DAYS, Wait};
 pub use renewal::Renewal;
 pub use roster::{DepartedMember, Member, PseudonymSuccessor, Roster, Rosters, ServedJurisdiction};
 pub use sealed_bundle::{BundleManifest, PART_BYTES, SealedBundle};
-pub use services::{ConsoleSettings, ConsoleTls, MetricsSettings, ServiceSettings};
+pub use services::{ConsoleSettings, ConsoleTls, EdgeSettings, MetricsSettings, ServiceSettings};
 pub use signed::DOCUMENT_BYTES;
 pub use succession::Succession;
 pub use succession_request::{ConsentFile, SuccessionRequest};

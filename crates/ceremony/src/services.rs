@@ -14,7 +14,8 @@ use crate::own_files::OwnFiles;
 use crate::roster::Roster;
 
 /// The keys of the settings that [`ServiceSettings`] holds.
-pub(crate) const SERVICE_KEYS: [&str; 4] = ["metrics", "console", "public", FOREIGN_NUMBERS_KEY];
+pub(crate) const SERVICE_KEYS: [&str; 5] =
+    ["metrics", "console", "public", "edge", FOREIGN_NUMBERS_KEY];
 const FOREIGN_NUMBERS_KEY: &str = "store_foreign_numbers";
 
 /// The settings that an organisation gives to all of its services.
@@ -34,6 +35,18 @@ pub struct ServiceSettings {
     /// The section `[public]` of every vault. The signer of the bundle checks its keys.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub public: Option<Map<String, Value>>,
+    /// How the edges store records.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edge: Option<EdgeSettings>,
+}
+
+/// The table `[edge]`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct EdgeSettings {
+    /// The key of this name in every edge's configuration.
+    pub conceal_addresses: bool,
 }
 
 /// The table `[metrics]`.
@@ -78,6 +91,7 @@ impl ServiceSettings {
             metrics: take_table(&mut all, "metrics", "an IP address without a port")?,
             console: take_table(&mut all, "console", "an IP address with a port")?,
             public: take_table(&mut all, "public", "an IP address with a port")?,
+            edge: take(&mut all, "edge", "a table with `conceal_addresses`")?,
         };
         require!(
             (settings.console.iter())
@@ -87,6 +101,11 @@ impl ServiceSettings {
         require!(
             settings.public.is_none() || own.is_provider(),
             "settings: [public]: {} has no vaults that could publish a log",
+            own.organisation
+        );
+        require!(
+            settings.edge.is_none() || own.is_provider(),
+            "settings: [edge]: {} has no edges",
             own.organisation
         );
         Ok(settings)

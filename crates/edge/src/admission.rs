@@ -10,6 +10,7 @@ use bailiwick_client::normalise::{
     ContentTag, NormalisedEnding, NormalisedRecord, Rules, Unserved, former_ending,
 };
 use bailiwick_client::retention::{check_retention, may_be_due, replaced_numbers};
+use bailiwick_client::sealing::random_record_id;
 use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_service::clock;
 use bailiwick_types::{Category, Jurisdiction, Name, RecordId, Timestamp};
@@ -25,13 +26,20 @@ pub(super) struct ValidRecord {
     pub(super) has_own_id: bool,
     /// The tag of its content, from [`Edge::identify`].
     pub(super) content: ContentTag,
+    /// Whether it is an address from which no id and no tag may be derived. Without a tag, the vaults
+    /// take a record for a repetition if it has the same id, account, kind and minute.
+    is_concealed: bool,
     /// The ending in the account's former jurisdiction. Few records have one.
     former_ending: Option<Box<NormalisedEnding>>,
 }
 
 impl ValidRecord {
-    /// Takes over a derived content tag, and the derived id unless the record has its own.
+    /// Takes over a derived content tag, and the derived id unless the record has its own. A concealed
+    /// address takes neither.
     pub(super) fn set_identity(&mut self, (id, content): (RecordId, ContentTag)) {
+        if self.is_concealed {
+            return;
+        }
         self.content = content;
         if !self.has_own_id {
             self.record.id = id;
@@ -131,7 +139,10 @@ impl Edge {
         now: Timestamp,
     ) -> Admission {
         let (id, mut record) = self.under_rules(|rules| text.validate(rules, now))?;
-        record.id = id.unwrap_or(record.id);
+        let is_concealed =
+            self.config.conceal_addresses && record.plaintext.category() == Category::Ip;
+        let id_without_content = id.or_else(|| is_concealed.then(random_record_id));
+        record.id = id_without_content.unwrap_or(record.id);
         super::accounts::check(&record.account, self.config.opaque_accounts)?;
         let may_end = !self.config.store_only.contains(backend);
         let ending = permitted_former_ending(&record, text.former_custody(), &self.rules, may_end)?;
@@ -139,6 +150,7 @@ impl Edge {
             record,
             has_own_id: id.is_some(),
             content: ContentTag::NONE,
+            is_concealed,
             former_ending: ending.map(Box::new),
         })
     }

@@ -46,6 +46,10 @@ pub struct EdgeConfig {
     /// same edge.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub record_key: Option<PathBuf>,
+    /// Whether to store IP addresses so that the record key cannot test a guess of them. An address without its own
+    /// `id` then gets a random one, so a retry can store it again. Give all edges the same value.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub conceal_addresses: bool,
     /// The jurisdiction that keeps records whose country is not known.
     pub unknown: Jurisdiction,
     /// What to do with a record of a country that the cluster does not serve: `refuse` it, or store it in the `unknown`

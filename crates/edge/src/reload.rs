@@ -102,6 +102,7 @@ impl Edge {
             config.seeds = on_disk.seeds;
             config.territories = on_disk.territories;
             config.store_only = on_disk.store_only;
+            config.conceal_addresses = on_disk.conceal_addresses;
             config.store_foreign_numbers = on_disk.store_foreign_numbers;
             if self.custodies.contains_key(&on_disk.unknown) {
                 config.unknown = on_disk.unknown;

@@ -5,7 +5,7 @@
 //! ```text
 //! 200  every valid record is durable, and at least one is valid
 //! 422  no record is valid
-//! 503  a valid record may not be stored; the repeated call finds the others as duplicates
+//! 503  a valid record may not be stored; the caller repeats the whole call
 //! ```
 
 mod events;
@@ -178,7 +178,7 @@ fn deletion_result(results: Vec<DeletionResult>) -> RecordResult {
 /// Builds the response to a call of which a valid record may not be stored.
 fn send_again(cause: FieldError) -> Response {
     let reason = format!(
-        "some records may not be stored ({}); send the same call again: no record is stored twice",
+        "some records may not be stored ({}); send the same call again",
         cause.message
     );
     refuse(

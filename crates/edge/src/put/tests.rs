@@ -39,6 +39,7 @@ fn sample_edge(folder: &Path) -> anyhow::Result<Edge> {
     (config.signing_key, config.record_key) = (key, None);
     config.data = folder.to_owned();
     config.seeds.clear();
+    config.conceal_addresses = false;
     let fixtures = crates.join("client/tests/client/fixtures");
     let files = TlsFiles {
         certificate: fixtures.join("edge.pem"),
@@ -294,5 +295,64 @@ fn a_single_jurisdiction_keeps_a_foreign_number_that_has_no_residence() -> anyho
     assert_eq!(custody(&edge, r#""residence":"GB","#)?, None);
     edge.rules.served.insert("DE".parse()?);
     assert_eq!(custody(&edge, "")?, None);
+    Ok(())
+}
+
+/// Returns all that the vaults get of one login, with zeros for its commitment, ciphertext, token
+/// and details. Those are computed under the committees' keys.
+fn stored_in_clear(
+    edge: &Edge,
+    id: &str,
+    endpoint: &str,
+) -> anyhow::Result<impl PartialEq + use<>> {
+    let ip = format!(r#""ip":{{"address":"{endpoint}","seen_at":"1700000000"}}"#);
+    let body = format!(r#"{{"records":[{{"id":"{id}","account":"a",{ip}}}]}}"#);
+    let call = prepare(
+        edge,
+        edge.validate_batch(&name("backend-1"), body.as_bytes())?,
+    );
+    let mut row = SealedBlock::from_wire(&seal(&mut sealer()?, &call))?
+        .records
+        .remove(0);
+    row.alpha.0.fill(0);
+    row.ciphertext.fill(0);
+    let record = &call.records[0];
+    Ok((
+        row,
+        record.shard,
+        record.content,
+        record.number,
+        record.rank,
+    ))
+}
+
+/// The holder of an edge's keys can run the edge on a guess, and compare the result with a vault's disk.
+#[test]
+fn an_edges_keys_cannot_tell_concealed_addresses_apart() -> anyhow::Result<()> {
+    const ID: &str = "0e3f5a1c-9d2b-4c6e-8f70-123456789abc";
+    let folder = tempfile::tempdir()?;
+    let mut edge = sample_edge(folder.path())?;
+    let real = "80.1.2.3:40001";
+    for is_concealed in [false, true] {
+        edge.config.conceal_addresses = is_concealed;
+        for guess in [
+            "80.1.2.4:40001",
+            "80.1.2.3:40002",
+            "80.1.2.3",
+            "[2a01:cb00::7]:443",
+        ] {
+            let is_same = stored_in_clear(&edge, ID, real)? == stored_in_clear(&edge, ID, guess)?;
+            assert_eq!(is_same, is_concealed, "{guess}");
+        }
+        // Without an id, not even the right guess gives the stored values.
+        let is_same = stored_in_clear(&edge, "", real)? == stored_in_clear(&edge, "", real)?;
+        assert_eq!(is_same, !is_concealed);
+    }
+    let records = edge.validate_batch(&name("backend-1"), production_body().as_bytes())?;
+    for record in prepare(&edge, records).records {
+        let is_number = record.record.plaintext.category() == Category::Phone;
+        assert_eq!(record.content.0 != [0; 4], is_number);
+        assert_eq!(record.number != NumberTag::NONE, is_number);
+    }
     Ok(())
 }

@@ -26,7 +26,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bailiwick_envelope::SigningKey;
-use bailiwick_types::{Name, ShardId};
+use bailiwick_types::{Name, RecordId, ShardId};
 use futures::future::BoxFuture;
 use tokio::sync::Semaphore;
 
@@ -43,6 +43,11 @@ pub use call::{PreparedRecord, store};
 /// The maximum number of records that may wait for one shard (65,536 x 300 B = 19 MB). The limit
 /// counts records and not calls, so it suits both many small calls and a few large ones.
 pub const QUEUED_RECORDS: usize = 1 << 16;
+
+/// Draws an id that says nothing about its record.
+pub fn random_record_id() -> RecordId {
+    RecordId(bailiwick_random::bytes())
+}
 
 /// The outcome of sealing and storing one record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -14,6 +14,8 @@ tls = { certificate = 'console.pem', key = 'console.key' }
 [public]
 listen = '0.0.0.0:7431'
 size_step = 256
+[edge]
+conceal_addresses = true
 ";
 
 fn renew_with(root: &Path, side: &str, tables: &str) -> Result<(), Failure> {
@@ -86,6 +88,7 @@ fn settings_with_which_a_service_cannot_start_are_not_signed() {
             "[console]\nlisten = '[::]:443'\ntls.key = 'k'",
             "`certificate`",
         ),
+        ("[edge]\nconceal_address = true", "`conceal_address`"),
         ("[public]\nsize_step = 1", "`listen`"),
         ("[public]\nlisten = '7431'", "public.listen: expected"),
         ("[public]\nlisten = '[::]:7411'", "on port 7411"),
