@@ -1,6 +1,7 @@
 //! Tests what a backend does over HTTP: the first calls of docs/backends/store-records.md, the answers of
 //! `POST /v1/ingest`, and a real syslog-ng with the sample configuration.
 
+mod concealed;
 mod entries;
 mod moves;
 mod syslog_ng;
@@ -42,6 +43,9 @@ async fn a_backend_and_its_log_shipper_lose_no_record() -> anyhow::Result<()> {
     number_as_account(&cluster)
         .await
         .context("a number as an account id")?;
+    concealed::stored_addresses_cannot_be_tested(&mut cluster)
+        .await
+        .context("concealed addresses")?;
     syslog_ng::ships_through_faults(&mut cluster).await?;
     theft::ends_the_backends_access(&cluster)
         .await
@@ -60,6 +64,10 @@ async fn ingest(cluster: &Running, body: &str) -> anyhow::Result<(u16, Value)> {
 fn login(account: &str, residence: &str, at: &str) -> String {
     let ip = json!({ "address": "192.0.2.5", "port": "40005", "seen_at": at });
     json!({ "account": account, "residence": residence, "ip": ip }).to_string()
+}
+
+fn with_id(record: &str, id: &str) -> String {
+    record.replacen('{', &format!(r#"{{"id":"{id}","#), 1)
 }
 
 /// Runs a program in `folder`, and returns its output.

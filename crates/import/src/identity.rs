@@ -1,6 +1,7 @@
 //! Computes record ids as earlier releases did, from the file's digest and the line number. An
 //! import that such a release started keeps using these ids, so that records already stored are
-//! recognised. In all other imports, the edge derives the id from the content.
+//! recognised. In all other imports, the edge derives the id from the content, or a
+//! [salt](super::salt) takes the place of the digest.
 
 use bailiwick_envelope::sha256;
 use bailiwick_types::Digest;

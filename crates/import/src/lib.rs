@@ -9,6 +9,7 @@
 //!
 //! ```text
 //! <FILE>.progress                     how far an interrupted import came ([`journal`])
+//! <FILE>.salt                         the source of the ids, if the edge conceals addresses ([`salt`])
 //! <FILE>.refused.csv, .refused.ndjson refused rows, to correct and import, with a checksum ([`refused`])
 //! ```
 
@@ -31,6 +32,7 @@ mod property_tests;
 mod quotes;
 pub mod refused;
 pub mod rounded;
+pub mod salt;
 pub mod source;
 pub mod survey;
 pub mod table;

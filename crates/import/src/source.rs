@@ -9,11 +9,13 @@ use std::path::Path;
 
 use bailiwick_api::edge::{FieldError, RecordInput};
 use bailiwick_service::failure::Failure;
+use bailiwick_types::Digest;
 use csv::StringRecord;
 use encoding_rs::Encoding;
 
 use super::columns::{Column, Field, Mapping};
 use super::fault::FileFault;
+use super::identity::record_id;
 use super::rounded::{Rounding, rounded};
 use super::table::{Layout, Rows, TableForm};
 use super::text;
@@ -115,6 +117,9 @@ pub struct Source {
     second: Option<Line>,
     table: Option<TableForm>,
     reading: Reading,
+    salt: Option<Digest>,
+    /// The number of records so far. One line can have several.
+    position: u64,
 }
 
 impl Source {
@@ -158,7 +163,16 @@ impl Source {
             second: None,
             table,
             reading: reading.clone(),
+            salt: None,
+            position: 0,
         })
+    }
+
+    /// Gives each IP address that has no id one from `salt` and its position in the file.
+    #[must_use]
+    pub fn with_salt(mut self, salt: Digest) -> Self {
+        self.salt = Some(salt);
+        self
     }
 
     /// Returns the format of the table, or `None` if the file is JSON.
@@ -187,6 +201,15 @@ impl Iterator for Source {
         }
         if let (Ok(line), Some(times)) = (&mut line, &self.reading.times) {
             times.put(&mut line.record, self.reading.mapping.phone_time());
+        }
+        self.position += 1;
+        if let (Ok(line), Some(salt)) = (&mut line, &self.salt)
+            && let Ok(record) = &mut line.record
+            && record.ip.is_some()
+        {
+            record
+                .id
+                .get_or_insert_with(|| record_id(salt, self.position));
         }
         Some(line)
     }

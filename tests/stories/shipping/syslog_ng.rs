@@ -12,7 +12,7 @@ use bailiwick_tests::joiner::operated;
 use bailiwick_tests::pages::{page, repository};
 use bailiwick_tests::{Group, Running, ending, eventually, failed, inside, window};
 
-use super::{BINARY, ingest, login};
+use super::{BINARY, ingest, login, with_id};
 
 /// How long the shipper may take to catch up.
 const CATCHING_UP: Duration = Duration::from_secs(240);
@@ -89,7 +89,14 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
         .map_or(Ok(4000), |count| count.parse::<usize>())?;
     let at = inside(window(), 5);
     let records: Vec<String> = (0..count)
-        .map(|number| login(&format!("shipped-{number}"), ["FR", "US"][number % 2], &at))
+        .map(|number| {
+            let record = login(&format!("shipped-{number}"), ["FR", "US"][number % 2], &at);
+            // The shipper must give the other half their ids, or its retries store them again.
+            match number % 4 {
+                0 | 1 => with_id(&record, &format!("5419bed0-0000-4000-8000-{number:012}")),
+                _ => record,
+            }
+        })
         .collect();
     let path = cluster.root().join("records.ndjson");
     let write_quarter = |quarter: usize| {
@@ -136,7 +143,7 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
     .with_context(said)?;
     // The second quarter has not been accepted, and is now only in the shipper's buffer.
     drop(shipper);
-    std::fs::remove_file(&path)?;
+    std::fs::rename(&path, path.with_extension("ndjson.1"))?;
     write_quarter(2)?;
     let _shipper = start(cluster, &path)?;
     let at_freeze = count_records(cluster, "US").await?;
@@ -173,8 +180,10 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
     .await
     .with_context(said)?;
 
-    // If every record is a duplicate and the vaults have no more than these, each is there once.
-    for part in records.chunks(20_000) {
+    // The backend's own ids have been kept, and the vaults have no more records than were written.
+    let mut with_ids = records.clone();
+    with_ids.retain(|record| record.contains(r#""id":"#));
+    for part in with_ids.chunks(20_000) {
         let (status, answer) = ingest(cluster, &part.join("\n")).await?;
         ensure!(
             status == 200 && answer["duplicate"] == part.len(),

@@ -13,6 +13,7 @@ use bailiwick_import::dry_run::{Checked, check, check_endings};
 use bailiwick_import::edge_sink::EdgeSink;
 use bailiwick_import::journal::{Journal, check_folder};
 use bailiwick_import::refused::RefusedRows;
+use bailiwick_import::salt;
 use bailiwick_import::source::{Reading, Source};
 use bailiwick_import::survey::{Survey, survey};
 use bailiwick_import::text::encoding;
@@ -20,7 +21,7 @@ use bailiwick_import::times::TimeOptions;
 use bailiwick_import::transfer::{FIRST_PATIENCE, Pace, Summary, journal_failed, transfer};
 use bailiwick_service::failure::calls::edge_failure;
 use bailiwick_service::failure::{Failure, FailureKind};
-use bailiwick_types::Jurisdiction;
+use bailiwick_types::{Digest, Jurisdiction};
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
@@ -68,7 +69,7 @@ have changed is never replaced: later refusals go to a new one. The checksum bes
 whether you have changed the file; delete both when you are done.
 
 Stored records are never changed. If you import a record again with another residence, time or number, it is stored a \
-second time.
+second time. If the edge conceals IP addresses, so are all addresses of a file that you have edited.
 
 With an intake profile, `bailiwick record list --subject ACCOUNT` shows what was stored.";
 
@@ -170,6 +171,17 @@ pub(super) async fn run(
     if !options.endings {
         note_unsearchable(&survey, &described);
     }
+    let needs_salt = described.conceals_addresses
+        && survey.has_addresses
+        && survey.without_id > 0
+        && !journal.has_line_ids();
+    if needs_salt {
+        output::note(&format!(
+            "the edge conceals IP addresses, so it recognises them only by their places in this file. If you \
+             edit the file, read it with other options or delete {}.salt, the next import stores them again",
+            file.display()
+        ));
+    }
     if options.dry_run {
         let mut checked = if options.endings {
             output::note(
@@ -189,6 +201,11 @@ pub(super) async fn run(
         );
     }
     check_folder(file)?;
+    if needs_salt {
+        let fresh = Digest(bailiwick_random::bytes());
+        let salt = salt::load_or_save(file, survey.digest, options.reading(), fresh);
+        source = source.with_salt(salt.map_err(disk)?);
+    }
     let mut refused = RefusedRows::begin(file, source.table(), &reading.mapping).map_err(disk)?;
     note_changed(&refused);
     for shown in survey.times.shown() {

@@ -1,0 +1,125 @@
+//! Tests the edge's setting `conceal_addresses` against a thief who has the record key and the vaults'
+//! files, and with the senders that repeat their records. The setting stays on afterwards.
+
+use std::time::Duration;
+
+use anyhow::ensure;
+use bailiwick_cli::dev::layout::VAULTS;
+use bailiwick_client::normalise::{RecordKey, format_record_id};
+use bailiwick_envelope::record::{IpEvent, IpRecord, Plaintext, TransportProtocol};
+use bailiwick_tests::importing::Import;
+use bailiwick_tests::{Running, files, inside, rewrite, window};
+use bailiwick_types::{RecordId, Timestamp};
+
+use super::{BINARY, ingest, login, with_id};
+
+const RECORD_KEY: [u8; 32] = [9; 32];
+
+pub(super) async fn stored_addresses_cannot_be_tested(cluster: &mut Running) -> anyhow::Result<()> {
+    let at = inside(window(), 4);
+    let key = cluster.root().join("record.key");
+    bailiwick_service::files::write_secret(&key, &RECORD_KEY)?;
+    let own_id = |number: u8| format_record_id(&RecordId([number; 16]));
+    for (number, is_concealed) in [(1, false), (2, true)] {
+        rewrite(&cluster.root().join("edge-1/edge-1.toml"), |config| {
+            config.insert("record_key".into(), key.display().to_string().into());
+            config.insert("conceal_addresses".into(), is_concealed.into());
+            Ok(())
+        })?;
+        cluster.restart("edge-1").await?;
+        for has_id in [false, true] {
+            let account = format!("tested-{number}-{has_id}");
+            let mut record = login(&account, "FR", &at);
+            if has_id {
+                record = with_id(&record, &own_id(number));
+            }
+            expect(cluster, &record, "stored").await?;
+            let is_confirmed = disks_confirm_login(cluster, &account, &at)?;
+            ensure!(is_confirmed != is_concealed, "{account}: {is_confirmed}");
+        }
+    }
+
+    // An id is recognised whether or not its record was concealed, and hides a different address.
+    for number in [1, 2] {
+        let record = with_id(
+            &login(&format!("tested-{number}-true"), "FR", &at),
+            &own_id(number),
+        );
+        expect(cluster, &record, "duplicate").await?;
+        expect(
+            cluster,
+            &record.replace("192.0.2.5", "192.0.2.6"),
+            "duplicate",
+        )
+        .await?;
+        expect(cluster, &record.replace("tested-", "other-"), "refused").await?;
+    }
+    expect(cluster, &login("tested-2-false", "FR", &at), "stored").await?;
+    imports_once(cluster, &at).await
+}
+
+async fn expect(cluster: &Running, record: &str, outcome: &str) -> anyhow::Result<()> {
+    let (_, answer) = ingest(cluster, record).await?;
+    ensure!(answer[outcome] == 1, "{record} is not {outcome}: {answer}");
+    Ok(())
+}
+
+/// Returns whether a vault's files have the tag of the right guess near the account's pseudonym. A
+/// derived id begins with that tag.
+fn disks_confirm_login(cluster: &Running, account: &str, at: &str) -> anyhow::Result<bool> {
+    let guess = Plaintext::Ip(IpRecord {
+        address: "192.0.2.5".parse()?,
+        port: Some(40005),
+        transport: TransportProtocol::Tcp,
+        event: IpEvent::Login,
+        seen_at: Timestamp::parse_rfc3339(at)?,
+        accuracy_ms: 0,
+    });
+    let (_, tag) = RecordKey::new(RECORD_KEY).identify_as(account, &guess);
+    let subject = cluster.subject(account)?.0;
+    let (mut copies, mut is_confirmed) = (0, false);
+    for (vault, _) in VAULTS {
+        for file in files(&cluster.root().join(format!("vault-{vault}/data")))? {
+            // A running vault may have merged the file into another.
+            let bytes = match std::fs::read(&file) {
+                Err(error) if error.kind() == std::io::ErrorKind::NotFound => continue,
+                read => read?,
+            };
+            let starts = (0..bytes.len()).filter(|at| bytes[*at] == subject[0]);
+            for start in starts.filter(|at| bytes[*at..].starts_with(&subject)) {
+                let near = &bytes[start.saturating_sub(64)..bytes.len().min(start + 1024)];
+                is_confirmed |= near.windows(4).any(|bytes| bytes == tag.0);
+                copies += 1;
+            }
+        }
+    }
+    ensure!(copies > 0, "no file has the record of {account}");
+    Ok(is_confirmed)
+}
+
+async fn imports_once(cluster: &Running, at: &str) -> anyhow::Result<()> {
+    let file = cluster.root().join("concealed.csv");
+    for (address, summary) in [
+        ("192.0.2.5", "stored 2, already there 0"),
+        ("192.0.2.5", "stored 0, already there 2"),
+        ("192.0.2.6", "stored 2, already there 0"),
+    ] {
+        let rows = format!("imported,FR,192.0.2.4,{at}\nimported,FR,{address},{at}\n");
+        std::fs::write(&file, format!("account,residence,address,seen_at\n{rows}"))?;
+        let log = file.with_extension("log");
+        std::fs::write(&log, "")?;
+        let import = Import::start(BINARY, cluster, &file)?;
+        let has_succeeded = import.end(Duration::from_secs(60)).await?;
+        let said = std::fs::read_to_string(&log)?;
+        let warnings = [
+            "stores them again",
+            "searches for IP addresses are off in FR, US.",
+        ];
+        let has_warned = warnings.iter().all(|warning| said.contains(warning));
+        ensure!(
+            has_succeeded && has_warned && said.contains(summary),
+            "{said}"
+        );
+    }
+    Ok(())
+}
