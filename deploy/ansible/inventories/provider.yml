@@ -13,6 +13,7 @@ all:
     # - Retention: with a policy that has no [retention], such as minimal.toml, records are lost after 30 days.
     # - Numbers in use: without phone_counts_from = "end" there, a number expires although the account still has it.
     # - Residence: with several jurisdictions, your backend must send one with every record.
+    # - Concealed addresses: [edge] below turns them on, as recommended. Your backend should then give each address an id.
     bailiwick_policies: [FR.toml]
 
     # A file with access_key_id and secret_access_key. It may be encrypted with ansible-vault.
@@ -21,6 +22,9 @@ all:
       [backup.eu]
       key = "backup.writer"
       bucket = { endpoint = "https://s3.example.org", name = "bailiwick-eu", credentials = "bucket.credentials" }
+
+      [edge]
+      conceal_addresses = true
 
       [metrics]
       listen = "0.0.0.0"
