@@ -18,7 +18,7 @@
       ansible.builtin.fail:
         msg: >-
           {{ inventory_hostname ~ ' is in the groups ' ~ own_roles | join(' and ') if own_roles | length > 1
-             else same_machine | join(' and ') ~ ' have the same address' }},
+          else same_machine | join(' and ') ~ ' have the same address' }},
           but a machine can have only one role. Give each role a virtual machine of its own
           (docs/install.md, "The smallest installation").
       when: own_roles | length > 1 or same_machine | length > 1
