@@ -11,6 +11,7 @@
 //! entry           turning an order into a request
 //! submission      entering that request at the vaults
 //! entered_before  recognising an order that was entered already
+//! same_case       the requests with one authority and file number
 //! search, found   orders that name a phone number or an IP address
 //! custody         choosing the jurisdictions that have records of an account
 //! lookup          the desk's reply on which accounts have records
@@ -69,6 +70,7 @@ pub mod reading;
 pub mod register;
 pub mod report;
 pub mod review;
+pub mod same_case;
 pub mod search;
 pub mod submission;
 mod summary;

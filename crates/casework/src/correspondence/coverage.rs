@@ -5,23 +5,23 @@
 
 use bailiwick_answer::cover::Period;
 use bailiwick_answer::heading::BLANK;
-use bailiwick_api::request::{FindNamed, RequestState, RequestView};
+use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::intake::read_request;
 use bailiwick_client::related::was_answered;
-use bailiwick_client::{CallFailure, Cluster, SendError, calls};
+use bailiwick_client::{CallFailure, Cluster, SendError};
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
-use bailiwick_policy::is_same_reference;
 use bailiwick_policy::order::OrderScope;
 use bailiwick_threshold::{Identifier, PseudonymKey, named_pseudonym};
 use bailiwick_types::account::{named, plain, unmarked};
-use bailiwick_types::{Category, Jurisdiction, RejectionCode, ShardId, SubjectPseudonym};
+use bailiwick_types::{Category, Jurisdiction, RejectionCode, SubjectPseudonym};
 
 use super::OrderSaid;
 use super::accounts::subjects;
 use crate::disclose::thefts::may_lack_records;
 use crate::losses::{Inquiry, has_result};
+use crate::same_case::others_of_case;
 
 /// The part of an order that a request covers. The default stands for an order that was never entered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -90,10 +90,7 @@ impl Coverage {
                 coverage.has_unchecked_places = true;
                 continue;
             }
-            let shard = ShardId::home(jurisdiction);
-            let name = request.reference.clone();
-            let find = FindNamed { shard, name };
-            let list = match cluster.send(shard, calls::FIND_NAMED, &find).await {
+            let list = match others_of_case(cluster, jurisdiction, view).await {
                 Ok(list) => list,
                 Err(error) if is_out_of_reach(&error) => {
                     coverage.has_unchecked_places = true;
@@ -103,13 +100,8 @@ impl Coverage {
             };
             coverage.has_unchecked_places |= list.more;
             for summary in list.requests {
-                if summary.id != view.id
-                    && summary.authority == request.authority
-                    && is_same_reference(&summary.reference, &request.reference)
-                {
-                    let other = read_request(cluster, jurisdiction, summary.id).await?;
-                    coverage.other_parts = coverage.other_parts.max(classify(view, &other));
-                }
+                let other = read_request(cluster, jurisdiction, summary.id).await?;
+                coverage.other_parts = coverage.other_parts.max(classify(view, &other));
             }
         }
         Ok(coverage)

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use bailiwick_answer::order::{Outline, print};
-use bailiwick_api::request::{FindNamed, RequestView};
+use bailiwick_api::request::RequestView;
 use bailiwick_casework::correspondence::{OrderSaid, found};
 use bailiwick_casework::disclose::thefts::may_lack_records;
 use bailiwick_casework::files::write_new;
@@ -13,16 +13,17 @@ use bailiwick_casework::losses;
 use bailiwick_casework::order_file::read_order;
 use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_casework::reading::wait_for_reading;
+use bailiwick_casework::same_case::others_of_case;
 use bailiwick_casework::whole_order::{
     DoubtfulEvents, MissingRequests, OrderRequest, SearchSummary, WholeOrder,
 };
+use bailiwick_client::CallFailure;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::search::search_gaps;
-use bailiwick_client::{CallFailure, calls};
 use bailiwick_envelope::request::Purpose;
-use bailiwick_policy::{Policy, is_same_reference};
+use bailiwick_policy::Policy;
 use bailiwick_service::failure::{Failure, ForFile, OrFail};
-use bailiwick_types::{Jurisdiction, ShardId};
+use bailiwick_types::Jurisdiction;
 
 use super::letter::LetterOptions;
 use crate::caller::Caller;
@@ -38,13 +39,9 @@ async fn requests_of(caller: &Caller, view: &RequestView) -> Result<Vec<RequestV
         let ticket = &view.case.as_ref()?.ticket;
         ticket.signature.as_ref().map(|_| ticket.order)
     };
-    let request = &view.request;
     let mut views = vec![view.clone()];
     for jurisdiction in caller.profile.keyed_jurisdictions() {
-        let shard = ShardId::home(jurisdiction);
-        let name = request.reference.clone();
-        let find = FindNamed { shard, name };
-        let list = caller.cluster.send(shard, calls::FIND_NAMED, &find).await;
+        let list = others_of_case(&caller.cluster, jurisdiction, view).await;
         let list = list.map_err(CallFailure::from).or_fail(NOT_FOUND)?;
         if list.more {
             let why =
@@ -56,13 +53,8 @@ async fn requests_of(caller: &Caller, view: &RequestView) -> Result<Vec<RequestV
             ));
         }
         for summary in list.requests {
-            if summary.id != view.id
-                && summary.authority == request.authority
-                && is_same_reference(&summary.reference, &request.reference)
-            {
-                let other = read_request(&caller.cluster, jurisdiction, summary.id).await;
-                views.push(other.or_fail(NOT_FOUND)?);
-            }
+            let other = read_request(&caller.cluster, jurisdiction, summary.id).await;
+            views.push(other.or_fail(NOT_FOUND)?);
         }
     }
     views.retain(|other| signed(other) == signed(view));

@@ -1,0 +1,54 @@
+//! Finds the requests that share an authority and a file number, without telling that number to a
+//! jurisdiction that may not have it.
+
+use bailiwick_api::request::{FindNamed, ListRequests, RequestList, RequestSummary, RequestView};
+use bailiwick_client::{Cluster, SendError, calls};
+use bailiwick_policy::is_same_reference;
+use bailiwick_types::{Jurisdiction, ShardId};
+
+/// The number of requests that another jurisdiction lists at a time.
+const PAGE: u32 = 1000;
+/// The number of pages after which the list counts as incomplete, so that a vault cannot keep the caller busy.
+const PAGES: usize = 1000;
+
+/// Returns the requests in `place` that have the authority and the file number of `view`, except
+/// `view` itself. Another jurisdiction than its own lists all its requests, and they are compared here.
+///
+/// # Errors
+/// Returns [`SendError`] if the jurisdiction refuses or does not answer.
+pub async fn others_of_case(
+    cluster: &Cluster,
+    place: Jurisdiction,
+    view: &RequestView,
+) -> Result<RequestList, SendError> {
+    let (shard, request) = (ShardId::home(place), &view.request);
+    let is_other = |summary: &RequestSummary| {
+        summary.id != view.id
+            && summary.authority == request.authority
+            && is_same_reference(&summary.reference, &request.reference)
+    };
+    if place == request.jurisdiction {
+        let name = request.reference.clone();
+        let find = FindNamed { shard, name };
+        let mut list = cluster.send(shard, calls::FIND_NAMED, &find).await?;
+        list.requests.retain(is_other);
+        return Ok(list);
+    }
+    let (mut requests, mut more) = (Vec::new(), true);
+    let mut list = ListRequests {
+        shard,
+        after: None,
+        limit: PAGE,
+        open_only: false,
+    };
+    for _ in 0..PAGES {
+        let page = cluster.send(shard, calls::LIST_REQUESTS, &list).await?;
+        list.after = page.requests.last().map(|summary| summary.id);
+        requests.extend(page.requests.into_iter().filter(is_other));
+        more = page.more;
+        if !more {
+            break;
+        }
+    }
+    Ok(RequestList { requests, more })
+}
