@@ -29,7 +29,7 @@ pub struct AskedAccounts<'a> {
     pub accounts: &'a [String],
     /// The kinds of record and the time window to look for. The subject in this value is ignored.
     pub line: &'a ScopeLine,
-    /// The case reference to record in the audit log.
+    /// The case reference. The audit log records only [its hash](crate::case_hash).
     pub case: &'a str,
 }
 

@@ -16,6 +16,7 @@
 //! ```
 
 pub mod calls;
+pub mod case_hash;
 pub mod cluster;
 pub mod compat;
 pub mod holdings;

@@ -10,6 +10,7 @@ use bailiwick_types::{Category, Jurisdiction, Minute, ShardId, SubjectPseudonym}
 use futures::future::{join_all, try_join_all};
 
 use crate::calls;
+use crate::case_hash::logged_case;
 use crate::cluster::{CallFailure, Cluster, SendError};
 use crate::partitions::layout;
 use crate::pseudonym_keys::check_current;
@@ -103,7 +104,8 @@ async fn look_up_each(
     Ok(with_records)
 }
 
-/// Works like [`accounts_with_records`], but also looks under the later keys in `key`.
+/// Works like [`accounts_with_records`], but also looks under the later keys in `key`, and sends
+/// only [a hash](crate::case_hash) of the case.
 pub async fn accounts_with_records_under(
     cluster: &Cluster,
     (jurisdiction, key): (Jurisdiction, &PseudonymKey),
@@ -115,7 +117,8 @@ pub async fn accounts_with_records_under(
     let all: Vec<ScopeLine> = (lines.chunks(1))
         .flat_map(|line| key.lines_under(keys, line))
         .collect();
-    let found = accounts_with_records(cluster, jurisdiction, &all, case).await?;
+    let case = logged_case(key, case);
+    let found = accounts_with_records(cluster, jurisdiction, &all, &case).await?;
     Ok(found.iter().map(|at| at / usize::from(keys)).collect())
 }
 

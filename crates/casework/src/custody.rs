@@ -1,8 +1,8 @@
 //! Chooses the jurisdictions in which to enter a request, hold or erasure for some accounts: those
 //! that the user named, or otherwise all that have records of the accounts.
 //!
-//! The lookup decrypts nothing. Each jurisdiction's audit log records who made it, and for which
-//! case.
+//! The lookup decrypts nothing. Each jurisdiction's audit log records who made it, and a hash
+//! of the case.
 
 use std::collections::BTreeMap;
 

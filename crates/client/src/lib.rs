@@ -80,7 +80,9 @@ mod requests;
 mod transparency;
 
 pub use administration::{erasure, holds, operator, register, rosters, snapshot};
-pub use bailiwick_calls::{calls, cluster, holdings, now, pseudonym_keys, signing, trust};
+pub use bailiwick_calls::{
+    calls, case_hash, cluster, holdings, now, pseudonym_keys, signing, trust,
+};
 pub use calls::VaultRefusal;
 pub use cluster::{CallFailure, Cluster, ClusterOptions, SendError};
 pub use records::{edge_http, leaders, normalise, retention, sealing};

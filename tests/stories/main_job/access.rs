@@ -7,11 +7,13 @@ use anyhow::{Context, ensure};
 use bailiwick_api::desk::OrderPackage;
 use bailiwick_approver::config::ApproverConfig;
 use bailiwick_casework::entry::sign_order;
+use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_casework::yearly_report::YearlyReport;
 use bailiwick_cli::dev::ceremony::wait_ready;
 use bailiwick_cli::dev::console::{clerk, example};
 use bailiwick_cli::dev::layout::{AUDITOR, CONSOLE_SOCKET, INTAKE, RECIPIENT};
 use bailiwick_client::auditor::read_log;
+use bailiwick_client::case_hash::CaseHash;
 use bailiwick_client::intake::Intake;
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::leaf::LeafContent;
@@ -197,10 +199,13 @@ async fn an_order(
 
     let trust = cluster.trust(AUDITOR)?;
     let auditor = cluster.stage.cluster(AUDITOR).map_err(failed)?;
+    let intake = cluster.stage.profile(INTAKE).map_err(failed)?;
+    let key = pseudonym_key(&intake, jurisdiction).map_err(failed)?;
+    let looked_up = format!("{} [by noah]", CaseHash::new(&key, "access-1").hash);
     eventually("both names in the audit log", PATIENCE, || async {
         let log = read_log(&auditor, &trust, jurisdiction, 0).await?;
         let named = log.leaves.iter().filter(|(_, leaf)| match &leaf.content {
-            LeafContent::Lookup { case, .. } => case == "access-1 [by noah]",
+            LeafContent::Lookup { case, .. } => *case == looked_up,
             LeafContent::Recall { reason, .. } => reason == "entered twice [by mila]",
             _ => false,
         });

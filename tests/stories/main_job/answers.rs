@@ -11,6 +11,7 @@ use bailiwick_cli::dev::layout::{AUDITOR, INTAKE, RECIPIENT};
 use bailiwick_cli::dev::stage::home;
 use bailiwick_client::auditor::read_log;
 use bailiwick_envelope::leaf::{LeafContent, LeafKind};
+use bailiwick_envelope::sha256;
 use bailiwick_tests::{PATIENCE, Running, eventually, failed, window};
 use bailiwick_types::RequestId;
 use serde_json::Value;
@@ -156,7 +157,16 @@ pub(crate) async fn answered(cluster: &Running) -> anyhow::Result<()> {
         ensure!(said.contains("ask an auditor"), "{said}");
     }
     numbers_are_not_accounts(&desk).await?;
-    both_logged(cluster, request.parse()?).await
+    let opened = desk
+        .does(INTAKE, &["log", "open-case", "FR", "2026/77"])
+        .await?;
+    let salted = format!("{} 2026/77", opened["salt"].as_str().context("a salt")?);
+    both_logged(
+        cluster,
+        request.parse()?,
+        &sha256(salted.as_bytes()).to_string(),
+    )
+    .await
 }
 
 /// Checks that a hold or erasure refuses a phone number as its subject. Taken for an account id, it
@@ -192,8 +202,9 @@ async fn look_again(desk: &Desk<'_>, request: &str) -> anyhow::Result<()> {
 }
 
 /// Checks that the audit log has a leaf for the answer and one for its rebuilt package, and a
-/// single leaf each for the clerk's and the reviewer's look-up of both people's records.
-async fn both_logged(cluster: &Running, request: RequestId) -> anyhow::Result<()> {
+/// single leaf each for the clerk's and the reviewer's look-up of both people's records, under
+/// the `hash` of the order's reference.
+async fn both_logged(cluster: &Running, request: RequestId, hash: &str) -> anyhow::Result<()> {
     let auditor = cluster.stage.profile(AUDITOR).map_err(failed)?;
     let trust = auditor.trust_file().map_err(failed)?;
     let reach = cluster.stage.cluster(AUDITOR).map_err(failed)?;
@@ -201,7 +212,7 @@ async fn both_logged(cluster: &Running, request: RequestId) -> anyhow::Result<()
         let log = read_log(&reach, &trust, home(), 0).await?;
         let contents = log.leaves.iter().map(|(_, leaf)| &leaf.content);
         let looks = contents.clone().filter_map(|content| match content {
-            LeafContent::Lookup { by, case } if case == "2026/77" => Some(by.as_str()),
+            LeafContent::Lookup { by, case } if case == hash => Some(by.as_str()),
             _ => None,
         });
         let looks: Vec<_> = looks.collect();

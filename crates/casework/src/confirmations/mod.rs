@@ -180,7 +180,7 @@ pub struct ConfirmationLookup<'a> {
     pub trust: &'a TrustFile,
     /// The pseudonym keys. A jurisdiction without one cannot be asked.
     pub keys: &'a BTreeMap<Jurisdiction, &'a PseudonymKey>,
-    /// The case that each audit log records.
+    /// The case, of which each audit log records a hash.
     pub case: &'a str,
 }
 

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
 use bailiwick_api::confirmations::{LookUpConfirmations, TRACES_PER_SUBJECT};
+use bailiwick_client::case_hash::logged_case;
 use bailiwick_client::trust::TrustedEdge;
 use bailiwick_client::{Cluster, calls, partitions, pseudonym_keys};
 use bailiwick_envelope::ending::{NumberTrace, TraceKind};
@@ -79,7 +80,7 @@ async fn read(
     let trust = lookup.trust.jurisdiction(jurisdiction);
     let edges = trust.map_or(&[][..], |trust| &trust.edges[..]);
     read_subjects(
-        (cluster, lookup.case),
+        (cluster, &logged_case(key, lookup.case)),
         jurisdiction,
         &pseudonyms,
         Some(edges),

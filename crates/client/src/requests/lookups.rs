@@ -33,7 +33,7 @@ impl Intake {
     }
 
     /// Works like [`Self::accounts_with_records`], but also looks under the later keys in `key`. The
-    /// `lines` name first pseudonyms.
+    /// `lines` name first pseudonyms. The vaults get only [a hash](crate::case_hash) of the case.
     ///
     /// # Errors
     /// [`CallFailure`], also if `key` lacks a later key.

@@ -12,7 +12,9 @@ pub mod open;
 
 use std::path::PathBuf;
 
+use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::auditor::{VerifiedLog, read_log};
+use bailiwick_client::case_hash::CaseHash;
 use bailiwick_client::named::RequestName;
 use bailiwick_client::{CallFailure, SendError, TrustFile, calls};
 use bailiwick_envelope::approval::Decision;
@@ -81,6 +83,15 @@ pub enum LogVerb {
         /// The new file.
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
+    },
+    /// Show an auditor which case a look-up in the log was for. This needs the pseudonym key.
+    ///
+    /// The log has only a hash of the case. The auditor checks it with `printf '%s %s' SALT REFERENCE | sha256sum`.
+    OpenCase {
+        /// The jurisdiction whose log has the look-up.
+        code: Jurisdiction,
+        /// The authority's reference, exactly as it was entered.
+        reference: String,
     },
     /// Verify a file that `log open` wrote, offline, and show it.
     Show {
@@ -175,6 +186,15 @@ pub fn run(verb: &LogVerb, global: &GlobalOptions) -> Result<(), Failure> {
             let which = locate(caller, request, Some(*jurisdiction)).await?;
             Box::pin(open::open(caller, which, out)).await
         }),
+        LogVerb::OpenCase { code, reference } => {
+            let opened = CaseHash::new(&pseudonym_key(&global.profile()?, *code)?, reference);
+            output.fields(&[
+                ("reference", reference.clone()),
+                ("salt", opened.salt),
+                ("hash", opened.hash.to_string()),
+            ]);
+            Ok(())
+        }
         LogVerb::Show { file, trust } => {
             open::show(file, &global.trust_file(trust.as_deref())?, output)
         }

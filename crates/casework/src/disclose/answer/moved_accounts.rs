@@ -154,8 +154,7 @@ impl Answer {
         }
     }
 
-    /// Returns the case for the audit logs. The order's reference could show which country's court is
-    /// asking.
+    /// Returns the case for the audit logs.
     fn lookup_case(&self) -> String {
         format!("request {}", &self.request[..8])
     }
