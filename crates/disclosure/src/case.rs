@@ -40,7 +40,7 @@ use bailiwick_policy::{
     AuthorityEntry, Deadlines, IntakeFindings, Law, OfficerEntry, Order, OrderRefusal, Register,
 };
 use bailiwick_types::seal::{Revocation, SealFailure};
-use bailiwick_types::{Category, Name, RequestId, SelectionId, Timestamp};
+use bailiwick_types::{Category, Minute, Name, RequestId, SelectionId, Timestamp};
 
 use crate::case::received_files::ReceivedFiles;
 pub use crate::case::received_files::SealFinder;
@@ -323,7 +323,8 @@ fn check_names(
 /// request that follows it may open the logins that matched, whatever kinds the order asks for.
 ///
 /// An order without a period asks for the current phone number, so the request's window must begin
-/// at about `logged_at`. An earlier one would also select numbers that have been replaced.
+/// at about `logged_at`. An earlier one would also select numbers that have been replaced. The search
+/// for an address, and the logins that it matched, must lie around a time that the order gives.
 fn check_scope(
     order: &Order,
     request: &DisclosureRequest,
@@ -344,6 +345,16 @@ fn check_scope(
     };
     // A search for a phone number covers all stored records, whatever the order's window.
     let is_bounded = |line: &ScopeLine| !is_search || line.categories != [Category::Phone];
+    let is_outside = |line: &ScopeLine| {
+        let covers = |(from, to): (Minute, Minute)| from <= line.from && line.to <= to;
+        if !is_search && !subjects.is_matched_logins(line) {
+            return !covers((from, to));
+        }
+        !order_scope
+            .addresses()
+            .filter_map(|address| order_scope.address_minutes(address))
+            .any(covers)
+    };
     let field = if !accounts
         .iter()
         .all(|account| order_scope.subjects.contains(account))
@@ -355,7 +366,7 @@ fn check_scope(
             .any(|line| !kinds(&line.categories) && !subjects.is_matched_logins(line))
     {
         "scope.kinds"
-    } else if lines.any(|line| is_bounded(line) && (line.from < from || line.to > to)) {
+    } else if lines.any(|line| is_bounded(line) && is_outside(line)) {
         "scope.window"
     } else if request.purpose == Purpose::History && order_scope.purpose != Purpose::History {
         "scope.purpose"

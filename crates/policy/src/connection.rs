@@ -20,6 +20,9 @@ use crate::order::{OrderRefusal, OrderScope};
 /// By how many seconds the authority's clock may differ from the provider's. A login that begins
 /// later than that after the order's time is no match.
 pub const CLOCK_MARGIN_SECONDS: u64 = 120;
+/// How far apart the times of one address may be in an order without a period. Such an order also
+/// covers the logins between them.
+const TIMES_APART_SECONDS: u64 = 3600;
 
 /// One use of an IP address that an order asks about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -255,6 +258,28 @@ impl OrderScope {
         uses
     }
 
+    /// Returns the window in which the order asks who used an address: its first minute, and the first
+    /// one after it. That is the order's period, or else the address's own times with the clocks' margin.
+    ///
+    /// Returns `None` if the order has no period, and a time is missing or the times are over an hour apart.
+    pub fn address_minutes(&self, address: IpAddr) -> Option<(Minute, Minute)> {
+        if !self.is_current {
+            return Some(self.minutes());
+        }
+        let (mut first, mut last) = (u64::MAX, 0);
+        for used in self.uses(address) {
+            let at = used.at?.seconds();
+            first = first.min(at);
+            last = last.max(at + if used.is_whole_minute { 59 } else { 0 });
+        }
+        (last - first <= TIMES_APART_SECONDS).then(|| {
+            Minute::around(
+                Timestamp::from_seconds(first.saturating_sub(CLOCK_MARGIN_SECONDS)),
+                Timestamp::from_seconds(last + CLOCK_MARGIN_SECONDS + 1),
+            )
+        })
+    }
+
     /// Returns the ports to which the order limits an address, or `None` if it asks for every user.
     pub fn ports(&self, address: IpAddr) -> Option<BTreeSet<u16>> {
         self.uses(address).iter().map(|used| used.port).collect()
@@ -347,6 +372,35 @@ mod tests {
         ] {
             let refusal = order(&invalid).expect_err("invalid");
             assert_eq!(refusal.field, "scope.connections");
+        }
+    }
+
+    #[test]
+    fn without_a_period_an_address_has_the_minutes_around_its_times() {
+        let address = "203.0.113.7".parse().expect("an address");
+        let minute = |time: &str| parse_time(&format!("2026-11-20T{time}Z")).expect("a time");
+        for (times, window) in [
+            (&["18:14:50"][..], Some(("18:12", "18:17"))),
+            (&["18:14"], Some(("18:12", "18:17"))),
+            (&["18:44:00", "18:14:00"], Some(("18:12", "18:47"))),
+            (&["18:14:00", "19:14:01"], None),
+            (&["18:14:00", ""], None),
+            (&[], None),
+        ] {
+            let sample = include_str!("../../../config/order.json");
+            let mut scope = crate::Order::parse(sample).expect("an order").scope;
+            for time in times {
+                let time = (!time.is_empty()).then(|| minute(time));
+                scope.connections.push(Connection {
+                    at: time.map(|(at, _)| at),
+                    is_whole_minute: time.is_some_and(|(_, is_whole)| is_whole),
+                    ..Connection::any(address)
+                });
+            }
+            assert_eq!(scope.address_minutes(address), Some(scope.minutes()));
+            scope.is_current = true;
+            let window = window.map(|(from, to)| (minute(from).0.minute(), minute(to).0.minute()));
+            assert_eq!(scope.address_minutes(address), window, "{times:?}");
         }
     }
 }

@@ -140,13 +140,19 @@ pub(crate) fn find_subjects(
     {
         sources.check_allowed(identifier.category())?;
     }
-    let (from, to) = order_time_window(opened)?;
+    let window = order_time_window(opened)?;
     let scope = order_scope(opened)?;
     let mut subjects = FoundSubjects::new();
     for (text, record) in &search_results.records {
         let identifier = Identifier::parse(text)
             .filter(|_| accounts.contains(text))
             .ok_or(SearchResultRefusal::NotNamed)?;
+        let (from, to) = match (&identifier, &scope) {
+            (Identifier::Ip(address), Some(scope)) => scope
+                .address_minutes(*address)
+                .ok_or(SearchResultRefusal::OutsideWindow)?,
+            _ => window,
+        };
         let subject = sources.verify_record_subject(opened, &identifier, record, from, to)?;
         let port = record.login().and_then(|login| login.port);
         let ports = ordered_ports(scope.as_ref(), text);

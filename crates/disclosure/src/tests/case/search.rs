@@ -174,10 +174,23 @@ fn an_order_by_address_opens_only_the_login_with_its_port() {
     let other_port =
         ReleaseRefusal::Subjects(SubjectRefusal::Found(SearchResultRefusal::OtherPort));
     let too_wide = ReleaseRefusal::from(CaseRefusal::Beyond("scope.kinds"));
-    for (port, minutes, refusal) in [
-        (443, 1, None),
-        (444, 1, Some(other_port)),
-        (443, 2, Some(too_wide)),
+    let other_time = || {
+        let refusal = SubjectRefusal::Found(SearchResultRefusal::OutsideWindow);
+        Some(ReleaseRefusal::Subjects(refusal))
+    };
+    // An order with `time` has no period.
+    for (port, minutes, time, refusal) in [
+        (443, 1, None, None),
+        (444, 1, None, Some(other_port)),
+        (443, 2, None, Some(too_wide)),
+        (443, 1, Some(r#", "at": "2026-11-24T11:00:10Z""#), None),
+        (
+            443,
+            1,
+            Some(r#", "at": "2026-11-24T10:00:10Z""#),
+            other_time(),
+        ),
+        (443, 1, Some(""), other_time()),
     ] {
         let mut world = World::with_searches_allowed();
         world.write_searchable(&[(1, ADDRESS, minute)], true);
@@ -190,8 +203,14 @@ fn an_order_by_address_opens_only_the_login_with_its_port() {
         let mut story = Story { world };
 
         let mut filing = story.filing(2);
-        let scope =
-            format!(r#"["phone"], "connections": [{{"address": "{ADDRESS}", "port": {port}}}]"#);
+        let at = time.unwrap_or_default();
+        let scope = format!(
+            r#"["phone"], "connections": [{{"address": "{ADDRESS}", "port": {port}{at}}}]"#
+        );
+        if time.is_some() {
+            let period = r#""from": "2026-11-24T10:50:00Z", "to": "2026-11-24T11:20:00Z""#;
+            filing.order = filing.order.replace(period, r#""from": null"#);
+        }
         filing.order = filing
             .order
             .replace("account-1", ADDRESS)
@@ -210,6 +229,6 @@ fn an_order_by_address_opens_only_the_login_with_its_port() {
         let case = story.submit(request, ticket);
         story.world.sync();
         let assembled = story.world.assemble_case(&case, seat(Role::Workflow, 1));
-        assert_eq!(assembled.err(), refusal, "port {port}, {minutes} minutes");
+        assert_eq!(assembled.err(), refusal, "{port}, {minutes}, {time:?}");
     }
 }
