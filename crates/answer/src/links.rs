@@ -67,6 +67,13 @@ pub struct FitCounts {
     pub successive_holders: u32,
     /// The accounts that fit only by records that were stored after the order, or may be forged.
     pub rivals: u32,
+    /// Whether the clerk chose among the accounts of several jurisdictions. They cannot be counted,
+    /// because one account has another pseudonym in each.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_shared: bool,
+    /// Whether the search in another jurisdiction has given no complete result.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_missing_search: bool,
 }
 
 impl Links {
@@ -97,6 +104,7 @@ pub fn reservations(
     let counts = cover.links.fits.get(target).copied().unwrap_or_default();
     let mut reservations = Vec::new();
     match counts.chosen_among {
+        _ if counts.is_shared => reservations.push(text::shared(language, target)),
         0 => {}
         1 => reservations.push(text::contested(language, target, 1)),
         count => reservations.push(text::chosen(language, target, count)),
@@ -110,6 +118,9 @@ pub fn reservations(
     }
     if counts.rivals > 0 {
         reservations.push(text::rivals(language, target, counts.rivals));
+    }
+    if counts.has_missing_search {
+        reservations.push(text::missing_search(language, target));
     }
     let mut links = cover
         .links

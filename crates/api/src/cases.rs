@@ -171,6 +171,9 @@ shapes! {
     pub struct SearchToNote {
         /// The text of the file that `bailiwick disclose search` wrote.
         pub found: String,
+        /// The files of the order's searches in other jurisdictions. All are compared, and kept.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub others: Option<Vec<String>>,
     }
 
     /// The number of requests in one state.

@@ -12,6 +12,7 @@ use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Category, Jurisdiction, RequestId, ShardId, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use crate::connections::address_span;
 use crate::found::FoundFile;
 
 /// The limits that intake passes to the recipient of a request.
@@ -41,7 +42,10 @@ impl AnswerLimits {
             .subjects
             .iter()
             .filter_map(|subject| number_or_address(subject))
-            .map(|(kind, _)| (kind, start(Some(ordered), now)));
+            .map(|(kind, _)| match kind {
+                Category::Ip if ordered.is_current => (kind, address_span(ordered).0.start()),
+                _ => (kind, start(Some(ordered), now)),
+            });
         let starts = starts(request, Some(ordered), now).chain(searched);
         Self {
             retention: affecting(custody, starts.collect(), now),

@@ -7,6 +7,7 @@ use bailiwick_intake::{Identifier, Mail};
 use bailiwick_policy::IntakeFindings;
 use bailiwick_policy::connection::Connection;
 use bailiwick_policy::order::OrderScope;
+use bailiwick_types::Minute;
 
 /// Adds connections for each address of `scope` that has none. `files` came with the order.
 pub fn complete(scope: &mut OrderScope, findings: Option<&IntakeFindings>, files: &[Vec<u8>]) {
@@ -40,6 +41,15 @@ pub fn complete(scope: &mut OrderScope, findings: Option<&IntakeFindings>, files
             scope.connections.push(connection);
         }
     }
+}
+
+/// Returns the shortest window that covers the windows of all the order's addresses.
+pub(crate) fn address_span(scope: &OrderScope) -> (Minute, Minute) {
+    scope
+        .addresses()
+        .filter_map(|address| scope.address_minutes(address))
+        .reduce(|(start, end), (from, to)| (start.min(from), end.max(to)))
+        .unwrap_or(scope.minutes())
 }
 
 /// Returns the uses of addresses that a message or form states, or the attachments of an e-mail. An

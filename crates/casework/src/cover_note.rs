@@ -304,6 +304,7 @@ impl CoverNote {
             && request
                 .scope
                 .iter()
+                .filter(|line| !self.opens_matched_logins || line.categories != [Category::Ip])
                 .all(|line| line.to.0.saturating_sub(line.from.0) == 1)
     }
 
@@ -334,6 +335,7 @@ impl CoverNote {
         self.opens_matched_logins
             || uses.any(|used| used.port.is_some() || used.is_whole_minute)
             || self.links.has_reservation(self.issued_at)
+            || self.links.concerns_others()
             || self
                 .confirmations
                 .values()

@@ -155,7 +155,10 @@ fn both_ask_for_current_number(earlier: &RequestView, request: &DisclosureReques
         let is_same = |before: &ScopeLine| {
             before.subject == line.subject && is_current(before, earlier.logged_at)
         };
-        is_current(line, bailiwick_client::now()) && earlier.request.scope.iter().any(is_same)
+        // The logins that a search matched have the same minutes each time.
+        earlier.request.scope.contains(line)
+            || (is_current(line, bailiwick_client::now())
+                && earlier.request.scope.iter().any(is_same))
     })
 }
 

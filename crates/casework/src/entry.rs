@@ -10,8 +10,10 @@
 //! attached. If the policy has instruments, an unsigned emergency order is rejected at entry unless
 //! both policies accept it, because it would wait for reviewers who cannot approve it.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
+use bailiwick_answer::links::FitCounts;
 use bailiwick_api::desk::{EnterRequest, OrderPackage};
 use bailiwick_client::intake::scope_line;
 use bailiwick_envelope::approval::RefusalCode;
@@ -75,6 +77,8 @@ pub struct Entered {
     pub account_counts: AccountCounts,
     /// The ends of numbers that the request does not rely on. See [`Entered::with_totals`].
     pub late_ends: Vec<LateEnd>,
+    /// What other jurisdictions' searches add about each number and address. Only the recipient is told.
+    pub elsewhere: BTreeMap<String, FitCounts>,
     /// What the order asks for, if the request has an order.
     pub ordered: Option<bailiwick_policy::order::OrderScope>,
     /// What the answer cannot cover.
@@ -355,6 +359,7 @@ impl Entry<'_> {
             found: asked.found,
             account_counts: AccountCounts::new(),
             late_ends: Vec::new(),
+            elsewhere: BTreeMap::new(),
             ordered: Some(order.scope),
         })
     }

@@ -10,6 +10,7 @@
 //! the proofs by itself.
 
 mod choice;
+mod comparison;
 mod counts;
 mod error;
 mod holders;
@@ -20,7 +21,7 @@ mod storage;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_client::numbers::StoredEnd;
 use bailiwick_client::search::SearchResult;
@@ -29,6 +30,7 @@ use bailiwick_types::{Category, Jurisdiction, RequestId, SubjectPseudonym};
 use serde::{Deserialize, Serialize};
 
 pub use choice::choice_for;
+pub use comparison::{Comparison, compare};
 pub use counts::{
     AccountCount, AccountCounts, LateEnd, SearchTotals, accounts_of, check_somebody_is_meant,
     count_accounts, count_fits,
@@ -61,6 +63,9 @@ pub struct FoundFile {
     /// For how many people the policy lets one number stand. See [`Self::under`].
     #[serde(skip)]
     most_people: u32,
+    /// The people whom other jurisdictions' searches found for each number and address. See [`compare`].
+    #[serde(skip)]
+    elsewhere: BTreeMap<String, Vec<FoundPerson>>,
 }
 
 /// The search results for one phone number or IP address.
@@ -95,6 +100,9 @@ pub struct Searched {
     /// Whether several people had the number one after another in an order's period.
     #[serde(skip)]
     is_successive: bool,
+    /// How the people compare with those of other jurisdictions.
+    #[serde(skip)]
+    pub comparison: Comparison,
 }
 
 /// A subject that a search found.
@@ -121,7 +129,7 @@ pub struct FoundPerson {
     pub first: String,
     /// The minute of the latest matching record.
     pub last: String,
-    /// Each time that the person confirmed the number. Only if it was given up, or the search found several people.
+    /// Each time that the person confirmed the number.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     confirmations: Vec<Confirmation>,
     /// The first matching record of each key period and those that were stored last, with the proof
@@ -174,6 +182,7 @@ impl FoundFile {
             sessions,
             incomplete: result.has_more || !result.is_whole,
             most_people: 0,
+            elsewhere: BTreeMap::new(),
         }
     }
 
@@ -235,6 +244,7 @@ impl Searched {
             is_settled: false,
             is_contested: false,
             is_successive: false,
+            comparison: Comparison::default(),
         }
     }
 

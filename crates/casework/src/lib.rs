@@ -13,6 +13,7 @@
 //! entered_before  recognising an order that was entered already
 //! same_case       the requests with one authority and file number
 //! search, found   orders that name a phone number or an IP address
+//! missing_searches  the jurisdictions whose result of a search is missing
 //! custody         choosing the jurisdictions that have records of an account
 //! lookup          the desk's reply on which accounts have records
 //! letter_case     records under a UUID in another letter case
@@ -63,6 +64,7 @@ pub mod link_notes;
 pub mod lookup;
 pub mod losses;
 pub mod mail;
+pub mod missing_searches;
 pub mod order_file;
 pub mod plan;
 pub mod profile;

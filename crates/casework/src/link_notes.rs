@@ -23,6 +23,9 @@ pub struct LinkNotes {
     /// The number or address, the subject's first pseudonym, and the origin of each proof.
     records: Vec<(String, SubjectPseudonym, RecordOrigin)>,
     fits: BTreeMap<String, FitCounts>,
+    /// See [`Entered::elsewhere`].
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    elsewhere: BTreeMap<String, FitCounts>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) late_ends: Vec<LateEnd>,
 }
@@ -35,6 +38,7 @@ impl LinkNotes {
                 chosen_among: fit.chosen_among,
                 successive_holders: fit.successive_holders,
                 rivals: fit.rivals,
+                ..FitCounts::default()
             };
             (fit.target, counts)
         };
@@ -53,6 +57,7 @@ impl LinkNotes {
                 .flat_map(|findings| findings.fits)
                 .map(counts)
                 .collect(),
+            elsewhere: entered.elsewhere.clone(),
             late_ends: entered.late_ends.clone(),
         }
     }
@@ -62,10 +67,19 @@ impl LinkNotes {
         self.records.is_empty()
     }
 
+    /// Returns whether the answer must state a reservation because of another jurisdiction's search.
+    pub(crate) fn concerns_others(&self) -> bool {
+        !self.elsewhere.is_empty()
+    }
+
     /// Returns whether the answer to an order with this date must state a reservation about a link.
     pub fn has_reservation(&self, issued_at: Option<Timestamp>) -> bool {
         let is_late = |origin: &RecordOrigin| issued_at.is_some_and(|at| origin.is_after(at));
         !self.fits.is_empty()
+            || self
+                .elsewhere
+                .values()
+                .any(|counts| counts.has_missing_search)
             || !self.late_ends.is_empty()
             || self.records.iter().any(|(.., origin)| is_late(origin))
     }
@@ -114,10 +128,17 @@ impl LinkNotes {
             stored_at: late.end.stored_at,
             issued_at: late.issued_at,
         });
+        let mut fits = self.fits.clone();
+        for (target, elsewhere) in &self.elsewhere {
+            let counts = fits.entry(target.clone()).or_default();
+            counts.rivals = counts.rivals.saturating_add(elsewhere.rivals);
+            counts.is_shared = elsewhere.is_shared;
+            counts.has_missing_search = elsewhere.has_missing_search;
+        }
         Links {
             ignored_ends: ignored_ends.collect(),
             records: records.collect(),
-            fits: self.fits.clone(),
+            fits,
         }
     }
 }

@@ -16,6 +16,7 @@ use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Category, Jurisdiction, ShardId, SubjectPseudonym, Timestamp};
 use futures::future::{join_all, try_join_all};
 
+use crate::connections::address_span;
 use crate::correspondence::OrderSaid;
 
 /// How long a caller that can go on without the losses waits for them.
@@ -50,8 +51,10 @@ impl Inquiry {
     pub fn of_order(order: &OrderSaid) -> Self {
         let scope = order.scope.as_ref();
         let logins = scope.filter(|scope| !scope.kinds.contains(&Category::Phone));
-        Self::since(logins.map_or(Timestamp(0), |scope| scope.from.minute().start()))
-            .with_targets(&order.targets, scope.map(|scope| scope.from))
+        Self::since(logins.map_or(Timestamp(0), |scope| scope.from.minute().start())).with_targets(
+            &order.targets,
+            scope.map(|scope| address_span(scope).0.start()),
+        )
     }
 
     /// Describes the selection of a request that was entered at `logged_at`.

@@ -25,6 +25,7 @@ use super::entry::{
     CAP, Entered, Entry, RequestOptions, accounts, refuse, reversed_window, window,
 };
 use super::found::{AccountCounts, SearchTotals};
+use super::missing_searches::MissingSearches;
 
 /// The maximum lifetime of a search request, in days: ten for the enforcing authority, and four for
 /// the review. A longer lifetime would exclude more records, because their keys must outlast the
@@ -77,6 +78,21 @@ pub fn search_places<'a>(
         .filter(|policy| policy.reach().forums.contains(&order.forum))
         .map(Policy::jurisdiction)
         .collect()
+}
+
+/// Returns whether the searches for the `earlier` version of an order also serve the `later` one.
+pub fn is_same_search(earlier: &Order, later: &Order) -> bool {
+    let searched = |order: &Order| -> BTreeMap<Identifier, Option<(Minute, Minute)>> {
+        let with_window = |identifier: Identifier| match identifier {
+            Identifier::Ip(address) => (identifier, order.scope.address_minutes(address)),
+            Identifier::Phone(_) => (identifier, None),
+        };
+        let subjects = order.scope.subjects.iter();
+        let identifiers = subjects.filter_map(|subject| Identifier::parse(subject));
+        identifiers.map(with_window).collect()
+    };
+    (&earlier.authority, &earlier.reference) == (&later.authority, &later.reference)
+        && searched(earlier) == searched(later)
 }
 
 /// Rejects a phone number or IP address where an account is required. The error suggests a search,
@@ -155,7 +171,29 @@ impl Entered {
                 && lines.any(|line| line.subject == late.subject)
         });
         self.late_ends = late_ends;
+        self.elsewhere = totals.elsewhere;
         self.with_counts(totals.counts).with_fits(totals.fits)
+    }
+
+    /// Notes for the reviewers and for the answer whether the people found could not be compared with
+    /// those of every other jurisdiction. This changes the request's id.
+    #[must_use]
+    pub fn with_missing(mut self, missing: &MissingSearches) -> Self {
+        if self.found.is_none() || !missing.has_other_than(self.request.jurisdiction) {
+            return self;
+        }
+        for (target, _) in self.found.iter().flat_map(|found| &found.records) {
+            let counts = self.elsewhere.entry(target.clone()).or_default();
+            counts.has_missing_search = true;
+        }
+        if let Some(case) = &mut self.document.case
+            && let Ok(mut findings) = IntakeFindings::from_bytes(&case.findings)
+        {
+            findings.has_missing_search = true;
+            case.findings = findings.to_bytes();
+            self.request.documents = self.document.digest();
+        }
+        self
     }
 
     /// Notes how many accounts the searches found, for the reviewers and for the answer. This
@@ -271,7 +309,11 @@ impl Entry<'_> {
         ask: &EnterRequest,
         address: std::net::IpAddr,
     ) -> Result<(Timestamp, Timestamp), OrderRefusal> {
-        let (from, to) = window(order, ask, self.now)?;
+        let (from, to) = if order.scope.is_current {
+            self.window_around_times(order, address)?
+        } else {
+            window(order, ask, self.now)?
+        };
         let most = self.custody.search().map_or(0, |search| search.max_minutes);
         let (start, end) = Minute::around(from, to);
         let minutes: Option<BTreeSet<u32>> = order
@@ -297,6 +339,29 @@ impl Entry<'_> {
             .start()
             .min(self.now.max(Minute(last + 1).start()));
         Ok((from.max(earliest), to.min(latest)))
+    }
+
+    /// Returns the window of an address in an order without a period.
+    fn window_around_times(
+        &self,
+        order: &Order,
+        address: std::net::IpAddr,
+    ) -> Result<(Timestamp, Timestamp), OrderRefusal> {
+        let field = "scope.connections";
+        let Some((from, to)) = order.scope.address_minutes(address) else {
+            let reason = "an IP address has neither a time nor a period: the order must give a period, or times that \
+                          are at most an hour apart";
+            let refusal = refuse(RefusalCode::InsufficientInformation, field, reason);
+            return Err(refusal.because(ErrorCause::Missing));
+        };
+        if from.start() >= self.now {
+            return Err(refuse(
+                RefusalCode::ManifestErrors,
+                field,
+                "a time is in the future",
+            ));
+        }
+        Ok((from.start(), to.start().min(self.now)))
     }
 
     /// Returns the search window for a phone number. By default it covers everything that was ever
@@ -445,6 +510,69 @@ mod tests {
         let shorter = allowed.replace("60", "59");
         let refused = searched(&shorter, "203.0.113.7").err().expect("too long");
         assert_eq!(refused.code, RefusalCode::Overbroad);
+    }
+
+    /// Returns an order for the current number of the user of an address, with these `connections`.
+    fn without_period(connections: &str) -> String {
+        let (head, _) = ORDER.split_once("\"scope\"").expect("a scope");
+        format!(
+            r#"{head}"scope": {{"subjects": ["203.0.113.7"], "kinds": ["phone"], "purpose": "identify",
+                "connections": [{connections}]}}}}"#
+        )
+    }
+
+    #[test]
+    fn without_a_period_an_address_is_searched_at_its_own_time() {
+        let section = "\n[search]\nkinds = [\"ip\"]\nmax_minutes = 60\n";
+        let policy = Policy::parse(&format!("{POLICY}{section}")).expect("a policy");
+        let key = PseudonymKey::new(1, [1; 32]);
+        let window = |used: &str| {
+            let order = without_period(&format!(r#"{{"address": "203.0.113.7", {used}}}"#));
+            let entered = entry(&policy, &key).prepare_search(&ask(order, Vec::new()));
+            let line = entered
+                .map_err(|refusal| refusal.code)?
+                .request
+                .scope
+                .remove(0);
+            Ok(format!("{} {}", line.from, line.to))
+        };
+        for (used, expected) in [
+            (
+                r#""at": "2026-11-20T18:14:50Z""#,
+                Ok("2026-11-20T18:12:00Z 2026-11-20T18:17:00Z"),
+            ),
+            (
+                r#""at": "2026-11-24T07:59:00Z""#,
+                Ok("2026-11-24T07:57:00Z 2026-11-24T08:00:00Z"),
+            ),
+            (
+                r#""at": "2026-11-25T08:00:00Z""#,
+                Err(RefusalCode::ManifestErrors),
+            ),
+            (
+                r#""port": 52002"#,
+                Err(RefusalCode::InsufficientInformation),
+            ),
+        ] {
+            assert_eq!(window(used), expected.map(str::to_owned), "{used}");
+        }
+    }
+
+    #[test]
+    fn a_search_serves_a_changed_order_with_the_same_addresses_and_times() {
+        let text = without_period(
+            r#"{"address": "203.0.113.7", "port": 1, "at": "2026-11-20T18:14:50Z"}"#,
+        );
+        let earlier = Order::parse(&text).expect("an order");
+        for (typed, retyped, is_same) in [
+            ("\"port\": 1", "\"port\": 2", true),
+            ("[\"203.0.113.7\"]", "[\"203.0.113.7\", \"ada\"]", true),
+            ("18:14:50", "18:41:50", false),
+            ("203.0.113.7", "203.0.113.1", false),
+        ] {
+            let later = Order::parse(&text.replace(typed, retyped)).expect("an order");
+            assert_eq!(is_same_search(&earlier, &later), is_same, "{retyped}");
+        }
     }
 
     #[test]

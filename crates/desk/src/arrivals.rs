@@ -374,6 +374,7 @@ pub(super) async fn order(desk: Call<Desk>, asked: OfRequest) -> Result<KeptOrde
         .ok_or_else(no_such_arrival)?;
     let mut kept = KeptOrder::new(entry.order, id);
     kept.has_unread_mail = Some(desk.inbox.is_held_by_mail(id));
+    kept.findings = entry.findings;
     kept.restored_from = desk.inbox.unchecked_since(id).map(Into::into);
     Ok(kept)
 }

@@ -70,6 +70,9 @@ pub(super) struct EnteredOrder {
     pub(super) findings: Option<String>,
     /// SHA-256 of each of the order's files, in the order in which it lists them.
     pub(super) files: Vec<Digest>,
+    /// Whether the request is a search. An entry that an earlier release made does not say so.
+    #[serde(default)]
+    pub(super) is_search: bool,
 }
 
 impl Case {

@@ -39,8 +39,9 @@ use bailiwick_types::{
 
 use super::Desk;
 use super::access::attributed;
+use super::found::own_files;
 use super::inbox::not_saved;
-use super::orders::{found_files, salts};
+use super::orders::salts;
 
 const HOUR: Duration = Duration::from_secs(3600);
 /// The range of a hold's duration in days. No policy may allow more.
@@ -266,7 +267,7 @@ pub(super) async fn place_found(
     let (order, _) = read_package(&ask.searches.package)?;
     let key = &desk.custody(jurisdiction)?.pseudonyms;
     let mut people = Vec::new();
-    let searches = found_files(&desk, jurisdiction, &ask.searches.found)?;
+    let searches = own_files(&desk.found_files(&ask.searches.found)?, jurisdiction)?;
     for file in &searches {
         for (_, result) in file.people_of(&order, key)? {
             let candidates = result.people.iter().chain(&result.rivals);

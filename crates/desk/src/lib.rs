@@ -21,6 +21,7 @@ mod compat;
 pub mod config;
 mod entry_reply;
 mod erasures;
+mod found;
 mod holds;
 mod inbox;
 mod inbox_keys;

@@ -89,8 +89,6 @@ impl Desk {
             return Ok(());
         };
         let key = &self.custody(entry.jurisdiction)?.pseudonyms;
-        let policy = self.policies.get(&entry.jurisdiction);
-        let file = &file.clone().under(policy.map(|file| &file.policy));
         // The letter answers the order as it was entered last, and a correction may have changed a port or a time.
         let latest = arrival.entries.last().unwrap_or(entry);
         let summary = match SearchSummary::new(file, &Order::parse(&latest.order)?, key) {
@@ -113,15 +111,23 @@ pub(super) async fn note_search(
     asked: OfArrival,
     sent: SearchToNote,
 ) -> Result<Nothing, Problem> {
-    let file = FoundFile::parse(&sent.found)?;
     let arrival = desk.inbox.get(asked.arrival).ok_or_else(no_case)?;
     let reach = desk.reach(&desk.caller, Post::Clerk)?;
-    let mut entries = arrival.entries.iter();
-    if !entries.any(|entry| entry.request == file.request && reach.covers(entry.jurisdiction)) {
+    let order = Order::parse(&arrival.entries.last().ok_or_else(no_case)?.order)?;
+    let mut texts = sent.others.unwrap_or_default();
+    texts.push(sent.found);
+    let files = desk.compared_files(&order, &texts)?;
+    let is_own = |file: &FoundFile| {
+        let mut entries = arrival.entries.iter();
+        entries.any(|entry| entry.request == file.request && reach.covers(entry.jurisdiction))
+    };
+    if !files.iter().all(is_own) {
         let reason = "it is not the result of one of your searches for this order";
         return Err(Problem::input("found", "other_order", reason));
     }
-    desk.note_search(asked.arrival, &file).await?;
+    for file in &files {
+        desk.note_search(asked.arrival, file).await?;
+    }
     Ok(Nothing {})
 }
 

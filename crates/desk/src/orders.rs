@@ -6,20 +6,17 @@ use std::time::Duration;
 
 use axum::http::StatusCode;
 use bailiwick_api::desk::{
-    AskedFound, Elsewhere, EnterFound, EnterRequest, MatchedBy, MatchedPeople, Nothing,
-    OfJurisdiction, OrderPackage, OrderSummary, PersonFound, PolicyLine, PolicyList, PolicyText,
-    RecordPlaces, RequestDetail,
+    Elsewhere, EnterRequest, Nothing, OfJurisdiction, OrderPackage, OrderSummary, PolicyLine,
+    PolicyList, PolicyText, RecordPlaces, RequestDetail,
 };
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_api::schema::{Described, Object, Schemas, words};
 use bailiwick_casework::entry::{Entered, Entry, read_package};
-use bailiwick_casework::found::{
-    FoundError, FoundFile, FoundPerson, SearchTotals, accounts_of, check_somebody_is_meant,
-};
 use bailiwick_casework::losses::Inquiry;
+use bailiwick_casework::mail::messages::OrderChange;
 use bailiwick_casework::order_summary;
 use bailiwick_casework::review::views;
-use bailiwick_casework::search::{check_recipient, needs_search, search_places};
+use bailiwick_casework::search::{check_recipient, needs_search};
 use bailiwick_casework::submission::{
     Duplicates, NamesakeCheck, Options, Warning, add_arrival, submit,
 };
@@ -30,7 +27,7 @@ use bailiwick_policy::{IntakeFindings, Order, OrderRefusal, Policy};
 use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::{PseudonymKey, named_pseudonym};
-use bailiwick_types::{Digest, Identity, Jurisdiction, Timestamp};
+use bailiwick_types::{Digest, Identity, Jurisdiction, Name};
 use hmac::{Hmac, KeyInit, Mac};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -39,7 +36,6 @@ use sha2::Sha256;
 use super::access::{PERSON, attributed};
 use super::case::EnteredOrder;
 use super::entry_reply::{EntryReply, WarningLine, submission_problem, warning_lines};
-use super::inbox::not_saved;
 use super::{Custody, Desk};
 
 /// How long to wait for other jurisdictions' related requests. It is short because the request has
@@ -54,15 +50,15 @@ const NO_FINDINGS: &str = "{}";
 #[derive(Clone, Copy, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct EnterIn {
-    jurisdiction: Jurisdiction,
-    arrival: Option<Digest>,
-    only: Option<Preparation>,
+    pub(super) jurisdiction: Jurisdiction,
+    pub(super) arrival: Option<Digest>,
+    pub(super) only: Option<Preparation>,
 }
 
 /// A step that comes before entering an order in several jurisdictions.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-enum Preparation {
+pub(super) enum Preparation {
     /// Find out whether the desk would refuse the request.
     Check,
     /// Also record that the case lacks the request, until it is entered.
@@ -97,9 +93,7 @@ pub(super) async fn check(
 ) -> Result<OrderSummary, Problem> {
     let (order, signed) = read_package(&package)?;
     desk.check_officer(&desk.caller, &package).await?;
-    let policies = desk.policies.values().map(|file| &file.policy);
-    let mut search = search_places(&order, policies);
-    search.retain(|jurisdiction| desk.custodies.contains_key(jurisdiction));
+    let search = desk.searchable(&order);
     if search.is_empty() {
         needs_search(&order.scope.subjects, [])?;
     }
@@ -184,111 +178,6 @@ pub(super) async fn enter(
     desk.enter(&desk.caller, entered, &ask, asked).await
 }
 
-pub(super) async fn read_found_people(
-    desk: Call<Desk>,
-    asked: OfJurisdiction,
-    ask: AskedFound,
-) -> Result<MatchedPeople, Problem> {
-    let (order, _) = read_package(&ask.package)?;
-    let custody = desk.custody(asked.jurisdiction)?;
-    let number = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
-    let mut reply = MatchedPeople::default();
-    for file in found_files(&desk, asked.jurisdiction, &ask.found)? {
-        for (subject, result) in file.people_of(&order, &custody.pseudonyms)? {
-            let mut matched = MatchedBy::default();
-            matched.subject = subject;
-            matched.people = result.people.iter().map(person).collect::<Result<_, _>>()?;
-            matched.rivals = result.rivals.iter().map(person).collect::<Result<_, _>>()?;
-            matched.accounts_found = number(result.accounts_found());
-            matched.other_ports = number(result.other_ports());
-            matched.is_settled = !result.needs_choice();
-            reply.searched.push(matched);
-        }
-    }
-    Ok(reply)
-}
-
-pub(super) async fn enter_found(
-    desk: Call<Desk>,
-    asked: EnterIn,
-    ask: EnterFound,
-) -> Result<EntryReply, Problem> {
-    let jurisdiction = asked.jurisdiction;
-    let enter = &ask.enter;
-    desk.home_shard(jurisdiction).await?;
-    let (mut order, _) = read_package(&enter.package)?;
-    let findings = enter
-        .findings
-        .as_deref()
-        .map(IntakeFindings::parse)
-        .transpose()?;
-    let files = desk.order_files(asked.arrival, enter).await?;
-    bailiwick_casework::connections::complete(&mut order.scope, findings.as_ref(), &files);
-    let key = &desk.custody(jurisdiction)?.pseudonyms;
-    let subjects = enter.subjects.as_deref();
-    let mut proofs = Vec::new();
-    let searches = found_files(&desk, jurisdiction, &ask.found)?;
-    for file in &searches {
-        proofs.extend(file.proofs(&order, subjects, key, &ask.people)?);
-    }
-    let found = accounts_of(proofs)?;
-    let totals = SearchTotals::new(&searches, &order, key);
-    check_somebody_is_meant(&found, &totals.counts)?;
-    desk.check_officer(&desk.caller, &enter.package).await?;
-    let entered = desk.prepare(asked, &desk.caller, enter, &ask, |entry| {
-        entry.prepare_found(enter, found)
-    })?;
-    let mut entered = entered.with_totals(totals);
-    for search in &searches {
-        entered.limits.add_search(search);
-    }
-    let reply = desk.enter(&desk.caller, entered, enter, asked).await?;
-    if asked.only.is_some() {
-        return Ok(reply);
-    }
-    // The new request now has the order's deadline, so the searches that preceded it need no reply
-    // of their own.
-    for search in searches {
-        if let Some(id) = asked.arrival {
-            desk.note_search(id, &search).await?;
-        }
-        desk.inbox
-            .settle((jurisdiction, search.request))
-            .map_err(not_saved)?;
-    }
-    Ok(reply)
-}
-
-/// Parses the result files of searches, and checks that they belong to this jurisdiction.
-pub(super) fn found_files(
-    desk: &Desk,
-    jurisdiction: Jurisdiction,
-    texts: &[String],
-) -> Result<Vec<FoundFile>, Problem> {
-    let mut files = Vec::new();
-    for text in texts {
-        let file = FoundFile::parse(text)?;
-        if file.jurisdiction != jurisdiction {
-            let reason = "it is what was found in another jurisdiction";
-            return Err(Problem::input("found", "other_jurisdiction", reason));
-        }
-        files.push(file.under(desk.policies.get(&jurisdiction).map(|file| &file.policy)));
-    }
-    Ok(files)
-}
-
-fn person(found: &FoundPerson) -> Result<PersonFound, FoundError> {
-    let minute = |text: &str| {
-        Timestamp::parse_rfc3339(text).map_err(|error| FoundError::Damaged(error.to_string()))
-    };
-    Ok(PersonFound {
-        person: found.subject.to_string(),
-        records: u32::try_from(found.records).unwrap_or(u32::MAX),
-        first: minute(&found.first)?.into(),
-        last: minute(&found.last)?.into(),
-    })
-}
-
 /// Returns whether a repeated entry has findings, and they differ from those that were entered.
 fn changes_findings(entered: Option<&str>, repeated: Option<&str>) -> bool {
     let parse = |json: Option<&str>| IntakeFindings::parse(json?).ok();
@@ -310,7 +199,7 @@ impl Desk {
 
     /// Gathers the policies, keys and recipient for an order, and calls `make` to build its
     /// request. The salts are derived from `asked`, so the same call gives the same request.
-    fn prepare<Asked: Serialize>(
+    pub(super) fn prepare<Asked: Serialize>(
         &self,
         place: EnterIn,
         caller: &Identity,
@@ -331,11 +220,13 @@ impl Desk {
             .recipients
             .get(&ask.recipient)
             .ok_or(missing("recipient", "the desk has no card of it"))?;
-        // A correction can have the same text as the version before, whose request has been stopped.
+        // A correction can have the same text as an earlier version, whose request has been stopped.
         let case = place.arrival.and_then(|id| self.inbox.get(id));
-        let salts = match case.map_or(0, |case| case.mail.versions.count()) {
-            0 => salts(custody, caller, asked)?,
-            corrections => salts(custody, caller, &(asked, corrections))?,
+        let is_search = ask.search == Some(true);
+        let salts = match case.map_or((0, 0), |case| case.version_of(&order, is_search)) {
+            (0, 0) => salts(custody, caller, asked)?,
+            (corrections, 0) => salts(custody, caller, &(asked, corrections))?,
+            version => salts(custody, caller, &(asked, version))?,
         };
         let entry = Entry {
             custody: own,
@@ -351,7 +242,7 @@ impl Desk {
     }
 
     /// Reads the files that came with an order, if it arrived through the inbox.
-    async fn order_files(
+    pub(super) async fn order_files(
         &self,
         arrival: Option<Digest>,
         ask: &EnterRequest,
@@ -374,8 +265,50 @@ impl Desk {
         .await
     }
 
+    /// Stops the requests that were entered from the case `id` for another text of its order. A mere
+    /// check stops nothing.
+    async fn replace_outdated(
+        &self,
+        id: Digest,
+        clerk: &Name,
+        entered: &Entered,
+        ask: &EnterRequest,
+        place: EnterIn,
+    ) -> Result<(), Problem> {
+        let order = Order::parse(&ask.package.order)?;
+        let is_search = entered.request.purpose == Purpose::Search;
+        let case = self.inbox.get(id);
+        let outdated = case.map_or(Vec::new(), |case| case.outdated_by(&order, is_search));
+        if entered.found.is_some() && outdated.iter().any(|(_, was_search)| *was_search) {
+            let reason = "the order has been changed, and needs a new search";
+            return Err(Problem::new(
+                StatusCode::CONFLICT,
+                "found",
+                "order_changed",
+                reason,
+            ));
+        }
+        if outdated.is_empty() || place.only == Some(Preparation::Check) {
+            return Ok(());
+        }
+        let change = OrderChange {
+            message: id,
+            by: clerk.clone(),
+            at: clock::now(),
+        };
+        // A later generation is entered in one jurisdiction only, so the case then lacks the others.
+        let only_in = ask
+            .generation
+            .filter(|number| *number > 1)
+            .map(|_| place.jurisdiction);
+        let mailroom = self.mailroom.clone();
+        self.in_inbox(move |_| mailroom.retype(&outdated, &change, only_in))
+            .await?;
+        self.stop_requests(id).await
+    }
+
     /// Enters a request, and looks for related requests in other jurisdictions.
-    async fn enter(
+    pub(super) async fn enter(
         &self,
         caller: &Identity,
         entered: Entered,
@@ -388,6 +321,8 @@ impl Desk {
             .map_or(0, |case| case.mail.versions.count());
         if let Some(id) = arrival {
             self.check_version(id, &ask.attachments).await?;
+            self.replace_outdated(id, &caller.id, &entered, ask, place)
+                .await?;
         }
         let kept = arrival.and_then(|id| self.inbox.get(id));
         let meant = (
@@ -478,6 +413,7 @@ impl Desk {
                 typed_subjects: typed.to_owned(),
                 findings: Some(ask.findings.as_deref().unwrap_or(NO_FINDINGS).to_owned()),
                 files: ask.attachments.clone(),
+                is_search: meant.1,
             });
             let clerk = (caller.role == PERSON).then(|| caller.id.clone());
             let entered_as = view.id;

@@ -7,7 +7,7 @@ use bailiwick_service::http::{Route, get, post};
 
 use super::Desk;
 use super::{
-    accounts, arrivals, assignments, authorities, call_backs, cases, erasures, holds, mail,
+    accounts, arrivals, assignments, authorities, call_backs, cases, erasures, found, holds, mail,
     objections, office, order_case, orders, own_register, pending, reports, requests, signers,
     todo, user_notice, yearly_report,
 };
@@ -277,7 +277,7 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "/v1/found/{jurisdiction}",
             "readFound",
             "Say whom an order's phone numbers and IP addresses mean, by what searches have found. Nothing is kept.",
-            orders::read_found_people,
+            found::read_people,
         ),
         post(
             "/v1/found/{jurisdiction}/holds",
@@ -289,7 +289,7 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "/v1/found/{jurisdiction}/requests",
             "enterFound",
             "Enter a request about whoever was found by an order's phone numbers and IP addresses.",
-            orders::enter_found,
+            found::enter,
         ),
         get(
             "/v1/requests/{jurisdiction}/{request}",

@@ -2,12 +2,12 @@
 //! so they are encrypted to each approver together with the order (docs/explanation/cryptography.md section 7).
 //!
 //! ```text
-//! findings = E([point], dual criminality, conflict, protected, [search], arrival, [fit])
+//! findings = E([point], dual criminality, conflict, protected, [search], arrival, [fit], 1 if a search is missing)
 //! fit      = E(number or address, accounts chosen among, successive holders, rivals)
 //! search   = E(address, accounts, accounts with other ports)
 //! point    = E(address, port, instant, shared)      an unknown value is encoded as 0
 //! ```
-//! The last three fields are left out from the end, as far as they are empty or not stated. Earlier
+//! The last four fields are left out from the end, as far as they are empty or not stated. Earlier
 //! releases can read such findings.
 //!
 //! In a file, the findings are one JSON object. An omitted field counts as unchecked:
@@ -48,6 +48,8 @@ pub struct IntakeFindings {
     pub arrived_at: Option<Timestamp>,
     /// The numbers and addresses that do not lead to exactly one account. Intake adds this.
     pub fits: Vec<TargetFit>,
+    /// Whether the order's search in another jurisdiction has given no complete result. Intake adds this.
+    pub has_missing_search: bool,
 }
 
 /// How many accounts fit a phone number or an IP address. Approvers cannot verify these numbers.
@@ -166,6 +168,7 @@ impl IntakeFindings {
             searches: Vec::new(),
             arrived_at: None,
             fits: Vec::new(),
+            has_missing_search: false,
         })
     }
 }
@@ -180,15 +183,19 @@ impl Canonical for IntakeFindings {
         dual.map(|dual| dual.establishment).put(encoder);
         encoder.text(self.conflict.map_or("", Conflict::as_str));
         encoder.list(|list| self.protected.iter().for_each(|known| known.put(list)));
-        let has_arrival = self.arrived_at.is_some() || !self.fits.is_empty();
+        let has_fits = !self.fits.is_empty() || self.has_missing_search;
+        let has_arrival = self.arrived_at.is_some() || has_fits;
         if !self.searches.is_empty() || has_arrival {
             encoder.items(&self.searches);
         }
         if has_arrival {
             encoder.u64(self.arrived_at.unwrap_or_default().0);
         }
-        if !self.fits.is_empty() {
+        if has_fits {
             encoder.items(&self.fits);
+        }
+        if self.has_missing_search {
+            encoder.u8(1);
         }
     }
 
@@ -226,9 +233,14 @@ impl Canonical for IntakeFindings {
             }
         }
         let mut fits = Vec::new();
+        let mut has_missing_search = false;
         if !decoder.is_empty() {
             fits = decoder.items("findings.fits", SCOPE_LINES)?;
-            if fits.is_empty() {
+            has_missing_search = !decoder.is_empty();
+            if has_missing_search && decoder.u8("findings.missing_search")? != 1 {
+                return Err(DecodeError::value("findings.missing_search", "not 1"));
+            }
+            if fits.is_empty() && !has_missing_search {
                 return Err(DecodeError::value("findings.fits", "empty"));
             }
             arrived_at = arrived_at.filter(|at| at.0 != 0);
@@ -241,6 +253,7 @@ impl Canonical for IntakeFindings {
             searches,
             arrived_at,
             fits,
+            has_missing_search,
         })
     }
 }

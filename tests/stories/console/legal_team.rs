@@ -317,10 +317,8 @@ impl Story<'_> {
         self.submit(run).await?;
         browser.find(to_order).await?;
         self.inspect("search result").await?;
-        self.click(to_order).await?;
-        browser.find(READY).await?;
-        self.inspect("order for the person found").await?;
-        let request = self.enter().await?;
+        self.submit(".sheet form[action$='/enter'] button").await?;
+        let request = self.address(ENTERED).await?;
         ensure!(request != search, "the search was entered again");
         self.all_approve(&request).await?;
 

@@ -369,13 +369,18 @@ impl<'a> OrderLetter<'a> {
             .count()
     }
 
+    /// Asks for what would single out an account for the target at `position`.
+    fn question(&self, position: usize) -> &'static str {
+        self.say(match self.outline.targets[position].kind {
+            Some(Category::Phone) => words::ASK_FOR_TIME,
+            _ => words::ASK_FOR_PORT,
+        })
+    }
+
     /// Explains that `count` accounts match the target at `position`, and that not all are named.
     fn ambiguous(&self, position: usize, count: usize, is_further: bool) -> String {
         let (target, language) = (&self.outline.targets[position], self.outline.language);
-        let question = self.say(match target.kind {
-            Some(Category::Phone) => words::ASK_FOR_TIME,
-            _ => words::ASK_FOR_PORT,
-        });
+        let question = self.question(position);
         if !is_further {
             return format!("{} {question}", words::ambiguous(language, count));
         }
@@ -449,6 +454,7 @@ impl<'a> OrderLetter<'a> {
                 .unwrap_or_default(),
             Outcome::OtherPorts(count) => words::other_ports(language, *count),
             Outcome::Ambiguous(count) => self.ambiguous(position, *count, is_further),
+            Outcome::Shared => format!("{} {}", self.say(words::SHARED), self.question(position)),
             Outcome::NoneFits(count) => crate::texts::attribution::none_fits(language, *count),
             Outcome::SuccessiveHolders(count) => words::successive_holders(language, *count),
             Outcome::NotEnclosed => self.say(words::NOT_ENCLOSED).to_owned(),

@@ -177,6 +177,12 @@ pub struct Matches {
     /// What weakens the links to those accounts. It is written only if anything does.
     #[serde(default, skip_serializing_if = "LinkDoubts::is_empty")]
     pub doubts: LinkDoubts,
+    /// Whether another jurisdiction has a better match than any account here. It is written only if it is set.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_outranked: bool,
+    /// Whether accounts in another jurisdiction make the match ambiguous too. It is written only if it is set.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_shared: bool,
 }
 
 fn is_zero(count: &usize) -> bool {
@@ -229,6 +235,22 @@ impl Outline {
         self.parts
             .iter()
             .filter(|part| part.request == NO_REQUEST && part.status == Status::Open)
+    }
+
+    /// Returns whether the letter's table accounts for every record of an enclosure.
+    pub fn lists(&self, enclosure: &Enclosure) -> bool {
+        let is_target = |name: &str| self.targets.iter().any(|target| target.name == name);
+        let has_unassigned = outcomes(self, std::slice::from_ref(enclosure))
+            .iter()
+            .zip(&self.targets)
+            .filter(|(_, target)| target.kind.is_some())
+            .flat_map(|(said, _)| said)
+            .any(|outcome| matches!(outcome, Outcome::Unassigned { .. }));
+        enclosure.records.iter().all(|record| {
+            is_target(&record.account)
+                || (record.found_by.as_ref())
+                    .map_or(has_unassigned, |all| all.split(", ").any(is_target))
+        })
     }
 
     /// Returns the parts whose records have been opened. Only those can be enclosed.

@@ -171,6 +171,7 @@ impl OrderLetter<'_> {
             Outcome::NothingOfAccount { .. }
                 | Outcome::NothingOfAccounts { .. }
                 | Outcome::Ambiguous(_)
+                | Outcome::Shared
                 | Outcome::SuccessiveHolders(_)
         );
         let (target, language) = (&self.outline.targets[position].name, self.outline.language);

@@ -83,6 +83,8 @@ pub enum Outcome {
     RestNotSearched,
     /// No request asked for the target's records.
     NotSearched,
+    /// Several jurisdictions have records of the number or address, and the order singles out no account.
+    Shared,
 }
 
 impl Outcome {
@@ -132,10 +134,10 @@ impl TargetInOrder<'_> {
     fn outcomes(&self) -> BTreeSet<Outcome> {
         let parts = &self.outline.parts;
         let places: BTreeSet<Jurisdiction> = parts.iter().map(|part| part.jurisdiction).collect();
-        let mut outcomes: BTreeSet<Outcome> = places
-            .into_iter()
-            .flat_map(|place| self.in_jurisdiction(place))
-            .collect();
+        let mut outcomes = BTreeSet::new();
+        for place in places {
+            outcomes = merge(outcomes, self.in_jurisdiction(place));
+        }
         let is_unapproved = |outcome: &Outcome| {
             let part = outcome.denial();
             part.is_some_and(|part| matches!(parts[part].status, Status::NoData { .. }))
@@ -274,7 +276,10 @@ impl TargetInOrder<'_> {
             let outcome = match &part.status {
                 Status::Opened => self.in_package(number, part),
                 Status::NoData { .. } => self.denial(number),
-                Status::Searched(report) if !has_request => self.in_search(number, report),
+                Status::Searched(report) if !has_request => match self.in_search(number, report) {
+                    Some(outcome) => outcome,
+                    None => continue,
+                },
                 _ => continue,
             };
             if outcome.denial().is_some() && self.is_contradicted(part) {
@@ -394,7 +399,11 @@ impl TargetInOrder<'_> {
         }
         if matches.requested < matching {
             outcomes.retain(|outcome| outcome.denial().is_none());
-            outcomes.push(Outcome::Ambiguous(matching));
+            outcomes.push(if matches.is_shared {
+                Outcome::Shared
+            } else {
+                Outcome::Ambiguous(matching)
+            });
         } else if disclosing.is_none() {
             for outcome in outcomes.iter_mut() {
                 if let Some(part) = outcome.denial() {
@@ -426,16 +435,19 @@ impl TargetInOrder<'_> {
             })
     }
 
-    fn in_search(&self, part: usize, report: &SearchReport) -> Outcome {
+    /// Returns the result of a search, unless a better match in another jurisdiction answers for it.
+    fn in_search(&self, part: usize, report: &SearchReport) -> Option<Outcome> {
         let Some(matches) = report.matches.get(&self.position) else {
-            return Outcome::SearchIncomplete { part };
+            return Some(Outcome::SearchIncomplete { part });
         };
         let has_gap = report
             .gaps
             .iter()
             .any(|gap| Some(gap.category) == self.target.kind);
-        match matches.accounts {
+        Some(match matches.accounts {
             0 if has_gap || !report.is_whole => Outcome::SearchIncomplete { part },
+            _ if matches.is_outranked => return None,
+            _ if matches.is_shared => Outcome::Shared,
             _ if matches.unfitting_users > 0 => Outcome::NoneFits(matches.unfitting_users),
             0 if matches.other_ports > 0 => Outcome::OtherPorts(matches.other_ports),
             0 => Outcome::NotHeld { part },
@@ -444,7 +456,7 @@ impl TargetInOrder<'_> {
             }
             several if matches.is_ambiguous => Outcome::Ambiguous(several),
             _ => Outcome::NotSearched,
-        }
+        })
     }
 
     fn in_package(&self, number: usize, part: &Part) -> Outcome {
@@ -489,6 +501,28 @@ impl TargetInOrder<'_> {
             _ => Outcome::OtherPorts(search.other_ports),
         }
     }
+}
+
+/// Adds a further jurisdiction's statements. The users of an address who are not named become one
+/// count, because its sentence names no jurisdiction.
+fn merge(mut all: BTreeSet<Outcome>, further: Vec<Outcome>) -> BTreeSet<Outcome> {
+    let mut further = BTreeSet::from_iter(further);
+    let users = |outcome: &Outcome| match outcome {
+        Outcome::OtherPorts(count) => Some((*count, true)),
+        Outcome::NoneFits(count) => Some((*count, false)),
+        _ => None,
+    };
+    let counts = (all.iter().find_map(users)).zip(further.iter().find_map(users));
+    all.append(&mut further);
+    if let Some(((first, has_other_ports), (second, also_other_ports))) = counts {
+        all.retain(|outcome| users(outcome).is_none());
+        all.insert(if has_other_ports && also_other_ports {
+            Outcome::OtherPorts(first + second)
+        } else {
+            Outcome::NoneFits(first + second)
+        });
+    }
+    all
 }
 
 /// Returns whether each use of `address` that the order names has a login with its port and second, and each account that

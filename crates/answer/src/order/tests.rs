@@ -622,3 +622,78 @@ fn a_missing_request_leaves_the_targets_open() {
     let letter = text_of(&print(&outline, &[]).bytes).unwrap();
     assert!(letter.contains("Partial answer"), "{letter}");
 }
+
+#[test]
+fn the_searches_of_two_jurisdictions_give_one_result() {
+    let searched = |place, matches| {
+        let report = SearchReport {
+            matches: [(3, matches)].into(),
+            is_whole: true,
+            ..SearchReport::default()
+        };
+        part(place, &[3], Status::Searched(report))
+    };
+    let found = |accounts, other_ports, unfitting_users| Matches {
+        accounts,
+        other_ports,
+        unfitting_users,
+        ..Matches::default()
+    };
+    let outranked = Matches {
+        is_outranked: true,
+        ..found(0, 0, 1)
+    };
+    let shared = Matches {
+        is_shared: true,
+        is_ambiguous: true,
+        ..found(1, 0, 1)
+    };
+    for (german, french, said) in [
+        (outranked, found(1, 0, 0), Outcome::Open),
+        (shared, shared, Outcome::Shared),
+        (found(0, 1, 0), found(0, 1, 0), Outcome::OtherPorts(2)),
+        (found(0, 1, 0), found(0, 1, 2), Outcome::NoneFits(3)),
+    ] {
+        let parts = vec![searched("DE", german), searched("FR", french)];
+        assert_eq!(outcomes(&outline(parts), &[])[3], [said].into());
+    }
+}
+
+#[test]
+fn a_named_account_has_the_reservations_about_other_jurisdictions() {
+    let mut enclosure = enclosure();
+    let counts = FitCounts {
+        chosen_among: 1,
+        is_shared: true,
+        has_missing_search: true,
+        ..FitCounts::default()
+    };
+    enclosure.cover.links.fits = [(NUMBER.to_owned(), counts)].into();
+    let outline = outline(vec![part("DE", &[2], Status::Opened)]);
+    let text = text_of(&print(&outline, &[enclosure]).bytes).unwrap();
+    let text = text.replace('\n', " ");
+    for (sentence, is_said) in [
+        ("Records in more than one jurisdiction", true),
+        ("An account there may fit", true),
+        ("Accounts that may fit", false),
+    ] {
+        assert_eq!(text.contains(sentence), is_said, "{sentence}: {text}");
+    }
+}
+
+#[test]
+fn records_of_an_account_that_the_order_does_not_name_are_not_listed() {
+    for (account, found_by, covered, is_listed) in [
+        ("ada", None, &[0][..], true),
+        ("holder", Some(NUMBER), &[2], true),
+        ("an account without a name", None, &[2], true),
+        ("mistyped", None, &[0], false),
+        ("holder", Some("+491713920078"), &[2], false),
+    ] {
+        let mut enclosure = enclosure();
+        enclosure.records[0].account = account.to_owned();
+        enclosure.records[0].found_by = found_by.map(str::to_owned);
+        let outline = outline(vec![part("DE", covered, Status::Opened)]);
+        assert_eq!(outline.lists(&enclosure), is_listed, "{account}");
+    }
+}

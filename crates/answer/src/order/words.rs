@@ -24,6 +24,7 @@ impl Outcome {
             | Self::Unassigned { .. }
             | Self::OtherPorts(_)
             | Self::Ambiguous(_)
+            | Self::Shared
             | Self::NoneFits(_)
             | Self::SuccessiveHolders(_) => LABEL_NOT_ATTRIBUTED,
             Self::SearchIncomplete { .. } | Self::RestNotSearched | Self::NotSearched => {

@@ -214,6 +214,9 @@ shapes! {
         /// The time of the backup from which the case was restored. Nothing goes out until a clerk has checked it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub restored_from: Option<Moment>,
+        /// The JSON of the findings with which the clerk entered the request.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub findings: Option<String>,
     }
 
     /// Selects authorities from the desk's own register. Without parameters, it selects all.
@@ -331,6 +334,7 @@ impl KeptOrder {
             arrival,
             has_unread_mail: None,
             restored_from: None,
+            findings: None,
         }
     }
 }

@@ -1,6 +1,7 @@
 //! The intake desk's JSON types for orders that identify people by phone number or IP address. They
 //! are used after a search has found the subjects behind those numbers and addresses.
 
+use bailiwick_types::Jurisdiction;
 use serde::{Deserialize, Serialize};
 
 use super::{EnterRequest, OrderPackage, redacted_debug};
@@ -14,8 +15,8 @@ shapes! {
     pub struct AskedFound {
         /// The order.
         pub package: OrderPackage,
-        /// The text of each result file that `bailiwick disclose search` wrote for the order in
-        /// this jurisdiction.
+        /// The text of each result file that `bailiwick disclose search` wrote for the order. Those
+        /// of other jurisdictions serve to find the best match.
         pub found: Vec<String>,
     }
 
@@ -42,6 +43,12 @@ shapes! {
     pub struct MatchedPeople as FoundPeople {
         /// Each number and address that was searched for.
         pub searched: Vec<MatchedBy>,
+        /// The jurisdictions whose result a request must wait for.
+        #[serde(default)]
+        pub pending: Vec<Jurisdiction>,
+        /// The jurisdictions whose search was not entered, was refused, or has no complete result.
+        #[serde(default)]
+        pub failed: Vec<Jurisdiction>,
     }
 
     /// A phone number or an IP address that was searched for, with the subjects whom the order can mean.
@@ -66,6 +73,12 @@ shapes! {
         /// forged. A request is about them only if they are chosen.
         #[serde(default)]
         pub rivals: Vec<PersonFound>,
+        /// Whether the accounts that were found are left out, because another jurisdiction has a better match.
+        #[serde(default)]
+        pub is_outranked: bool,
+        /// Whether the order singles nobody out among the accounts of this jurisdiction and another.
+        #[serde(default)]
+        pub is_shared: bool,
     }
 
     /// A subject that a search found.
@@ -87,8 +100,8 @@ shapes! {
     pub struct EnterFound {
         /// The order, and the details of the request to enter for it.
         pub enter: EnterRequest,
-        /// The text of each result file that `bailiwick disclose search` wrote for the order in
-        /// this jurisdiction.
+        /// The text of each result file that `bailiwick disclose search` wrote for the order. Those
+        /// of other jurisdictions serve to find the best match.
         pub found: Vec<String>,
         /// The people that the order means, if several were found for one number or address. Give
         /// at least the first 8 digits of each pseudonym. If a person can be chosen for several numbers

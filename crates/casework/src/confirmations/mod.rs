@@ -351,13 +351,19 @@ fn ids(names: &[String]) -> Vec<String> {
     names.iter().map(|name| unmarked(name).to_owned()).collect()
 }
 
-/// Returns the shortest period that covers a request's windows and its order's period.
+/// Returns the shortest period that covers a request's windows and its order's period. The logins that
+/// a search matched can be far older than an order for the current number, and do not count.
 pub(crate) fn period(
     request: &DisclosureRequest,
     ordered: Option<(Timestamp, Timestamp)>,
 ) -> Range<Minute> {
-    let windows = request.scope.iter().map(|line| (line.from, line.to));
-    let (start, end) = windows
+    let is_for_numbers = |line: &ScopeLine| line.categories.contains(&Category::Phone);
+    let has_numbers = request.scope.iter().any(is_for_numbers);
+    let (start, end) = request
+        .scope
+        .iter()
+        .filter(|line| !has_numbers || is_for_numbers(line))
+        .map(|line| (line.from, line.to))
         .chain(ordered.map(|(from, to)| Minute::around(from, to)))
         .reduce(|(start, end), (from, to)| (start.min(from), end.max(to)))
         .unwrap_or_default();

@@ -19,6 +19,7 @@ use bailiwick_types::{Category, Jurisdiction, RejectionCode, SubjectPseudonym};
 
 use super::OrderSaid;
 use super::accounts::subjects;
+use crate::connections::address_span;
 use crate::disclose::thefts::may_lack_records;
 use crate::losses::{Inquiry, has_result};
 use crate::same_case::others_of_case;
@@ -75,7 +76,10 @@ impl Coverage {
         coverage.may_lack_records = may_lack_records(cluster, view).await?;
         let request = &view.request;
         if has_result(view) {
-            let ordered_from = order.scope.as_ref().map(|scope| scope.from);
+            let ordered_from = order
+                .scope
+                .as_ref()
+                .map(|scope| address_span(scope).0.start());
             coverage.losses = Inquiry::of_request(request, view.logged_at)
                 .with_targets(&order.targets, ordered_from)
                 .losses(cluster, request.jurisdiction)

@@ -80,6 +80,11 @@ pub fn not_entered(path: &Path, error: FoundError) -> Failure {
             "tell the authority that others used the address: `bailiwick request letter SEARCH \
              --order ORDER --code data_not_held --found FOUND`",
         ),
+        FoundError::Outranked => Failure::refused(
+            what,
+            error.to_string(),
+            "enter the order in that jurisdiction, by leaving out --jurisdiction",
+        ),
         FoundError::TooMany(_) => Failure::refused(
             what,
             error.to_string(),
@@ -91,6 +96,14 @@ pub fn not_entered(path: &Path, error: FoundError) -> Failure {
 /// Describes the subjects among which the user must choose.
 fn candidates(searched: &Searched) -> String {
     let fitting = match searched.people.as_slice() {
+        own if searched.comparison.is_shared => {
+            let people = own.iter().chain(&searched.comparison.people);
+            let people: Vec<String> = people.map(person).collect();
+            let people = people.join("; ");
+            format!(
+                "several jurisdictions have records, and no account fits alone; these may: {people}"
+            )
+        }
         [only_person] => format!(
             "{} accounts used this address, and none fits for certain; one may: {}",
             searched.accounts_found(),

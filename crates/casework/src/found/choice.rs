@@ -80,7 +80,8 @@ impl Searched {
             |person: &FoundPerson| chosen.iter().any(|digits| person.has_digits(digits));
         let has_chosen = self.people.iter().any(is_chosen);
         let is_open = self.needs_choice();
-        if is_open && !has_chosen && !self.rivals.iter().any(is_chosen) {
+        let mut others = self.rivals.iter().chain(&self.comparison.people);
+        if is_open && !has_chosen && !others.any(is_chosen) {
             return Err(FoundError::Choice(Box::new(self)));
         }
         let people = self.people.into_iter();

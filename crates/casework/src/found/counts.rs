@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
+use bailiwick_answer::links::FitCounts;
 use bailiwick_client::numbers::StoredEnd;
 use bailiwick_envelope::found::{FOUND_RECORDS, FoundAccounts};
 use bailiwick_envelope::search::FoundRecord;
@@ -22,17 +23,36 @@ pub struct SearchTotals {
     pub fits: Vec<TargetFit>,
     /// The ends that have not ruled anybody out, because they came after the order.
     pub late_ends: Vec<LateEnd>,
+    /// What other jurisdictions' searches add to the answer's reservations about each target.
+    pub elsewhere: BTreeMap<String, FitCounts>,
+    /// The targets for which another jurisdiction has a better match.
+    pub outranked: Vec<String>,
 }
 
 impl SearchTotals {
     /// Sums up these searches for an order.
     pub fn new(searches: &[FoundFile], order: &Order, key: &PseudonymKey) -> Self {
         let mut late_ends = Vec::new();
+        let mut elsewhere = BTreeMap::new();
+        let mut outranked = Vec::new();
         for target in &order.scope.subjects {
-            let people = searches
+            let mut people = Vec::new();
+            for result in searches
                 .iter()
                 .filter_map(|search| search.meant_by(order, target, key))
-                .flat_map(|result| result.people);
+            {
+                let comparison = result.comparison;
+                outranked.extend(comparison.is_outranked.then(|| target.clone()));
+                if comparison.is_shared || comparison.rivals > 0 {
+                    let counts = FitCounts {
+                        rivals: u32::try_from(comparison.rivals).unwrap_or(u32::MAX),
+                        is_shared: comparison.is_shared,
+                        ..FitCounts::default()
+                    };
+                    elsewhere.insert(target.clone(), counts);
+                }
+                people.extend(result.people);
+            }
             for person in people {
                 late_ends.extend(person.late_end.map(|end| LateEnd {
                     target: target.clone(),
@@ -46,7 +66,20 @@ impl SearchTotals {
             counts: count_accounts(searches, order, key),
             fits: count_fits(searches, order, key),
             late_ends,
+            elsewhere,
+            outranked,
         }
+    }
+
+    /// Works like [`check_somebody_is_meant`].
+    ///
+    /// # Errors
+    /// Also returns [`FoundError::Outranked`] if only people of other jurisdictions are meant.
+    pub fn check(&self, found: &FoundAccounts) -> Result<(), FoundError> {
+        if found.records.is_empty() && !self.outranked.is_empty() {
+            return Err(FoundError::Outranked);
+        }
+        check_somebody_is_meant(found, &self.counts)
     }
 }
 
@@ -100,12 +133,14 @@ impl AccountCount {
 }
 
 /// Counts the accounts that these searches found for each IP address of an order, whether or not
-/// the clerk chooses them.
+/// the clerk chooses them. An address that another jurisdiction answers for is left out, or this one's
+/// answer would attribute it to nobody.
 pub fn count_accounts(searches: &[FoundFile], order: &Order, key: &PseudonymKey) -> AccountCounts {
     let count = |address: IpAddr| {
         let results: Vec<Searched> = searches
             .iter()
             .filter_map(|search| search.meant_by(order, &address.to_string(), key))
+            .filter(|result| !result.comparison.is_outranked)
             .collect();
         let users: BTreeSet<_> = results.iter().flat_map(|result| &result.users).collect();
         let has_other_ports = |user: &SubjectPseudonym| {

@@ -37,6 +37,9 @@ pub enum FoundError {
     /// The order matches more subjects than one request may cover.
     #[error("the order means {0} people, and a request can be about {FOUND_RECORDS}")]
     TooMany(usize),
+    /// The order can mean only people whom the search in another jurisdiction has found.
+    #[error("nobody fits here, because another jurisdiction has a better match")]
+    Outranked,
 }
 
 impl From<FoundError> for Problem {
@@ -50,6 +53,7 @@ impl From<FoundError> for Problem {
             FoundError::Version => ("found", "version"),
             FoundError::OtherOrder => ("found", "other_order"),
             FoundError::OtherPorts => ("found", "other_ports"),
+            FoundError::Outranked => ("found", "outranked"),
             FoundError::OtherTimes => ("found", "other_times"),
             FoundError::Choice(_) | FoundError::SeveralTargets(..) | FoundError::UnknownTarget => {
                 ("people", "choice")

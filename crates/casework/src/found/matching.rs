@@ -10,6 +10,7 @@ use bailiwick_threshold::{Identifier, PseudonymKey};
 use bailiwick_types::{Minute, SubjectPseudonym};
 
 use super::{FoundError, FoundFile, FoundPerson, Searched, choice};
+use crate::connections::address_span;
 
 impl FoundFile {
     /// Returns a proof for each subject behind the order's phone numbers and IP addresses, or
@@ -102,17 +103,26 @@ impl FoundFile {
         subject: &str,
         key: &PseudonymKey,
     ) -> Option<Searched> {
-        let searched = self.searched_for(subject, key)?;
+        let own = self.searched_for(subject, key)?;
+        Some(match self.elsewhere.get(subject) {
+            Some(others) => self.best_of_all(own, others, order, subject),
+            None => self.best_of(&own, order, subject),
+        })
+    }
+
+    /// Keeps those of the people who fit a number or an address of the order best.
+    pub(super) fn best_of(&self, searched: &Searched, order: &Order, subject: &str) -> Searched {
         let Ok(address) = subject.parse() else {
-            return Some(searched.match_holders(order, self.most_people));
+            return searched.match_holders(order, self.most_people);
         };
-        let window = order.scope.minutes();
+        // An address that has neither a time nor a period means nobody.
+        let window = order.scope.address_minutes(address).unwrap_or_default();
         let mut searched = searched.within_window(window.0, window.1);
         searched
             .people
             .retain_mut(|person| person.keep_logins_within(window));
         searched.match_logins(order, address);
-        Some(searched)
+        searched
     }
 
     /// Reduces the file to the minimum needed to enter `order`: the subjects who had an identifier
@@ -120,6 +130,7 @@ impl FoundFile {
     #[must_use]
     pub fn brief(mut self, order: &Order) -> Self {
         let (_, end) = order.scope.minutes();
+        let logins = address_span(&order.scope);
         let connections = order.scope.connections.iter();
         let ports: BTreeSet<u16> = connections
             .filter_map(|connection| connection.port)
@@ -131,7 +142,7 @@ impl FoundFile {
             *searched = searched.within_window(Minute(0), end);
             searched
                 .people
-                .retain_mut(|person| person.keep_logins_within(order.scope.minutes()));
+                .retain_mut(|person| person.keep_logins_within(logins));
             for person in &mut searched.people {
                 person.drop_needless_proofs(&ports);
                 // Keep damaged proofs unchanged. They are reported when the order is entered.

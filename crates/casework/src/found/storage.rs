@@ -45,51 +45,33 @@ impl FoundFile {
     /// Adds when each person had the number, so that an order finds the holder during its window.
     #[must_use]
     pub fn with_spans(mut self, result: &SearchResult, spans: &NumberSpans) -> Self {
-        let is_reused = has_several_subjects(result);
         for searched in self
             .searched
             .iter_mut()
             .filter(|entry| entry.kind == Category::Phone)
         {
             for person in &mut searched.people {
-                let confirmations: Vec<Confirmation> =
-                    records_of(result, searched.identifier, person.subject)
-                        .into_iter()
-                        .map(|record| Confirmation {
-                            at: record.label.minute.0,
-                            until: spans
-                                .of(&record.label)
-                                .and_then(|span| Some(span.end.minute()?.0)),
-                            ends: spans.ends_of(&record.label).to_vec(),
-                            stored: Storage::default(),
-                        })
-                        .collect();
-                if is_reused
-                    || confirmations
-                        .iter()
-                        .any(|confirmation| confirmation.until.is_some())
-                {
-                    person.confirmations = confirmations;
-                }
+                person.confirmations = records_of(result, searched.identifier, person.subject)
+                    .into_iter()
+                    .map(|record| Confirmation {
+                        at: record.label.minute.0,
+                        until: spans
+                            .of(&record.label)
+                            .and_then(|span| Some(span.end.minute()?.0)),
+                        ends: spans.ends_of(&record.label).to_vec(),
+                        stored: Storage::default(),
+                    })
+                    .collect();
             }
         }
         self
     }
 
     /// Adds when each record was stored, and whether one of `thefts` concerns it. Call this after
-    /// [`Self::with_spans`]. A search that found one subject and no end needs neither, and its file
-    /// stays readable for earlier releases.
+    /// [`Self::with_spans`]. Even a search that found one subject needs this, because its result
+    /// is compared with those of other jurisdictions.
     #[must_use]
     pub fn with_storage(mut self, result: &SearchResult, thefts: &[DeclaredTheft]) -> Self {
-        let has_ends = self
-            .searched
-            .iter()
-            .flat_map(|searched| &searched.people)
-            .flat_map(|person| &person.confirmations)
-            .any(|confirmation| !confirmation.ends.is_empty());
-        if !has_ends && !has_several_subjects(result) {
-            return self;
-        }
         for searched in &mut self.searched {
             for person in &mut searched.people {
                 let mut records = records_of(result, searched.identifier, person.subject);
@@ -104,14 +86,6 @@ impl FoundFile {
         }
         self
     }
-}
-
-/// Returns whether a search found records of more than one subject.
-fn has_several_subjects(result: &SearchResult) -> bool {
-    result
-        .findings
-        .windows(2)
-        .any(|pair| pair[0].record.label.subject != pair[1].record.label.subject)
 }
 
 /// Returns one subject's records of one number or address, in the sequence of the result.

@@ -30,7 +30,7 @@ pub(super) fn searched(people: &[u8]) -> Searched {
     Searched::new(SubjectPseudonym([9; 16]), Category::Ip, people)
 }
 
-fn file(searched: Vec<Searched>) -> FoundFile {
+pub(super) fn file(searched: Vec<Searched>) -> FoundFile {
     FoundFile {
         format: FORMAT.to_owned(),
         request: RequestId([1; 32]),
@@ -39,6 +39,7 @@ fn file(searched: Vec<Searched>) -> FoundFile {
         sessions: Vec::new(),
         incomplete: false,
         most_people: 0,
+        elsewhere: BTreeMap::new(),
     }
 }
 

@@ -124,12 +124,19 @@ impl<'a> OrderLetter<'a> {
         manifest
             .files
             .retain(|file| file.name.starts_with("records."));
-        self.enclosures.push(Enclosure {
+        let enclosure = Enclosure {
             request,
             cover: findings.cover,
             records: serde_json::from_slice(records).for_file(source)?,
             files: manifest.files,
-        });
+        };
+        if !self.outline.lists(&enclosure) {
+            return refuse(
+                "it has records of somebody whom the order does not name",
+                "recall its request, which was entered for another text of the order, and write the letter again",
+            );
+        }
+        self.enclosures.push(enclosure);
         Ok(())
     }
 

@@ -90,9 +90,12 @@ impl SearchSummary {
                 is_ambiguous: searched.needs_choice(),
                 is_successive: searched.is_successive() && searched.needs_choice(),
                 unfitting_users: if fits_nobody { users } else { 0 },
+                is_outranked: searched.comparison.is_outranked,
+                is_shared: searched.comparison.is_shared,
                 requested: 0,
                 doubts: LinkDoubts {
-                    rivals: u32::try_from(searched.rivals.len()).unwrap_or(u32::MAX),
+                    rivals: u32::try_from(searched.rivals.len() + searched.comparison.rivals)
+                        .unwrap_or(u32::MAX),
                     late_ends: searched
                         .people
                         .iter()
@@ -122,7 +125,8 @@ impl SearchSummary {
     /// the order names.
     pub fn other_users(&self, language: Language) -> Vec<String> {
         let describe = |(address, (people, matches)): (&String, &(Vec<_>, Matches))| {
-            let address = address.parse().ok()?;
+            let is_settled_here = !matches.is_outranked && !matches.is_shared;
+            let address = address.parse().ok().filter(|_| is_settled_here)?;
             if matches.unfitting_users > 0 {
                 return Some(none_fits(language, address, matches.unfitting_users));
             }
@@ -308,8 +312,10 @@ impl WholeOrder<'_> {
             Status::Searched(report) => report.matches.values().any(|found| found.accounts == 0),
             _ => false,
         };
-        // Opened records stay in the letter even if the search that led to them is not at hand.
-        (!covered.is_empty() || status == Status::Opened).then(|| Part {
+        // Opened records stay in the letter even if the search that led to them is not at hand. If the
+        // order needs no search, they are those of a mistyped account.
+        let may_be_found = targets.iter().any(|target| target.kind.is_some());
+        (!covered.is_empty() || (status == Status::Opened && may_be_found)).then(|| Part {
             jurisdiction: view.request.jurisdiction,
             request: view.id,
             is_search: view.request.purpose == Purpose::Search,

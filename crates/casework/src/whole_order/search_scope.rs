@@ -50,7 +50,8 @@ fn of_target(line: &ScopeLine, order: &OrderScope, target: &Target) -> SearchSco
             ..SearchScope::default()
         };
     };
-    let has_period = order.is_current || (line.from <= from && line.to >= to);
+    let (from, to) = order.address_minutes(address).unwrap_or((from, to));
+    let has_period = line.from <= from && line.to >= to;
     let is_searched = |used: &Connection| {
         let Some(at) = used.at else {
             return false;
@@ -73,7 +74,7 @@ fn of_target(line: &ScopeLine, order: &OrderScope, target: &Target) -> SearchSco
                 is_whole_minute: used.is_whole_minute,
             })
             .collect(),
-        period: (!has_period).then(|| Period {
+        period: (order.is_current || !has_period).then(|| Period {
             from: line.from.start(),
             to: line.to.start(),
         }),

@@ -66,6 +66,7 @@ fn void_and_replaced_requests_are_no_parts_of_the_answer() {
         ("FR", &["ada", "bob"], Withdrawn),
         ("US", &["bob"], InReview),
         ("US", &["another order"], Refused),
+        ("DE", &["mistyped"], Delivered),
     ]
     .map(|(place, accounts, state)| {
         let scope: Vec<_> = accounts

@@ -3,22 +3,23 @@
 //! subjects that the search found.
 
 use std::borrow::Cow;
-use std::collections::BTreeSet;
-use std::path::Path;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 
 use bailiwick_casework::correspondence::found::{load as load_found, not_entered};
 use bailiwick_casework::entry::demand;
-use bailiwick_casework::found::{FoundFile, SearchTotals, accounts_of};
+use bailiwick_casework::found::{FoundFile, SearchTotals, accounts_of, compare};
+use bailiwick_casework::missing_searches::MissingSearches;
 use bailiwick_casework::order_file::{order_failure, read_order};
 use bailiwick_casework::plan::Lookups;
 use bailiwick_casework::profile::{Profile, policies, pseudonym_key};
-use bailiwick_casework::search::needs_search;
+use bailiwick_casework::search::{needs_search, search_places};
 use bailiwick_casework::{connections, custody, files};
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::holdings::{AskedAccounts, Holdings};
 use bailiwick_envelope::found::FoundAccounts;
-use bailiwick_policy::{IntakeFindings, Policy};
-use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_policy::{IntakeFindings, Order, Policy};
+use bailiwick_service::failure::{Failure, ForFile, OrFail};
 use bailiwick_threshold::Identifier;
 use bailiwick_types::{Jurisdiction, Name};
 
@@ -155,6 +156,64 @@ pub(super) fn check_recipient(trust: &JurisdictionTrust, recipient: &Name) -> Re
     ))
 }
 
+/// Reads the result files of an order's searches, and compares those of different jurisdictions.
+pub(crate) fn load_compared(
+    profile: &Profile,
+    paths: &[PathBuf],
+    order: &Order,
+) -> Result<Vec<FoundFile>, Failure> {
+    let (mut files, mut keys) = (Vec::new(), BTreeMap::new());
+    for path in paths {
+        let file = load_found(path)?;
+        let place = file.jurisdiction;
+        keys.insert(place, pseudonym_key(profile, place)?);
+        files.push(file.under(profile.policy(place, None).ok().as_ref()));
+    }
+    let keys = keys.iter().map(|(place, key)| (*place, key)).collect();
+    compare(&mut files, order, &keys);
+    Ok(files)
+}
+
+/// Finds the jurisdictions whose result is not among the `--found` files, and warns of each.
+///
+/// # Errors
+/// Refuses the order while a search can still give a result, unless `--jurisdiction` is given.
+pub(crate) async fn missing_searches(
+    caller: &Caller,
+    options: &EnterOptions,
+) -> Result<MissingSearches, Failure> {
+    if options.found.is_empty() {
+        return Ok(MissingSearches::default());
+    }
+    let (profile, cluster) = (&caller.profile, &caller.cluster);
+    let order = read_order(&options.file)?;
+    let files = load_compared(profile, &options.found, &order)?;
+    let what = "could not list the cluster's jurisdictions";
+    let served = cluster.describe().await.or_fail(what)?.jurisdictions();
+    let mut searchable = search_places(&order, &policies(profile));
+    searchable.retain(|place| served.contains(place));
+    let own_keys = custody::own_keys(profile);
+    let keys = own_keys.iter().map(|(place, key)| (*place, key)).collect();
+    let missing = MissingSearches::find(cluster, &order, &files, &searchable, &keys).await;
+    if !missing.pending.is_empty() && options.jurisdictions.is_empty() {
+        return Err(Failure::refused(
+            "nothing was entered",
+            format!(
+                "the search in {} may have a better match",
+                custody::list(&missing.pending)
+            ),
+            "add its result with --found once it has been run; or withdraw it, or give --jurisdiction",
+        ));
+    }
+    for place in missing.pending.iter().chain(&missing.failed) {
+        note(&format!(
+            "there is no complete result of a search in {place}, where an account may fit better. \
+             The reviewers and the letter are told"
+        ));
+    }
+    Ok(missing)
+}
+
 /// Reads the `--found` files, and returns the subjects that they identify in one jurisdiction, with
 /// the proofs that the approvers will check. Also returns how many accounts were found and fitted.
 pub(super) fn found_accounts(
@@ -177,9 +236,8 @@ pub(super) fn found_accounts(
     let asked = (!options.subjects.is_empty()).then_some(options.subjects.as_slice());
     let mut records = Vec::new();
     let mut searches = Vec::new();
-    let policy = profile.policy(jurisdiction, None).ok();
-    for file in &options.found {
-        let found = load_found(file)?.under(policy.as_ref());
+    let results = load_compared(profile, &options.found, &order)?;
+    for (file, found) in options.found.iter().zip(results) {
         if found.jurisdiction == jurisdiction {
             let proofs = found.proofs(&order, asked, &key, &options.people);
             records.extend(proofs.map_err(|error| not_entered(file, error))?);
@@ -247,6 +305,7 @@ pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(),
     let is_allowed = |place: &Jurisdiction| named.is_empty() || named.contains(place);
     let (ask, _) = request_from_options(options)?;
     let demand = demand(&ask).map_err(|error| order_failure(&options.file, &error))?;
+    let missing = missing_searches(caller, options).await?;
     let mut lookups = Lookups::default();
     let mut with_users = BTreeSet::new();
     for file in &options.found {
@@ -257,7 +316,12 @@ pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(),
     for place in &with_users {
         // The clerk need not choose among the people in a jurisdiction that is left out.
         lookups.searches.entry(*place).or_default().matched = if is_allowed(place) {
-            let (people, ..) = found_accounts(profile, *place, options)?;
+            let (people, totals, _) = found_accounts(profile, *place, options)?;
+            for target in totals.outranked {
+                note(&format!(
+                    "{target}: the accounts found in {place} are left out, because another jurisdiction has a better match"
+                ));
+            }
             people.records.into_iter().map(|(name, _)| name).collect()
         } else {
             demand.identifiers.clone()
@@ -286,7 +350,7 @@ pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(),
     for entered in prepared {
         let files = &options.attachments;
         let again = options.again;
-        let view = enter_once(caller, entered, files, again).await?;
+        let view = enter_once(caller, entered.with_missing(&missing), files, again).await?;
         show(&view, caller.output);
     }
     Ok(())

@@ -15,18 +15,18 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_api::desk::{EnterRequest, OrderPackage, OrderSummary};
 use bailiwick_api::moment::Moment;
-use bailiwick_api::request::RequestView;
+use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::correspondence::found::not_entered;
 use bailiwick_casework::custody::custodies_of_request;
 use bailiwick_casework::entry::{
     Entered, Entry, accounts_without_search, read_package, sign_order, validate_order,
 };
-use bailiwick_casework::found::check_somebody_is_meant;
 use bailiwick_casework::keys::{RecipientCard, draw};
 use bailiwick_casework::order_file::{attachment, read_text};
 use bailiwick_casework::order_summary;
 use bailiwick_casework::plan::{Demand, Lookups, Options, Plan, Warning, plan};
 use bailiwick_casework::profile::{Profile, policies, pseudonym_key};
+use bailiwick_casework::same_case::others_of_case;
 use bailiwick_casework::search::needs_search;
 use bailiwick_casework::submission::Duplicates;
 use bailiwick_client::holdings::AskedAccounts;
@@ -315,9 +315,25 @@ pub fn enter<'a>(
             let files = &options.attachments;
             let view = enter_once(caller, entered, files, options.again).await?;
             show_entered(caller, &custodies, asked, &view).await;
+            warn_of_others(caller, &view).await;
         }
         Ok(())
     })
+}
+
+/// Names the unanswered requests that have the authority and the file number of a new one. A command
+/// cannot tell a mistyped order from another order of the same case, so it does not end them.
+async fn warn_of_others(caller: &Caller, view: &RequestView) {
+    let others = others_of_case(&caller.cluster, view.request.jurisdiction, view).await;
+    for other in others.into_iter().flat_map(|list| list.requests) {
+        if other.state.is_open() || other.state == RequestState::Disclosed {
+            let id = &other.id.to_string()[..8];
+            output::note(&format!(
+                "request {id} has the same file number, and is not answered yet. If it was entered for \
+                 a mistyped order, end it: bailiwick request recall {id} --reason TEXT"
+            ));
+        }
+    }
 }
 
 /// Plans an order with the profile's policies and jurisdiction. `chosen` is from `--jurisdiction`.
@@ -373,7 +389,8 @@ pub(super) fn prepare(
         if people.records.is_empty() && !accounts.is_empty() {
             ask.subjects = Some(accounts);
         } else {
-            check_somebody_is_meant(&people, &totals.counts)
+            totals
+                .check(&people)
                 .map_err(|error| not_entered(file, error))?;
             for fit in totals.fits.iter().filter(|fit| fit.rivals > 0) {
                 let finding = bailiwick_casework::review::links::LinkFinding::Rivals(fit.rivals);

@@ -15,6 +15,7 @@ use bailiwick_service::failure::{Failure, OrFail};
 use crate::caller::Caller;
 use crate::display::show;
 use crate::lookup::{locate, read};
+use crate::order::found::missing_searches;
 use crate::order::submission::submit_request;
 use crate::order::{EnterOptions, prepare, prepare_search};
 
@@ -41,14 +42,19 @@ pub(super) async fn run(
         ));
     }
     let next = known.request.generation.saturating_add(1);
-    let options = EnterOptions {
+    let mut options = EnterOptions {
         cap: options.cap.or(Some(known.request.cap)),
         generation: options.generation.or(Some(next)),
         ..options.clone()
     };
     let mut entered = match known.request.purpose {
         Purpose::Search => prepare_search(&caller.profile, jurisdiction, &options)?,
-        Purpose::Identify | Purpose::History => prepare(&caller.profile, jurisdiction, &options)?,
+        Purpose::Identify | Purpose::History => {
+            // The request's jurisdiction is given, so another one's search is no reason to wait.
+            options.jurisdictions = vec![jurisdiction];
+            let missing = missing_searches(caller, &options).await?;
+            prepare(&caller.profile, jurisdiction, &options)?.with_missing(&missing)
+        }
     };
     if let Err(error) = revise(known.state, &known.request, &mut entered.request) {
         return Err(Failure::refused(

@@ -28,6 +28,7 @@ use bailiwick_types::Jurisdiction;
 use super::letter::LetterOptions;
 use crate::caller::Caller;
 use crate::options::instant;
+use crate::order::found::load_compared;
 use crate::output::note;
 
 const NOT_FOUND: &str = "could not read all requests of the order";
@@ -110,14 +111,14 @@ pub(super) async fn run(
         keys.insert(jurisdiction, pseudonym_key(profile, jurisdiction)?);
     }
     let mut searches = Vec::new();
-    for path in &options.found {
-        let result = found::load(path)?;
+    if !options.found.is_empty() {
         let order = read_order(file)?;
-        let key = pseudonym_key(profile, result.jurisdiction)?;
-        let policy = profile.policy(result.jurisdiction, None).ok();
-        let result = result.under(policy.as_ref());
-        let summary = SearchSummary::new(&result, &order, &key);
-        searches.push(summary.map_err(|error| found::not_entered(path, error))?);
+        let results = load_compared(profile, &options.found, &order)?;
+        for (path, result) in options.found.iter().zip(results) {
+            let key = pseudonym_key(profile, result.jurisdiction)?;
+            let summary = SearchSummary::new(&result, &order, &key);
+            searches.push(summary.map_err(|error| found::not_entered(path, error))?);
+        }
     }
     let mut requests = Vec::new();
     for view in &views {

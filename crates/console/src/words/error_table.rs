@@ -37,6 +37,7 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
         ("no_case", _) => crate::texts::case_mail::NO_CASE,
         ("not_in_case", _) => crate::texts::case_mail::NOT_IN_CASE,
         ("message_in_use", _) => crate::texts::case_mail::IN_USE,
+        ("order_changed", "found") => crate::texts::found::NEW_SEARCH,
         ("order_changed", _) => crate::texts::case_mail::ORDER_CHANGED,
         ("restored", _) => CODE_RESTORED,
         ("secret", "notice") => CODE_SECRET_NOTICE,

@@ -30,6 +30,9 @@ pub struct LinkReport {
     pub successive_holders: u32,
     /// How many further accounts fit only by later or suspect records, as intake states it.
     pub rivals: u32,
+    /// Whether the search in another jurisdiction has given no complete result, as intake states it.
+    #[serde(default)]
+    pub has_missing_search: bool,
 }
 
 /// One thing about a link that a reviewer must find explained before approving.
@@ -51,6 +54,8 @@ pub enum LinkFinding {
     Successive(u32),
     /// This many further accounts fit only by later or suspect records.
     Rivals(u32),
+    /// The search in another jurisdiction has given no complete result.
+    MissingSearch,
 }
 
 impl LinkReport {
@@ -67,6 +72,8 @@ impl LinkReport {
             count(self.chosen_among).map(LinkFinding::Chosen),
             count(self.successive_holders).map(LinkFinding::Successive),
             count(self.rivals).map(LinkFinding::Rivals),
+            self.has_missing_search
+                .then_some(LinkFinding::MissingSearch),
         ]
         .into_iter()
         .flatten()
@@ -107,6 +114,10 @@ impl std::fmt::Display for LinkFinding {
                 "further accounts that fit only by records that were stored after the order or \
                  may be forged: {count}"
             ),
+            Self::MissingSearch => formatter.write_str(
+                "the search in another jurisdiction was not carried out or not completed, and an \
+                 account there may fit better",
+            ),
         }
     }
 }
@@ -134,6 +145,10 @@ impl Described for LinkReport {
             (
                 "has_late_end",
                 "Whether an end of the number is ignored because it was stored after the order.",
+            ),
+            (
+                "has_missing_search",
+                "Whether the search in another jurisdiction has given no complete result.",
             ),
         ] {
             object = object.field::<bool>(schemas, name, description, false);

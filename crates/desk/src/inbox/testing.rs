@@ -45,6 +45,7 @@ pub(crate) fn enter(
         typed_subjects: String::new(),
         findings: None,
         files: Vec::new(),
+        is_search: false,
     };
     inbox.update(id, |case| case.note_entry(Some(entry), MONDAY))?;
     let order = Order::parse(text).expect("an order");

@@ -26,6 +26,7 @@ mod logged_entry;
 pub(super) mod messages;
 mod outgoing;
 mod references;
+mod retyping;
 pub(super) mod socket;
 #[cfg(test)]
 mod tests;

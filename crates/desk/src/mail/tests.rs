@@ -363,6 +363,7 @@ fn only_the_active_authority_of_all_requests_is_written_to() -> io::Result<()> {
     let mut arrival = room.inbox.get(case(&room)).expect("an arrival");
     let entry = |forum: &str, authority: &str| {
         EnteredOrder {
+        is_search: false,
         jurisdiction: request().0,
         request: request().1,
         findings: None,

@@ -61,11 +61,13 @@ impl Inbox {
 
 impl Desk {
     /// Stops the requests that a correction or a withdrawal of the case `id` has left without an order.
-    pub(super) async fn stop_requests(&self, id: Digest) -> Result<(), Problem> {
+    pub(crate) async fn stop_requests(&self, id: Digest) -> Result<(), Problem> {
         let case = self.inbox.get(id).ok_or_else(no_such_arrival)?;
         let mut outcome = Ok(());
         for (request, change) in &case.mail.versions.to_stop {
-            let reason = if case.mail.versions.is_replaced(request.1) {
+            let reason = if case.mail.versions.retyped.contains(&request.1) {
+                "the order was entered again with changes"
+            } else if case.mail.versions.is_replaced(request.1) {
                 "the authority has corrected the order"
             } else {
                 "the authority has withdrawn the order"

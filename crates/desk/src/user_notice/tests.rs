@@ -191,6 +191,7 @@ fn enter(arrival: &mut Case, today: u32) {
         typed_subjects: String::new(),
         findings: None,
         files: Vec::new(),
+        is_search: false,
     };
     arrival.note_entry(Some(entry), time(today));
 }

@@ -74,11 +74,11 @@ impl OrderEvaluator<'_> {
         let covered = self.covered_records(&found, order.issued_at).await;
         let is_covered = |record: &FoundRecord| covered.contains(&record);
         let checks = check_links(&order, &found, self.trust, &declared, is_covered);
-        let fits = IntakeFindings::from_bytes(&case.findings).map_or(Vec::new(), |all| all.fits);
+        let findings = IntakeFindings::from_bytes(&case.findings).unwrap_or_default();
         let ended_late = self.carry_rules(request).await?.ended_late;
         let report = |target: &String| {
             let check = checks.get(target);
-            let fit = fits.iter().find(|fit| fit.target == *target);
+            let fit = findings.fits.iter().find(|fit| fit.target == *target);
             LinkReport {
                 target: target.clone(),
                 stored_at: check.map(|check| check.stored_at.into()),
@@ -92,6 +92,7 @@ impl OrderEvaluator<'_> {
                 chosen_among: fit.map_or(0, |fit| fit.chosen_among),
                 successive_holders: fit.map_or(0, |fit| fit.successive_holders),
                 rivals: fit.map_or(0, |fit| fit.rivals),
+                has_missing_search: findings.has_missing_search,
             }
         };
         Ok(targets.into_iter().map(report).collect())

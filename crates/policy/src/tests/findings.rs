@@ -96,3 +96,17 @@ fn the_counts_of_fitting_accounts_are_appended_with_or_without_an_arrival() {
         assert_eq!(decoded.unwrap(), findings);
     }
 }
+
+#[test]
+fn a_missing_search_is_appended_only_if_there_is_one() {
+    let plain = IntakeFindings::parse(FILE).unwrap();
+    let findings = IntakeFindings {
+        has_missing_search: true,
+        ..plain.clone()
+    };
+    let mut bytes = findings.to_bytes();
+    assert!(bytes.starts_with(&plain.to_bytes()));
+    assert_eq!(IntakeFindings::from_bytes(&bytes).unwrap(), findings);
+    *bytes.last_mut().unwrap() = 0;
+    assert!(IntakeFindings::from_bytes(&bytes).is_err());
+}

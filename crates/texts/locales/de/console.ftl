@@ -322,6 +322,7 @@ case_links-chosen = Befund: { $target } weist auf niemanden eindeutig, und die S
 case_links-successive = Befund: { $count } Konten hatten { $target } im Zeitraum der Anordnung nacheinander.
 case_links-late-end = Befund: Ein Konto soll { $target } vor dem Zeitraum aufgegeben haben, doch diese Meldung wurde nach Erlass der Anordnung gespeichert. Das Ersuchen betrifft dieses Konto trotzdem.
 case_links-rivals = Befund: Weitere Konten passen zu { $target } nur durch Datensätze, die nach der Anordnung gespeichert wurden oder gefälscht sein können: { $count }.
+case_links-missing-search = Befund: Die Suche in einem anderen Rechtsraum wurde nicht oder nicht vollständig ausgeführt. Ein Konto dort kann besser zu { $target } passen.
 case_links-question-1 = Trägt das Original das Datum, das für die Anordnung eingetragen wurde?
 case_links-question-2 = Ist jeder Befund dazu, wie die Person gefunden wurde, erklärt?
 
@@ -1116,6 +1117,11 @@ found-nobody-selected = Hier wurde nichts erfasst. Sie haben kein Konto ausgewä
 found-not-attributed = { $subject } ist nicht zugeordnet: Wenn Sie kein Konto wählen, werden dazu keine Daten geöffnet.
 found-left-out = Das Ersuchen lässt { $subject } aus, weil Sie kein Konto gewählt haben. Das Ergebnis lautet „Nicht zugeordnet“.
 found-rivals = Diese Konten passen zu { $subject } nur durch Datensätze, die nach der Anordnung gespeichert wurden oder gefälscht sein können. Sie bleiben außen vor, wenn Sie sie nicht wählen.
+found-new-search = Die Anordnung wurde geändert und braucht eine neue Suche. Öffnen Sie sie erneut.
+found-outranked = { $subject }: Die in { $place } gefundenen Konten bleiben außen vor, weil ein anderer Rechtsraum einen besseren Treffer hat.
+found-pending = Die Suche in { $place } kann einen besseren Treffer haben. Führen Sie sie nach der Genehmigung auf der Seite des Vorgangs aus. Lässt sie sich nicht abschließen, ziehen Sie sie zurück.
+found-failed = Die Suche in { $place } wurde abgelehnt, nicht eingetragen oder nicht abgeschlossen. Ein Konto dort kann besser passen. Die Prüfenden erfahren das, und das Schreiben nennt es.
+found-needs-time = { $address } hat weder eine Zeit noch einen Zeitraum. Ergänzen Sie Datum und Uhrzeit in der Zeile, oder geben Sie den Zeitraum der Anordnung an. Auch Zeiten, die mehr als eine Stunde auseinanderliegen, brauchen einen Zeitraum.
 
 ## holds: The texts for the pages about holds.
 
@@ -1761,6 +1767,7 @@ search-show-hint = Die Suche wurde ausgeführt. Öffnen Sie das Ergebnis, um for
 search-result = Ergebnis der Suche
 search-has-more = Das Ergebnis kann unvollständig sein: Weitere Personen könnten die Nummer oder Adresse genutzt haben. Wenn Genehmigungsstellen ihre Anteile noch freigeben, öffnen Sie das Ergebnis später erneut. Bitten Sie die Behörde andernfalls um einen kürzeren Zeitraum.
 search-enter = Weiter zur Anordnung
+search-same-findings = Damit tragen Sie die ganze Anordnung mit den Feststellungen ein, die für die Suche angegeben wurden. Um etwas zu ändern, gehen Sie stattdessen weiter zur Anordnung.
 search-nobody = Die Suche hat in diesem Rechtsraum niemanden gefunden. Wenn auch anderswo gesucht wurde, prüfen Sie diese Ergebnisse, bevor Sie der Behörde schreiben.
 search-language-hint = Lassen Sie das Feld leer, um die Sprache der Behörde zu verwenden.
 
@@ -1883,7 +1890,7 @@ team-save-time = Zeitpunkt speichern
 team-time-not-saved = Der angegebene Zeitpunkt des Eingangs wurde nicht gespeichert. Er liegt in der Zukunft, oder diese Dateien wurden schon früher abgelegt. Es gilt der oben angezeigte Zeitpunkt.
 team-arrived-before-issue = Die Anordnung kann nicht vor ihrem Erlass eingegangen sein. Prüfen Sie beide Daten, denn die Frist der Ausschüsse läuft ab dem späteren.
 team-order-changed = Es wurde nichts eingetragen, denn die Anordnung wurde geändert, nachdem Sie ihre Seite geöffnet haben. Prüfen Sie sie noch einmal, bevor Sie fortfahren.
-team-differs-from-entered = Diese Anordnung wurde nach dem Eintragen geändert, und ihr Ersuchen enthält die Änderungen nicht. Um sie zu übernehmen, ersetzen Sie das Ersuchen auf dessen Seite.
+team-differs-from-entered = Diese Anordnung wurde nach dem Eintragen geändert, und ihr Ersuchen enthält die Änderungen nicht. Tragen Sie sie erneut ein, um sie zu übernehmen. Das beendet ihre früheren Ersuchen.
 team-previous-logged = Ihre Entscheidung zum vorigen Vorgang ist protokolliert
 team-next-is-open = Diese Seite zeigt Ihren nächsten Vorgang. Entschieden haben Sie über:
 

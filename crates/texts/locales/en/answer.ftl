@@ -460,6 +460,12 @@ links-successive = Accounts that had { $target } one after another, and may have
 links-rivals = Further accounts that fit { $target } only by records that were stored after the order was issued, or that may be forged: { $count }.
 
 # Values: $target
+links-shared = Records in more than one jurisdiction have { $target }. They do not show which account your order means.
+
+# Values: $target
+links-missing-search = Our search in another jurisdiction was not carried out or not completed. An account there may fit { $target } better.
+
+# Values: $target
 links-unnamed-late = A record that links { $target } to an account was stored after the order was issued.
 
 # Values: $target
@@ -607,6 +613,7 @@ order-successive-holders = Accounts that match: { $count }. They had this number
 order-match-count = Accounts that match: { $count }.
 
 order-other-matches = We have not named every account that matches, and your order may concern another one.
+order-shared = Records in more than one jurisdiction have this number or address, and your order does not single out one account.
 order-ask-for-time = Please tell us which time your order concerns.
 order-ask-for-port = Please give the time to the second and the source port.
 

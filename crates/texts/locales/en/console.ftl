@@ -423,6 +423,9 @@ case_links-late-end = Finding: an account is reported to have given up { $target
 # Values: $target, $count (number)
 case_links-rivals = Finding: further accounts fit { $target } only by records that were stored after the order or may be forged: { $count }.
 
+# Values: $target
+case_links-missing-search = Finding: the search in another jurisdiction was not carried out or not completed. An account there may fit { $target } better.
+
 case_links-question-1 = Does the original bear the date that was entered for the order?
 case_links-question-2 = Is every finding about how the person was found explained?
 
@@ -1380,6 +1383,19 @@ found-left-out = The request leaves out { $subject }, because you chose no accou
 # Explains the choice of accounts that fit only by doubtful records.
 # Values: $subject
 found-rivals = These accounts fit { $subject } only by records that were stored after the order, or that may be forged. They are left out unless you choose them.
+found-new-search = The order has been changed, and needs a new search. Open it again.
+
+# Values: $subject, $place
+found-outranked = { $subject }: the accounts found in { $place } are left out, because another jurisdiction has a better match.
+
+# Values: $place
+found-pending = The search in { $place } may have a better match. Once it is approved, run it on the case's page. If it cannot be finished, withdraw it.
+
+# Values: $place
+found-failed = The search in { $place } was refused, not entered or not completed. An account there may fit better, and the reviewers and the letter are told.
+
+# Values: $address
+found-needs-time = { $address } has neither a time nor a period. Add the date and the time to its line, or give the order's period. Times that are more than an hour apart also need a period.
 
 ## holds: The texts for the pages about holds.
 
@@ -2083,6 +2099,7 @@ search-show-hint = The search has been run. Open its result to continue.
 search-result = Result of the search
 search-has-more = The result may be incomplete: more people may have used the number or address. If approvers are still releasing their shares, open the result again later. Otherwise ask the authority for a shorter period.
 search-enter = Continue to the order
+search-same-findings = This enters the whole order with the findings that were given for the search. To change anything, continue to the order instead.
 search-nobody = The search found nobody in this jurisdiction. If the order was also searched elsewhere, check those results before you write to the authority.
 search-language-hint = Leave this empty for the authority's own language.
 
@@ -2208,7 +2225,7 @@ team-save-time = Save the time
 team-time-not-saved = The time of arrival that you gave was not saved. It is in the future, or these files were dropped before. The time shown above counts.
 team-arrived-before-issue = The order cannot have arrived before it was issued. Check both dates, because the reviewers' deadline counts from the later one.
 team-order-changed = Nothing was entered, because the order was changed after you opened its page. Check it again before you go on.
-team-differs-from-entered = This order was changed after it was entered, and its request does not have the changes. To apply them, replace the request on its page.
+team-differs-from-entered = This order was changed after it was entered, and its request does not have the changes. Enter it again to apply them. That ends its earlier requests.
 team-previous-logged = Your decision on the previous case is logged
 team-next-is-open = This page shows your next case. You have decided on:
 

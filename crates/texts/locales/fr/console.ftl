@@ -318,6 +318,7 @@ case_links-chosen = Constat : { $target } ne désigne personne avec certitude, 
 case_links-successive = Constat : { $count } comptes ont eu { $target } l'un après l'autre pendant la période de l'injonction.
 case_links-late-end = Constat : un compte aurait abandonné le { $target } avant la période, mais ce signalement a été stocké après l'émission de l'injonction. La demande vise néanmoins ce compte.
 case_links-rivals = Constat : d'autres comptes ne correspondent à { $target } que par des données stockées après l'injonction ou peut-être falsifiées : { $count }.
+case_links-missing-search = Constat : la recherche dans une autre juridiction n'a pas eu lieu ou n'a pas abouti. Un compte peut y correspondre mieux à { $target }.
 case_links-question-1 = L'original porte-t-il la date saisie pour l'injonction ?
 case_links-question-2 = Chaque constat sur la manière dont la personne a été trouvée est-il expliqué ?
 
@@ -1112,6 +1113,11 @@ found-nobody-selected = Rien n'a été saisi ici. Vous n'avez sélectionné aucu
 found-not-attributed = { $subject } n'est pas attribué : si vous ne choisissez aucun compte, aucune donnée n'est ouverte à ce titre.
 found-left-out = La demande omet { $subject }, car vous n'avez choisi aucun compte. Son résultat est « Non attribué ».
 found-rivals = Ces comptes ne correspondent à { $subject } que par des données stockées après l'injonction, ou peut-être falsifiées. Ils sont omis si vous ne les choisissez pas.
+found-new-search = L'injonction a été modifiée et exige une nouvelle recherche. Ouvrez-la de nouveau.
+found-outranked = { $subject } : les comptes trouvés dans la juridiction { $place } sont omis, car une autre juridiction a une meilleure correspondance.
+found-pending = La recherche dans la juridiction { $place } peut donner une meilleure correspondance. Une fois approuvée, lancez-la sur la page du dossier. Si elle ne peut pas aboutir, retirez-la.
+found-failed = La recherche dans la juridiction { $place } a été refusée, n'a pas été saisie ou n'a pas abouti. Un compte peut y correspondre mieux. Les examinateurs en sont informés, et la lettre l'indique.
+found-needs-time = { $address } n'a ni heure ni période. Ajoutez la date et l'heure sur sa ligne, ou indiquez la période de l'injonction. Des heures espacées de plus d'une heure exigent aussi une période.
 
 ## holds: The texts for the pages about holds.
 
@@ -1757,6 +1763,7 @@ search-show-hint = La recherche a été effectuée. Ouvrez son résultat pour co
 search-result = Résultat de la recherche
 search-has-more = Le résultat peut être incomplet : d'autres personnes ont pu utiliser le numéro ou l'adresse. Si des approbateurs remettent encore leurs parts, rouvrez le résultat plus tard. Sinon, demandez à l'autorité une période plus courte.
 search-enter = Passer à l'injonction
+search-same-findings = Ce bouton saisit toute l'injonction avec les constats donnés pour la recherche. Pour modifier quelque chose, passez plutôt à l'injonction.
 search-nobody = La recherche n'a trouvé personne dans cette juridiction. Si elle a aussi été menée ailleurs, consultez ces résultats avant d'écrire à l'autorité.
 search-language-hint = Laissez vide pour la langue de l'autorité.
 
@@ -1879,7 +1886,7 @@ team-save-time = Enregistrer la date
 team-time-not-saved = La date de réception indiquée n'a pas été enregistrée : elle est dans le futur, ou ces fichiers ont déjà été déposés. C'est la date affichée ci-dessus qui compte.
 team-arrived-before-issue = L'injonction ne peut pas être arrivée avant son émission. Vérifiez les deux dates, car le délai des comités court à partir de la plus tardive.
 team-order-changed = Rien n'a été saisi, car l'injonction a été modifiée après l'ouverture de sa page. Vérifiez-la de nouveau avant de continuer.
-team-differs-from-entered = Cette injonction a été modifiée après sa saisie, et sa demande ne contient pas les modifications. Pour les appliquer, remplacez la demande depuis sa page.
+team-differs-from-entered = Cette injonction a été modifiée après sa saisie, et sa demande ne contient pas les modifications. Saisissez-la de nouveau pour les appliquer. Cela met fin à ses demandes antérieures.
 team-previous-logged = Votre décision sur le dossier précédent est inscrite au journal
 team-next-is-open = Cette page montre votre dossier suivant. Vous avez statué sur :
 

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::super::mailed::{CHECK, CONFIRMED, TRANSCRIBED};
 use super::super::{ADDRESSES, PACKAGE, READY, Story, TAKE_ANSWER, said};
-use super::{HOLD, PRESERVE, page_of};
+use super::{ENTER_FILE, ENTERED, HOLD, PRESERVE, page_of};
 
 const REFERENCE: &str = "31 Gs 47/26";
 const TARGETS: &str =
@@ -90,8 +90,9 @@ impl Story<'_> {
         self.inspect("order with four targets after its search")
             .await?;
 
-        // One form enters the people found in Germany, and the accounts in France too.
-        let request = self.enter().await?;
+        // One form enters the people found in Germany, and the accounts in France too. It has the search's findings.
+        self.click(ENTER_FILE).await?;
+        let request = self.address(ENTERED).await?;
         let abroad = self.address(FRENCH_PART).await?;
         self.wait_for(&abroad, "form[action$='/letter']").await?;
         browser.open(&case).await?;
@@ -124,7 +125,7 @@ impl Story<'_> {
         self.is_in("#earlier-call", "need not call again").await?;
         self.inspect("call-back that was made for the search")
             .await?;
-        self.sign_statement(&colleagues, CONFIRMED).await?;
+        self.sign_here().await?;
         self.all_approve(&request).await?;
         self.is_told(cluster, &request).await?;
         self.wait_for(&request, TAKE_ANSWER).await?;

@@ -32,6 +32,7 @@ pub(super) fn fact(language: Language, links: &[LinkReport]) -> Option<Fact> {
         LinkFinding::Chosen(count) => text::chosen(language, target, count),
         LinkFinding::Successive(count) => text::successive(language, target, count),
         LinkFinding::Rivals(count) => text::rivals(language, target, count),
+        LinkFinding::MissingSearch => text::missing_search(language, target),
     };
     let mut values = Vec::new();
     for link in links {
@@ -78,6 +79,7 @@ mod tests {
             chosen_among: 0,
             successive_holders: 0,
             rivals: 0,
+            has_missing_search: false,
         };
         for (links, asked) in [(vec![], 0), (vec![link(false)], 1), (vec![link(true)], 2)] {
             assert_eq!(questions_asked(Purpose::Identify, &links), asked);

@@ -112,12 +112,17 @@ pub(super) async fn load(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, P
         .iter()
         .map(|field| (field.name.clone(), field.value.clone()))
         .collect();
+    let mut searched = None;
     if typed != draft.typed {
         draft.lookup = None;
+        searched = draft.stand().whole().cloned();
     }
     draft.typed = typed;
     draft.arrival = Some(kept);
     draft.lists = Arc::new(Lists::read(visit, &draft).await?);
+    if searched.is_some_and(|order| !draft.is_served_by(&order)) {
+        draft.found = Arc::default();
+    }
     visit.session.keep_order(id, draft.clone());
     Ok(Arc::new(draft))
 }

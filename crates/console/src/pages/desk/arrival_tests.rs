@@ -222,9 +222,14 @@ async fn the_page_reads_a_national_number_and_asks_about_bare_digits() {
             Some("+491713920077"),
         ),
         (
-            "203.0.113.60, Port 43210",
+            "203.0.113.60, Port 43210, 20.12.2020 21:14:50 UTC",
             "203.0.113.60 with the port 43210",
             Some("203.0.113.60"),
+        ),
+        (
+            "203.0.113.60, Port 43210",
+            "203.0.113.60 has neither a time nor a period",
+            None,
         ),
         (
             "203.0.113.60, Port 43210, 21:14:50",

@@ -82,6 +82,8 @@ mod tests {
 
     use bailiwick_api::desk::SignerDetail;
     use bailiwick_casework::call_back::WaitingCall;
+    use bailiwick_envelope::statement::Stated;
+    use bailiwick_policy::register::typed_contact_digest;
     use bailiwick_types::{RequestId, Timestamp};
 
     use super::*;
@@ -147,13 +149,24 @@ mod tests {
                 at: Timestamp(1),
                 confirmed,
             };
-            let world = World::at(&desk(CallPlan {
+            let desk = desk(CallPlan {
                 earlier: Some(earlier),
                 waiting: Vec::new(),
-            }));
-            let page = world.get(&path(1), &world.cookie()).await.text;
+            });
+            let world = World::at(&desk);
+            let ada = world.cookie();
+            let shown = world.get(&path(1), &ada).await;
+            let page = &shown.text;
             assert!(page.contains(note), "{page}");
             assert_eq!(page.contains("Take the number from"), must_call, "{note}");
+            assert_eq!(page.contains("data-passkey"), !must_call, "{note}");
+            if !must_call {
+                world.sign_here(&path(1), &shown, &ada).await;
+                let taken = desk.statements.lock().expect("unpoisoned").pop();
+                let contact = typed_contact_digest("+49 30 1234567");
+                let expected = Stated::CalledBack { contact, confirmed };
+                assert_eq!(taken.map(|taken| taken.what), Some(expected));
+            }
         }
     }
 }

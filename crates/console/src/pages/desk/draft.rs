@@ -4,12 +4,13 @@
 use std::sync::Arc;
 
 use bailiwick_api::desk::{ArrivalDetail, OfHold, OfRequest, OrderPackage};
+use bailiwick_casework::search::is_same_search;
 use bailiwick_casework::time_zone::Zone;
 use bailiwick_envelope::order::{FILES_BYTES, attachments_digest};
 use bailiwick_envelope::sha256;
 use bailiwick_intake::{Aim, Draft, Input, Missing, ReadError, Received, input};
 use bailiwick_policy::vocabulary::Priority;
-use bailiwick_policy::{Order, OrderRefusal};
+use bailiwick_policy::{IntakeFindings, Order, OrderRefusal};
 use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp};
 
 use super::authority_search::is_search;
@@ -64,6 +65,8 @@ pub(crate) struct OrderDraft {
     /// The results of searches for the order's phone numbers and IP addresses: each jurisdiction
     /// with the text of its result file.
     pub(super) found: Arc<Vec<(Jurisdiction, String)>>,
+    /// The findings with which those searches were entered.
+    pub(super) findings: IntakeFindings,
 }
 
 /// A request that a later one replaces.
@@ -367,6 +370,26 @@ impl OrderDraft {
             .filter(|(of, _)| *of == jurisdiction)
             .map(|(_, file)| file.clone())
             .collect()
+    }
+
+    /// Returns the files of one jurisdiction, followed by those with which they are compared. A
+    /// preservation compares none, because it covers the best matches of each.
+    pub(super) fn found_for(&self, jurisdiction: Jurisdiction) -> Vec<String> {
+        let others = self
+            .found
+            .iter()
+            .filter(|(of, _)| *of != jurisdiction && !self.is_preservation());
+        let mut files = self.found_in(jurisdiction);
+        files.extend(others.map(|(_, file)| file.clone()));
+        files
+    }
+
+    /// Returns whether a search that was entered for `searched` serves the order as it is typed now.
+    pub(super) fn is_served_by(&self, searched: &Order) -> bool {
+        let stand = self.stand();
+        stand
+            .whole()
+            .is_some_and(|typed| is_same_search(searched, typed))
     }
 
     /// Returns whether the authority asks for records to be preserved rather than disclosed.

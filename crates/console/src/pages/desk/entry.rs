@@ -9,8 +9,8 @@ use bailiwick_api::moment::Moment;
 use bailiwick_casework::entry::CAP;
 use bailiwick_casework::plan::{Action, Demand, Lookups, Options, Plan, Warning, plan};
 use bailiwick_envelope::request::Purpose;
-use bailiwick_policy::Order;
 use bailiwick_policy::vocabulary::{Conflict, ProtectedSubject};
+use bailiwick_policy::{IntakeFindings, Order};
 use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Category, Digest, Jurisdiction, Timestamp};
 use futures::future::join_all;
@@ -44,6 +44,9 @@ const NO_PROTECTED_PERSON: &str = "none";
 const SEARCH: &str = "search";
 const FOUND: &str = "found";
 
+/// The names and values that a form sends without showing them.
+pub(super) type HiddenFields = Vec<(&'static str, String)>;
+
 /// The display data of the form that enters an order or a search.
 pub(super) struct EntryForm {
     /// The name of the field that marks a search or a request about found subjects, if this is one.
@@ -53,6 +56,39 @@ pub(super) struct EntryForm {
     pub(super) fields: Vec<Field>,
     /// The fields with which the clerk can request less than the order asks for.
     pub(super) less: Vec<Field>,
+}
+
+impl EntryForm {
+    /// Returns the fields that this form sends if the clerk changes nothing. Returns `None` unless it
+    /// enters the people whom a search has found, and there are none to choose from.
+    pub(super) fn as_it_stands(&self) -> Option<HiddenFields> {
+        const NAMES: [&str; 7] = [
+            "place",
+            "recipient",
+            "dual",
+            "conflict",
+            "protected",
+            "account",
+            "kind",
+        ];
+        let has_choice = self
+            .fields
+            .iter()
+            .any(|field| !NAMES.contains(&field.name.as_str()));
+        if self.kind != Some(FOUND) || has_choice {
+            return None;
+        }
+        let mut values = vec![(FOUND, true.to_string())];
+        for name in NAMES {
+            let fields = self.fields.iter().chain(&self.less);
+            let chosen = fields
+                .filter(|field| field.name == name)
+                .flat_map(|field| &field.options)
+                .filter(|option| option.is_chosen);
+            values.extend(chosen.map(|option| (name, option.word.clone())));
+        }
+        Some(values)
+    }
 }
 
 /// Builds the form that carries out the searches of `plan`, or else its requests. `people` are the
@@ -111,7 +147,7 @@ pub(super) fn entry_form(
     let recipient = |(at, name): (usize, _)| Choice::new(name, name, at == 0);
     let recipients = office.recipients.iter().enumerate().map(recipient);
     fields.push(Field::chosen("recipient", label, hint, recipients, false));
-    fields.extend(findings(language));
+    fields.extend(findings(language, &draft.findings));
     EntryForm {
         kind,
         title,
@@ -126,19 +162,33 @@ pub(super) fn accounts_of(subjects: &[String]) -> Vec<String> {
 }
 
 /// Builds the fields for the clerk's findings about an order. [`EntryFields::findings`] reads them back.
-fn findings(language: Language) -> [Field; 3] {
+/// The `earlier` findings, with which the order's search was entered, are selected.
+fn findings(language: Language, earlier: &IntakeFindings) -> [Field; 3] {
+    let answer = earlier
+        .dual_criminality
+        .map(|dual| (dual.custody, dual.establishment));
+    let classes = earlier.protected.as_ref();
     let dual = tables::DUAL.map(|((custody, establishment), word)| {
         let text = tables::dual(language, custody, establishment);
-        Choice::new(word, text, false)
+        Choice::new(word, text, answer == Some((custody, establishment)))
     });
     let conflicts = Conflict::ALL.iter().map(|conflict| {
         let text = tables::conflict(language, *conflict);
-        Choice::new(conflict, text, false)
+        Choice::new(conflict, text, earlier.conflict == Some(*conflict))
     });
-    let nobody = Choice::new(NO_PROTECTED_PERSON, tables::unprotected(language), false);
+    let is_unprotected = classes.is_some_and(|classes| classes.is_empty());
+    let nobody = Choice::new(
+        NO_PROTECTED_PERSON,
+        tables::unprotected(language),
+        is_unprotected,
+    );
     let protected = ProtectedSubject::ALL.iter().map(|class| {
         let text = tables::protected(language, *class);
-        Choice::new(class, text, false)
+        Choice::new(
+            class,
+            text,
+            classes.is_some_and(|classes| classes.contains(class)),
+        )
     });
     let protected = [nobody].into_iter().chain(protected);
     let hint = language.of(desk::UNCHECKED_HINT);
@@ -387,7 +437,7 @@ pub(crate) async fn enter(
     let subjects = ask.subjects.as_ref().unwrap_or(&order.scope.subjects);
     let demand = Demand::disclosure(order.forum, subjects);
     let lookups = Lookups {
-        searches: search_findings(&people, |place| place.open_choices(&given.0)),
+        searches: search_findings(&people, Some(&given.0)),
         ..Lookups::default()
     };
     let options = Options {
@@ -686,6 +736,32 @@ mod tests {
         assert_eq!(findings, expected);
         let both = given(&[("protected", "none"), ("protected", "lawyer")]);
         assert_eq!(both.findings(), r#"{"protected":["lawyer"]}"#);
+    }
+
+    #[test]
+    fn the_request_after_a_search_repeats_its_findings_unless_there_is_a_choice() {
+        for json in [
+            r#"{"dual_criminality": {"custody": true, "establishment": false}, "conflict": "none", "protected": []}"#,
+            r#"{"protected": ["lawyer"]}"#,
+        ] {
+            let earlier = IntakeFindings::parse(json).expect("findings");
+            let mut form = EntryForm {
+                kind: Some(FOUND),
+                title: "",
+                fields: findings(Language::English, &earlier).into(),
+                less: Vec::new(),
+            };
+            let values = form.as_it_stands().expect("no choice").into_iter();
+            let sent = EntryFields(
+                values
+                    .map(|(name, value)| (name.to_owned(), value))
+                    .collect(),
+            );
+            assert_eq!(IntakeFindings::parse(&sent.findings()), Ok(earlier));
+            form.fields
+                .push(Field::chosen("person-0", "", "", [], true));
+            assert!(form.as_it_stands().is_none());
+        }
     }
 
     #[test]

@@ -9,6 +9,7 @@ use bailiwick_api::desk::{
     AskedFound, EnterFound, EnterRequest, MatchedBy, MatchedPeople, PersonFound,
 };
 use bailiwick_casework::found::{FoundFile, choice_for};
+use bailiwick_policy::Order;
 use bailiwick_types::Jurisdiction;
 
 use super::draft::OrderDraft;
@@ -28,6 +29,10 @@ const DIGITS: usize = 16;
 pub(super) struct SearchResults {
     pub(super) jurisdiction: Jurisdiction,
     pub(super) searched: Vec<MatchedBy>,
+    /// The other jurisdictions whose search must be waited for.
+    pending: Vec<Jurisdiction>,
+    /// The jurisdictions whose search gives no complete result.
+    failed: Vec<Jurisdiction>,
 }
 
 impl SearchResults {
@@ -38,18 +43,19 @@ impl SearchResults {
 
     /// Returns the subjects that single nobody out, and for which `form` chooses nobody.
     pub(super) fn open_choices(&self, form: &[(String, String)]) -> Vec<String> {
-        let has_choice = |search: &MatchedBy| {
-            offered(search).any(|found| {
-                let value = self.value_of(search, found);
-                form.iter()
-                    .any(|(name, chosen)| name.starts_with(PERSON) && *chosen == value)
-            })
-        };
         self.searched
             .iter()
-            .filter(|search| needs_choice(search) && !has_choice(search))
+            .filter(|search| needs_choice(search) && !self.has_choice(search, form))
             .map(|search| search.subject.clone())
             .collect()
+    }
+
+    fn has_choice(&self, search: &MatchedBy, form: &[(String, String)]) -> bool {
+        offered(search).any(|found| {
+            let value = self.value_of(search, found);
+            form.iter()
+                .any(|(name, chosen)| name.starts_with(PERSON) && *chosen == value)
+        })
     }
 
     /// Returns the value by which a form chooses a person for the target of `search`. It names the
@@ -69,11 +75,15 @@ impl SearchResults {
         }
     }
 
-    /// Returns the subjects for which the search found somebody.
-    pub(super) fn matched(&self) -> Vec<String> {
+    /// Returns the subjects for which the search found somebody. One that has only rivals here counts
+    /// until the clerk has sent a `form` that chooses none of them.
+    pub(super) fn matched(&self, form: Option<&[(String, String)]>) -> Vec<String> {
+        let has_rival = |search: &MatchedBy| {
+            !search.rivals.is_empty() && form.is_none_or(|form| self.has_choice(search, form))
+        };
         self.searched
             .iter()
-            .filter(|search| !search.people.is_empty())
+            .filter(|search| !search.people.is_empty() || has_rival(search))
             .map(|search| search.subject.clone())
             .collect()
     }
@@ -100,16 +110,35 @@ pub(super) async fn people(
     for jurisdiction in jurisdictions {
         let ask = AskedFound {
             package: package.clone(),
-            found: draft.found_in(jurisdiction),
+            found: draft.found_for(jurisdiction),
         };
         let path = format!("/v1/found/{jurisdiction}");
         let told: MatchedPeople = visit.post(&path, &ask).await?;
         people.push(SearchResults {
             jurisdiction,
             searched: told.searched,
+            pending: told.pending,
+            failed: told.failed,
         });
     }
     Ok(people)
+}
+
+/// Says for which other jurisdictions' searches the order must wait.
+pub(super) fn waits(language: Language, people: &[SearchResults]) -> Vec<String> {
+    let places = people.first().into_iter().flat_map(|first| &first.pending);
+    places
+        .map(|place| pending(language, place.as_str()))
+        .collect()
+}
+
+/// Names the order's addresses that cannot be searched for, because it does not say when they were used.
+pub(super) fn without_time(language: Language, order: &Order) -> Vec<String> {
+    let addresses = order.scope.addresses();
+    addresses
+        .filter(|address| order.scope.address_minutes(*address).is_none())
+        .map(|address| needs_time(language, &address.to_string()))
+        .collect()
 }
 
 /// Returns, for each search, the command that writes the letter to the authority if the search
@@ -135,6 +164,9 @@ pub(super) fn lines(
     let of_place = |place: &SearchResults| -> Vec<String> {
         let jurisdiction = place.jurisdiction.as_str();
         let line = |search: &MatchedBy| {
+            if search.is_outranked {
+                return outranked(language, &search.subject, jurisdiction);
+            }
             let listed = search.people.len();
             let mut line = desk::people_found(language, &search.subject, jurisdiction, listed);
             if search.accounts_found as usize > listed {
@@ -149,13 +181,18 @@ pub(super) fn lines(
         };
         place.searched.iter().map(line).collect()
     };
-    people.iter().flat_map(of_place).collect()
+    let places = people.first().filter(|_| !is_preservation);
+    let warnings = places
+        .into_iter()
+        .flat_map(|first| &first.failed)
+        .map(|place| failed(language, place.as_str()));
+    people.iter().flat_map(of_place).chain(warnings).collect()
 }
 
 fn needs_choice(search: &MatchedBy) -> bool {
     // A desk of release 1.0.0 never says that a result is settled, and counts no accounts.
     let accounts = search.people.len().max(search.accounts_found as usize);
-    !search.is_settled && !search.people.is_empty() && accounts > 1
+    !search.is_settled && !search.people.is_empty() && (accounts > 1 || search.is_shared)
 }
 
 /// Builds a selection field for each number or address that singles nobody out, and for the accounts
@@ -180,7 +217,7 @@ pub(super) fn choices(language: Language, people: &[SearchResults]) -> Vec<Field
                 let name = format!("{PERSON}{}", fields.len());
                 let options = people
                     .iter()
-                    .map(|found| choice(language, found, &place.value_of(search, found)));
+                    .map(|found| choice(language, place, search, found));
                 fields.push(Field {
                     hint,
                     ..Field::chosen(&name, language.of(desk::MEANT), "", options, true)
@@ -198,11 +235,17 @@ fn offered(search: &MatchedBy) -> impl Iterator<Item = &PersonFound> {
 }
 
 /// Builds the option for one person, labelled with when they used the number or address.
-fn choice(language: Language, found: &PersonFound, value: &str) -> Choice {
+fn choice(
+    language: Language,
+    place: &SearchResults,
+    search: &MatchedBy,
+    found: &PersonFound,
+) -> Choice {
     let [first, last] = [found.first, found.last].map(|at| moments::at(language, at.0));
     let records = desk::records_from(language, found.records, &first, &last);
     let digits = found.person.get(..DIGITS).unwrap_or(&found.person);
-    Choice::new(value, format!("{records} ({digits})"), false)
+    let label = format!("{records} ({}, {digits})", place.jurisdiction);
+    Choice::new(place.value_of(search, found), label, false)
 }
 
 /// Builds the request for one jurisdiction about the people chosen in the form. If there was no
@@ -215,7 +258,7 @@ pub(super) fn about_found(
 ) -> EnterFound {
     EnterFound {
         enter: ask.clone(),
-        found: draft.found_in(jurisdiction),
+        found: draft.found_for(jurisdiction),
         people: form
             .iter()
             .filter(|(name, person)| name.starts_with(PERSON) && !person.is_empty())

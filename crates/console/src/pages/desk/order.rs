@@ -24,7 +24,7 @@ use super::arrival;
 use super::authority_search::is_search;
 use super::case_page::{self, OrderHead};
 use super::draft::{AIM, DraftStatus, OrderDraft, ReplacedRequest, ZONE};
-use super::entry::{EntryForm, accounts_of};
+use super::entry::{EntryForm, HiddenFields, accounts_of};
 use super::found::{self, SearchResults};
 use super::merge::{self, Merged};
 use super::office::waiting::Wait;
@@ -95,6 +95,15 @@ impl OrderSection {
     /// Returns whether the order would be refused, or could be carried out only in part.
     fn has_objection(&self) -> bool {
         self.would_fail || !self.unprotected.is_empty()
+    }
+
+    /// Returns what would be found, and the fields that enter the request after a search as it stands.
+    /// Returns `None` if the clerk has anything to decide or to check on the order's page.
+    pub(super) fn confirmation(self) -> Option<(Vec<String>, HiddenFields)> {
+        let is_plain = !self.has_objection() && self.warnings.is_empty();
+        let mut fields = self.entry.filter(|_| is_plain)?.as_it_stands()?;
+        fields.push((merge::SEEN, self.seen));
+        Some((self.places, fields))
     }
 
     /// Returns whether the page shows a step of the form.
@@ -221,6 +230,13 @@ pub(super) async fn section(
         search.clear();
     }
     let mut problems = problems(visit, &draft, &stand, &evidence);
+    if let Some(order) = stand.whole().filter(|_| !search.is_empty()) {
+        problems.extend(
+            found::without_time(visit.language, order)
+                .into_iter()
+                .map(problem),
+        );
+    }
     let wait =
         Wait::of(&draft, &stand).filter(|wait| wait.is_known() || evidence != Evidence::Signature);
     let obstacle =
@@ -398,6 +414,11 @@ async fn people(
         }
         people => people?,
     };
+    let waits = found::waits(visit.language, &people);
+    if !waits.is_empty() && !draft.is_preservation() {
+        problems.extend(waits.into_iter().map(problem));
+        return Ok(people);
+    }
     let has_result = |place: &Jurisdiction| people.iter().any(|found| found.jurisdiction == *place);
     let goes_on = draft.is_preservation() && !searchable.iter().all(has_result);
     if !people.is_empty() && !goes_on && !people.iter().any(SearchResults::has_people) {

@@ -32,14 +32,14 @@ pub(super) struct Preview {
     pub(super) has_holds: bool,
 }
 
-/// Converts the results of searches for the plan. `undecided` lists a result's open choices.
+/// Converts the results of searches for the plan. `form` has the clerk's choices, once it is sent.
 pub(super) fn search_findings(
     people: &[SearchResults],
-    undecided: impl Fn(&SearchResults) -> Vec<String>,
+    form: Option<&[(String, String)]>,
 ) -> BTreeMap<Jurisdiction, SearchFinding> {
     let finding = |place: &SearchResults| SearchFinding {
-        matched: place.matched(),
-        undecided: undecided(place),
+        matched: place.matched(form),
+        undecided: form.map_or(Vec::new(), |form| place.open_choices(form)),
     };
     people
         .iter()
@@ -73,7 +73,7 @@ pub(super) async fn disclosure(
     let lookups = Lookups {
         holdings: Some(lookup.holdings(&demand.accounts)),
         searchable: searchable.to_vec(),
-        searches: search_findings(people, |_| Vec::new()),
+        searches: search_findings(people, None),
     };
     let served = &office.jurisdictions;
     let own = served.iter().find(|place| **place == order.forum);

@@ -86,7 +86,7 @@ impl Preservation {
         let lookups = Lookups {
             holdings: Some(lookup.holdings(&demand.accounts)),
             searchable: searchable.to_vec(),
-            searches: search_findings(people, |_| Vec::new()),
+            searches: search_findings(people, None),
         };
         let plan = plan_holds(visit, &office, &demand, &lookups).await?;
         Ok(Self {

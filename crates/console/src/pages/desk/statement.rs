@@ -130,20 +130,25 @@ pub(crate) async fn review(
     Ok(to_sign(&visit, of, shown, statement))
 }
 
-/// Offers the statement that a request's order was typed correctly, for a signature on the case's page.
-pub(super) fn offer_transcription(
+/// Offers a statement for a signature on the case's page: that the request's order was typed correctly,
+/// or else that the authority has confirmed it at the contact that was `called`.
+pub(super) fn offer_here(
     visit: &Visit,
     of: OfRequest,
     detail: &RequestDetail,
+    called: Option<&str>,
 ) -> SignatureOffer {
-    let (shown, statement) = describe(
-        visit,
-        of,
-        detail,
-        Stated::Transcribed,
-        Fact::Transcribed,
-        "",
-    );
+    let (what, fact) = match called.map(typed_contact_digest) {
+        None => (Stated::Transcribed, Fact::Transcribed),
+        Some(contact) => (
+            Stated::CalledBack {
+                contact,
+                confirmed: true,
+            },
+            Fact::Confirmed,
+        ),
+    };
+    let (shown, statement) = describe(visit, of, detail, what, fact, called.unwrap_or_default());
     offer(visit, of, shown, statement)
 }
 

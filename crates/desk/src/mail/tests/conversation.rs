@@ -63,6 +63,7 @@ fn enter(room: &Mailroom, case: Digest, corrections: usize, request: RequestKey,
         typed_subjects: String::new(),
         findings: None,
         files: Vec::new(),
+        is_search: false,
     };
     let entered = room.inbox.update(case, |case| {
         case.mail.versions.note_entry(corrections, Some(request));
@@ -576,4 +577,60 @@ fn a_failed_lookup_is_retried_and_any_other_result_stays() -> io::Result<()> {
     room.inbox.update(case, |case| case.mail.check = None)?;
     assert_eq!(sender(case), SenderCheck::Unverified);
     Ok(())
+}
+
+#[test]
+fn entering_a_changed_order_replaces_the_requests_for_its_earlier_text() {
+    let data = TempDir::new().expect("a folder");
+    let room = open(&data);
+    let case = deliver(&room, &from(COURT));
+    let text = |subjects: &str| {
+        include_str!("../../../../../config/order.json").replace("\"account-4711\"", subjects)
+    };
+    let order = |subjects| bailiwick_policy::Order::parse(&text(subjects)).expect("an order");
+    let typed = r#""user-7", "+33612345678""#;
+    let [search, records] = [1, 2].map(|byte| (request().0, RequestId([byte; 32])));
+    for (key, is_search) in [(search, true), (records, false)] {
+        let entry = EnteredOrder {
+            jurisdiction: key.0,
+            request: key.1,
+            order: text(typed),
+            typed_subjects: String::new(),
+            findings: None,
+            files: Vec::new(),
+            is_search,
+        };
+        let entered = room
+            .inbox
+            .update(case, |case| case.note_entry(Some(entry), MONDAY));
+        entered.expect("a disk");
+    }
+    let other_account = order(r#""user-1", "+33612345678""#);
+    let other_number = order(r#""user-7", "+33612345679""#);
+    let before = stored(&room, case);
+    let both = [(search, true), (records, false)];
+    assert_eq!(before.outdated_by(&order(typed), false), []);
+    assert_eq!(before.outdated_by(&other_number, false), both);
+    assert_eq!(before.outdated_by(&other_account, true), both);
+    let outdated = before.outdated_by(&other_account, false);
+    assert_eq!(outdated, [(records, false)]);
+
+    for _ in 0..2 {
+        room.retype(&outdated, &change(case), None).expect("a disk");
+    }
+    let after = stored(&room, case);
+    assert_eq!(to_stop(&after), [records]);
+    assert!(
+        after
+            .current_entries()
+            .map(|entry| entry.request)
+            .eq([search.1])
+    );
+    let version = after.version_of(&other_account, false);
+    assert_eq!(version, before.version_of(&other_account, false));
+    // Changing the order back must not lead to the request that was stopped.
+    assert_ne!(
+        after.version_of(&order(typed), false),
+        before.version_of(&order(typed), false)
+    );
 }

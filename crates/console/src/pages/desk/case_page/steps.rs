@@ -172,8 +172,16 @@ impl StepContext<'_> {
             Duty::Find if detail.state != RequestState::Disclosed => Some(visit.say(desk::DONE)),
             _ => None,
         };
-        if (step.stating.iter()).any(|form| form.contact.is_some()) {
+        if let Some(contact) = step.stating.as_ref().and_then(|form| form.contact.clone()) {
             step.call = call_back::notes(visit, &self.of).await;
+            if step.call.is_made && !contact.is_empty() {
+                step.signing = Some(statement::offer_here(
+                    visit,
+                    self.of,
+                    detail,
+                    Some(&contact),
+                ));
+            }
         }
         step
     }
@@ -205,7 +213,7 @@ impl StepContext<'_> {
         step.has_letter =
             self.has_letter && matches!(kind, TaskKind::Letter | TaskKind::Correction);
         if kind == TaskKind::Transcription && step.stating.is_some() {
-            step.signing = Some(statement::offer_transcription(visit, self.of, detail));
+            step.signing = Some(statement::offer_here(visit, self.of, detail, None));
         }
     }
 

@@ -1,14 +1,17 @@
 //! Has the recipient's service run an approved search for a phone number or an IP address, and
 //! leads the clerk to the next step: the order about the people found, or a letter if there are none.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use axum::response::Response;
+use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_api::cases::SearchToNote;
-use bailiwick_api::desk::{KeptOrder, Nothing};
+use bailiwick_api::desk::{KeptOrder, Nothing, OfRequest};
 use bailiwick_api::packages::SearchOutcome;
-use bailiwick_policy::Order;
+use bailiwick_envelope::request::Purpose;
+use bailiwick_policy::{IntakeFindings, Order};
+use bailiwick_types::Digest;
 
 use super::erasure::languages;
 use super::mailbox;
@@ -18,14 +21,16 @@ use crate::pages::desk::draft::OrderDraft;
 use crate::pages::desk::entry::accounts_of;
 use crate::pages::desk::fields::{Choice, Field};
 use crate::pages::desk::find_order::read_found;
+use crate::pages::desk::order::{OrderSection, section};
 use crate::pages::desk::{arrival, found};
 use crate::visit::{CasePath, Visit};
 use crate::words::office::{forms, order_case, search as w};
 use crate::words::{desk, layout};
 
-/// `POST /requests/{jurisdiction}/{request}/search`: runs the search, or fetches its kept result.
+/// `POST /requests/{jurisdiction}/{request}/search`: runs the search, or fetches its kept result. It does
+/// the same for the order's approved searches in other jurisdictions, with which the result is compared.
 pub(super) async fn run(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
-    let recipient = visit.console.packages.as_ref().ok_or(PageError::NotFound)?;
+    visit.console.packages.as_ref().ok_or(PageError::NotFound)?;
     if let Some(refusal) = mailbox::refuse_while_held_back(&visit, &of).await? {
         return Ok(refusal);
     }
@@ -34,38 +39,80 @@ pub(super) async fn run(visit: Visit, CasePath(of): CasePath) -> Result<Response
         .await?;
     let order = Order::parse(&kept.order).map_err(|_| PageError::Away)?;
     let mut draft = OrderDraft::clone(&*arrival::load(&visit, kept.arrival).await?);
-    let path = format!("/v1/searches/{}/{}", of.jurisdiction, of.request);
-    let outcome: SearchOutcome = recipient.post(&visit.person, &path, &Nothing {}).await?;
-    let result = read_found(outcome.found.as_bytes(), &order).map_err(|_| PageError::Away)?;
+    let order_path = format!("/orders/{}", kept.arrival);
+    if !draft.is_served_by(&order) {
+        return Ok(Redirect::to(&visit.console.address(&order_path)).into_response());
+    }
+    let is_preservation = draft.is_preservation();
+    let (own, mut has_more) = fetch(&visit, of, &order).await?;
+    let mut results = vec![(of.jurisdiction, own.clone())];
+    if !is_preservation {
+        for other in others(&visit, of, kept.arrival).await {
+            // The desk names a search whose result is missing.
+            if let Ok((found, is_cut)) = fetch(&visit, other, &order).await {
+                results.push((other.jurisdiction, found));
+                has_more |= is_cut;
+            }
+        }
+    }
     let mut note = SearchToNote::default();
-    note.found = result.1.clone();
+    note.found = own;
+    note.others = (results.len() > 1).then(|| {
+        results[1..]
+            .iter()
+            .map(|(_, found)| found.clone())
+            .collect()
+    });
     let path = format!("/v1/arrivals/{}/searches", kept.arrival);
     match visit.post(&path, &note).await {
         // A desk of an earlier release keeps no results.
         Ok(Nothing {}) | Err(PageError::NotFound) => {}
         Err(page_error) => return Err(page_error),
     }
-    let results = Arc::make_mut(&mut draft.found);
-    results.retain(|(jurisdiction, _)| *jurisdiction != of.jurisdiction);
-    results.push(result);
+    let known = Arc::make_mut(&mut draft.found);
+    known.retain(|(place, _)| results.iter().all(|(fetched, _)| fetched != place));
+    known.extend(results);
+    let findings = kept.findings.as_deref().map(IntakeFindings::parse);
+    draft.findings = findings.and_then(Result::ok).unwrap_or_default();
     let people = found::people(&visit, &draft).await?;
-    let is_preservation = draft.is_preservation();
     visit.session.keep_order(kept.arrival, draft);
 
+    let has_people = people.iter().any(found::SearchResults::has_people);
+    let mut waits = found::waits(visit.language, &people);
+    waits.retain(|_| !is_preservation);
+    let mut confirmation = None;
+    if has_people && !has_more && !is_preservation && waits.is_empty() {
+        // The order's own page reports any error.
+        let section = Box::pin(section(&visit, kept.arrival, &[], "")).await;
+        confirmation = section.ok().and_then(OrderSection::confirmation);
+    }
+    let (lines, fields) = confirmation.unzip();
     let mut sheet = Sheet::below(&visit, w::RESULT, &visit.path);
-    for line in found::lines(visit.language, &people, is_preservation) {
+    for line in lines.unwrap_or_else(|| found::lines(visit.language, &people, is_preservation)) {
         sheet.text(line);
     }
-    if outcome.has_more {
+    if has_more {
         sheet.note(visit.say(w::HAS_MORE));
     }
-    if people.iter().any(found::SearchResults::has_people) {
+    if let Some(hidden) = fields {
+        sheet.text(visit.say(w::SAME_FINDINGS));
+        let form = Form::new(
+            &visit,
+            &format!("{order_path}/enter"),
+            Vec::new(),
+            desk::ENTER,
+        );
+        sheet.add(Part::Form(Form { hidden, ..form }));
+    }
+    if !waits.is_empty() {
+        sheet.note(waits.join(" "));
+    } else if has_people {
         sheet.add(Part::Links(vec![link(
             &visit,
-            &format!("/orders/{}", kept.arrival),
+            &order_path,
             visit.say(w::ENTER),
         )]));
-    } else if !outcome.has_more {
+    } else if !has_more {
         sheet.note(visit.say(w::NOBODY));
         if is_preservation || accounts_of(&order.scope.subjects).is_empty() {
             sheet.add(Part::Form(letter_form(&visit, &order)));
@@ -81,6 +128,34 @@ pub(super) async fn run(visit: Visit, CasePath(of): CasePath) -> Result<Response
         sheet.add(Part::Links(vec![link(&visit, &case, title)]));
     }
     Ok(sheet.show())
+}
+
+/// Returns the result of a search as far as `order` needs it, and whether it may be incomplete.
+async fn fetch(visit: &Visit, of: OfRequest, order: &Order) -> Result<(String, bool), PageError> {
+    let recipient = visit.console.packages.as_ref().ok_or(PageError::NotFound)?;
+    let path = format!("/v1/searches/{}/{}", of.jurisdiction, of.request);
+    let outcome: SearchOutcome = recipient.post(&visit.person, &path, &Nothing {}).await?;
+    let (_, found) = read_found(outcome.found.as_bytes(), order).map_err(|_| PageError::Away)?;
+    Ok((found, outcome.has_more))
+}
+
+/// Returns the case's latest approved search in each jurisdiction other than that of `of`.
+async fn others(visit: &Visit, of: OfRequest, arrival: Digest) -> Vec<OfRequest> {
+    let case = super::order_case::read(visit, arrival, None).await;
+    let latest: BTreeMap<_, _> = case
+        .into_iter()
+        .flat_map(|(case, _)| case.requests)
+        .filter(|detail| detail.purpose == Purpose::Search && detail.state.is_disclosed())
+        .filter(|detail| detail.jurisdiction != of.jurisdiction)
+        .map(|detail| (detail.jurisdiction, detail.id))
+        .collect();
+    latest
+        .into_iter()
+        .map(|(jurisdiction, request)| OfRequest {
+            jurisdiction,
+            request,
+        })
+        .collect()
 }
 
 /// Builds the form for the letter which tells the authority that the search found nobody.

@@ -1,0 +1,76 @@
+//! Treats an order that a clerk has changed after its entry like one that the authority has corrected.
+//! The requests for its earlier text are stopped, and the answer leaves them out.
+
+use std::io;
+
+use bailiwick_casework::mail::messages::OrderChange;
+use bailiwick_casework::search::is_same_search;
+use bailiwick_policy::Order;
+use bailiwick_types::Jurisdiction;
+
+use super::Mailroom;
+use crate::case::{Case, RequestKey};
+
+/// A request for an earlier text of the order, and whether it is a search.
+type Outdated = (RequestKey, bool);
+
+impl Case {
+    /// Returns the requests that a new one for `order` replaces. A search stays if it has looked for
+    /// the same numbers and addresses, unless the new request is a search too.
+    pub(crate) fn outdated_by(&self, order: &Order, is_search: bool) -> Vec<Outdated> {
+        let mut outdated = Vec::new();
+        for entry in self.current_entries() {
+            let was_search = entry.is_search
+                || self
+                    .searches
+                    .iter()
+                    .any(|search| search.request == entry.request);
+            let stays = Order::parse(&entry.order).is_ok_and(|earlier| {
+                earlier == *order || (was_search && !is_search && is_same_search(&earlier, order))
+            });
+            if !stays {
+                outdated.push(((entry.jurisdiction, entry.request), was_search));
+            }
+        }
+        outdated
+    }
+
+    /// Returns two counts that tell the version of a new request for `order` from all earlier ones.
+    /// They are the same before and after it has replaced the outdated requests.
+    pub(crate) fn version_of(&self, order: &Order, is_search: bool) -> (usize, usize) {
+        let versions = &self.mail.versions;
+        let retyped = versions.retyped.len() + self.outdated_by(order, is_search).len();
+        (versions.count(), retyped)
+    }
+}
+
+impl Mailroom {
+    /// Replaces the `outdated` requests of the case that `change` names, and takes back its unsent answers.
+    /// If the changed order is entered `only_in` one jurisdiction, the case waits for the others.
+    pub(crate) fn retype(
+        &self,
+        outdated: &[Outdated],
+        change: &OrderChange,
+        only_in: Option<Jurisdiction>,
+    ) -> io::Result<()> {
+        self.stop_answers(change.message, change.at)?;
+        self.inbox.update(change.message, |case| {
+            let versions = &mut case.mail.versions;
+            for (key, was_search) in outdated {
+                let (place, request) = *key;
+                // Another call for the same entry may have come first.
+                if !versions.replaced.insert(request) {
+                    continue;
+                }
+                versions.retyped.insert(request);
+                versions.to_stop.push((*key, change.clone()));
+                case.searches.retain(|search| search.request != request);
+                match only_in {
+                    None => versions.missing.clear(),
+                    Some(entered) if entered == place => {}
+                    Some(_) => versions.missing.extend([(place, *was_search)]),
+                }
+            }
+        })
+    }
+}
