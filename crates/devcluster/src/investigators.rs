@@ -1,7 +1,7 @@
 //! Enters the police, the prosecutor and two courts in the vaults' register of a new development cluster, so
 //! that they can have records preserved and get e-mails. Once keys are certified, such a change would take a day.
 
-use bailiwick_casework::{files, register::change};
+use bailiwick_casework::{files, profile::read_policy, register::change};
 use bailiwick_client::register::{confirm_change, propose_change, read_register};
 use bailiwick_commands::caller::Caller;
 use bailiwick_policy::Register;
@@ -10,6 +10,7 @@ use bailiwick_service::failure::{Failure, OrFail};
 use super::ceremony::initialise_cluster;
 use super::layout::{Layout, OPERATOR, SECOND_OPERATOR, name};
 use super::people::{MAILING_COURT, NEW_COURTS_ENTRY, POLICE, PROSECUTOR};
+use super::policies::ABROAD;
 
 /// Founds the cluster, and has both operators enter the authorities, unless that was done before.
 pub(super) async fn register(layout: &Layout) -> Result<(), Failure> {
@@ -30,10 +31,25 @@ pub(super) async fn register(layout: &Layout) -> Result<(), Failure> {
     let second = Caller::load(&layout.profile(SECOND_OPERATOR))?;
     initialise_cluster(layout, &first, &mut |_| {}).await?;
     let what = "could not enter the authorities in the register";
-    let known = read_register(&first.cluster, jurisdiction)
-        .await
-        .or_fail(what)?;
-    for entry in entries.into_iter().skip(known.authorities.len()) {
+    let abroad = super::layout::jurisdiction(ABROAD);
+    let policy = read_policy(
+        &layout.root().join(format!("policies/{ABROAD}.toml")),
+        abroad,
+    )?;
+    let abroad = policy
+        .reach()
+        .forums
+        .contains(&jurisdiction)
+        .then_some(abroad);
+    let mut missing = Vec::new();
+    for jurisdiction in [jurisdiction].into_iter().chain(abroad) {
+        let known = read_register(&first.cluster, jurisdiction)
+            .await
+            .or_fail(what)?;
+        let new = entries.iter().skip(known.authorities.len());
+        missing.extend(new.map(|entry| (jurisdiction, *entry)));
+    }
+    for (jurisdiction, entry) in missing {
         let finding = "an invented authority".to_owned();
         let call = (name(OPERATOR), bailiwick_client::now(), finding);
         let addition = change(entry, None, Some(call));

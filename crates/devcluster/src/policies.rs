@@ -2,6 +2,7 @@
 //! including the authority for drills. One jurisdiction also allows searches by phone number or IP
 //! address.
 
+use anyhow::Context;
 use bailiwick_envelope::ticket::DRILL;
 
 use super::layout::JURISDICTIONS;
@@ -12,6 +13,9 @@ use super::people::{MAILING_COURT, NEW_COURT};
 pub const DRILLED: &str = "DE";
 /// The jurisdiction in which an order may identify its subject by a phone number or an IP address.
 pub const SEARCHED: &str = DRILLED;
+
+/// The jurisdiction that also answers the authorities of [`SEARCHED`], with `dev --search-abroad`.
+pub(crate) const ABROAD: &str = "FR";
 
 /// The shipped European policy, which checks the content of orders. The other jurisdictions'
 /// policies only set quorums and limits.
@@ -58,6 +62,40 @@ pub fn authorities() -> impl Iterator<Item = (&'static str, &'static str)> + Clo
         .iter()
         .map(|(jurisdiction, _, authority)| (*jurisdiction, *authority))
         .chain([(DRILLED, DRILL), (DRILLED, PRIVACY_OFFICE)])
+}
+
+/// Returns the policy with which [`ABROAD`] answers its own `authority` and those of [`SEARCHED`].
+pub(crate) fn policy_abroad(authority: &str) -> String {
+    let own = |code: &str| format!("jurisdiction = \"{code}\"");
+    let (forums, listed) = ("forums = [", "authorities = [");
+    policy(SEARCHED, authority)
+        .replacen(&own(SEARCHED), &own(ABROAD), 1)
+        .replacen(forums, &format!("{forums}\"{ABROAD}\", "), 1)
+        .replacen(listed, &format!("{listed}\"{authority}\", "), 1)
+}
+
+/// Adds the policy of [`SEARCHED`] to the section of [`ABROAD`] in a trust file, because approvers judge
+/// an order under its own state's policy too.
+pub(crate) fn trust_abroad(trust: &str) -> anyhow::Result<String> {
+    let mut file: toml::Value = toml::from_str(trust)?;
+    let sections = file
+        .get_mut("jurisdictions")
+        .and_then(toml::Value::as_array_mut);
+    let (mut foreign, mut own) = (None, None);
+    for section in sections.into_iter().flatten() {
+        match section.get("jurisdiction").and_then(toml::Value::as_str) {
+            Some(SEARCHED) => foreign = section.get("policies").and_then(|all| all.get(0)).cloned(),
+            Some(ABROAD) => {
+                own = section
+                    .get_mut("policies")
+                    .and_then(toml::Value::as_array_mut)
+            }
+            _ => {}
+        }
+    }
+    let (own, foreign) = own.zip(foreign).context("the trust file lacks a policy")?;
+    own.push(foreign);
+    Ok(toml::to_string(&file)?)
 }
 
 /// Returns the text of the policy for the jurisdiction `code`, in which `authority` may issue

@@ -13,7 +13,7 @@ use futures::future::LocalBoxFuture;
 use super::ceremony::{self, wait_ready};
 use super::console::{self, clerk};
 use super::court;
-use super::create::create_with;
+use super::create::create_searching;
 use super::layout::{INTAKE, JURISDICTIONS, Layout, OPERATOR, RECIPIENT, quorums};
 use super::mailbox;
 use super::renewal::{Renewal, is_due, keep_renewing};
@@ -34,6 +34,10 @@ pub struct DevOptions {
     /// cannot be changed once the folder exists.
     #[arg(long, default_value_t = usual_committee(), value_parser = committee, value_name = "T-of-N")]
     pub committee: Threshold,
+    /// Let France answer German orders too, under the European policy, so that they are searched in two
+    /// jurisdictions. This cannot be changed once the folder exists.
+    #[arg(long)]
+    pub search_abroad: bool,
 }
 
 /// How often to check whether a child process has exited.
@@ -44,7 +48,12 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// # Errors
 /// Returns a [`Failure`] if a port is taken, or a process or setup step fails.
 pub fn run(options: &DevOptions) -> Result<(), Failure> {
-    let layout = prepare(&options.data, options.port, options.committee)?;
+    let layout = prepare_searching(
+        options.search_abroad,
+        &options.data,
+        options.port,
+        options.committee,
+    )?;
     let mut fleet = Fleet::new(&layout.logs())?;
     let ended = runtime::block_on(async {
         tokio::select! {
@@ -66,6 +75,15 @@ pub fn run(options: &DevOptions) -> Result<(), Failure> {
 /// # Errors
 /// Returns a usage [`Failure`] that names the unusable folder or port.
 pub fn prepare(data: &Path, port: u16, committee: Threshold) -> Result<Layout, Failure> {
+    prepare_searching(false, data, port, committee)
+}
+
+fn prepare_searching(
+    searches_abroad: bool,
+    data: &Path,
+    port: u16,
+    committee: Threshold,
+) -> Result<Layout, Failure> {
     let now = bailiwick_client::now();
     if let Some(mut layout) = Layout::open(data)? {
         layout.ports().check_free()?;
@@ -86,10 +104,22 @@ pub fn prepare(data: &Path, port: u16, committee: Threshold) -> Result<Layout, F
                 data.display()
             ));
         }
+        if searches_abroad {
+            output::note(&format!(
+                "the cluster in {} keeps its policies",
+                data.display()
+            ));
+        }
         return Ok(layout);
     }
     super::ports::Ports::from_base(port).check_free()?;
-    Ok(create_with(committee, data, port, now)?)
+    Ok(create_searching(
+        searches_abroad,
+        committee,
+        data,
+        port,
+        now,
+    )?)
 }
 
 async fn serve(layout: &Layout, fleet: &mut Fleet) -> Result<(), Failure> {
@@ -292,7 +322,13 @@ mod tests {
     fn the_address_of_the_public_log_is_printed() -> anyhow::Result<()> {
         let folder = tempfile::tempdir()?;
         let root = folder.path().join("cluster");
-        let layout = create_with(usual_committee(), &root, 7400, bailiwick_client::now())?;
+        let layout = create_searching(
+            false,
+            usual_committee(),
+            &root,
+            7400,
+            bailiwick_client::now(),
+        )?;
         let printed = usage(&layout);
         assert!(
             printed.contains("http://localhost:7451/log/DE"),

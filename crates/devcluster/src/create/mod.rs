@@ -39,6 +39,7 @@ struct Maker {
     root: PathBuf,
     ports: Ports,
     committee: Threshold,
+    searches_abroad: bool,
 }
 
 /// Returns the role, region and name of every holder of a TLS certificate, except the recipient.
@@ -86,6 +87,17 @@ pub fn create_with(
     port: u16,
     now: Timestamp,
 ) -> anyhow::Result<Layout> {
+    create_searching(false, committee, root, port, now)
+}
+
+/// Works like [`create_with`]. With `searches_abroad`, a German order is searched in France too.
+pub(crate) fn create_searching(
+    searches_abroad: bool,
+    committee: Threshold,
+    root: &Path,
+    port: u16,
+    now: Timestamp,
+) -> anyhow::Result<Layout> {
     let mut beside = root.as_os_str().to_owned();
     beside.push(".making");
     let beside = PathBuf::from(beside);
@@ -97,6 +109,7 @@ pub fn create_with(
         root: beside.clone(),
         ports: Ports::from_base(port),
         committee,
+        searches_abroad,
     };
     maker
         .make(now)
@@ -317,6 +330,25 @@ mod tests {
                 );
             }
         }
+    }
+
+    #[test]
+    fn france_can_be_made_to_search_for_german_orders() {
+        let folder = tempfile::tempdir().unwrap();
+        let root = folder.path().join("cluster");
+        let now = Timestamp::from_seconds(1_800_000_000);
+        let layout = create_searching(true, usual_committee(), &root, 7400, now).unwrap();
+        let profile = Profile::load(&layout.profile(INTAKE)).unwrap();
+        let [de, fr] = ["DE", "FR"].map(jurisdiction);
+        let policy = profile.policy(fr, None).unwrap();
+        assert!(policy.search().is_some() && policy.reach().forums == [de, fr].into());
+        let trust = std::fs::read_to_string(profile.trust.as_ref().unwrap()).unwrap();
+        let trust: toml::Value = toml::from_str(&trust).unwrap();
+        let code = |table: &toml::Value| table["jurisdiction"].as_str().unwrap().to_owned();
+        let sections = trust["jurisdictions"].as_array().unwrap();
+        let french = sections.iter().find(|section| code(section) == "FR");
+        let trusted = french.unwrap()["policies"].as_array().unwrap();
+        assert_eq!(trusted.iter().map(code).collect::<Vec<_>>(), ["FR", "DE"]);
     }
 
     #[test]

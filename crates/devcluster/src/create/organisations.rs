@@ -23,7 +23,7 @@ use crate::layout::{
 };
 use crate::passkeys::DevelopmentPasskey;
 use crate::people::{self, PANEL, PANEL_KEY};
-use crate::policies::policy;
+use crate::policies::{ABROAD, policy, policy_abroad, trust_abroad};
 
 /// Both organisations' settings. The budgets are generous, and approvals count at once, so that a
 /// newcomer sees the answer without waiting.
@@ -69,7 +69,11 @@ impl Maker {
                 regions: vec![name(region)],
                 replicas: 3,
                 partitions: 1,
-                policy: policy(code, authority),
+                policy: if self.searches_abroad && code == ABROAD {
+                    policy_abroad(authority)
+                } else {
+                    policy(code, authority)
+                },
             };
             provider.serve(served, None, rng)?;
         }
@@ -79,7 +83,11 @@ impl Maker {
         let bundles = published
             .bundle
             .zip(counsel.publish(&own, now, rng)?.bundle);
-        Ok(bundles.context("both rosters were accepted")?.into())
+        let mut bundles: [Bundle; 2] = bundles.context("both rosters were accepted")?.into();
+        for bundle in bundles.iter_mut().filter(|_| self.searches_abroad) {
+            bundle.trust = trust_abroad(&bundle.trust)?;
+        }
+        Ok(bundles)
     }
 
     /// Writes the trust file, the policies, the register, the pseudonym keys and the recipient's card,
