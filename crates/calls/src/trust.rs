@@ -104,14 +104,13 @@ impl From<TrustTable<Client>> for JurisdictionTrust {
 }
 
 /// A vault that may lead a jurisdiction's groups.
-#[derive(Debug, Clone, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TrustedVoter {
     /// The vault's name, as it appears in its certificate.
     pub name: Name,
-    /// The vault's note key, which only approvers use.
-    #[serde(rename = "key")]
-    _key: IgnoredAny,
+    /// The vault's note key, which tells it from an earlier vault of the same name.
+    key: String,
 }
 
 /// An edge's entry in the trust file.

@@ -74,14 +74,6 @@ struct Custody {
     retention: RetentionCache,
     /// The kinds of record that can be searched by value in this jurisdiction.
     search: BTreeSet<Category>,
-    /// The number of contradictions that were counted under earlier trust files.
-    earlier_contradictions: u64,
-}
-
-impl Custody {
-    fn contradictions(&self) -> u64 {
-        self.earlier_contradictions + self.sealing.contradictions()
-    }
 }
 
 type Custodies = BTreeMap<Jurisdiction, Arc<Custody>>;
@@ -185,7 +177,7 @@ impl Edge {
             session_lifetime: config.session_lifetime(),
             high_water: Arc::new(high_water),
         });
-        let custodies = start_custodies(&config, &cluster, &identity, &Custodies::new())?;
+        let custodies = start_custodies(&config, &cluster, &identity)?;
         let rules = Rules {
             ranges: RangePolicy {
                 allow_documentation: config.allow_documentation_ranges,
@@ -223,13 +215,11 @@ impl Edge {
     }
 }
 
-/// Starts to open sessions for each configured jurisdiction. `before` has the jurisdictions that
-/// were served under the previous trust file.
+/// Starts to open sessions for each configured jurisdiction.
 fn start_custodies(
     config: &EdgeConfig,
     cluster: &Cluster,
     identity: &Arc<SealingIdentity>,
-    before: &Custodies,
 ) -> anyhow::Result<Custodies> {
     anyhow::ensure!(
         config.pseudonym_keys.contains_key(&config.unknown),
@@ -251,9 +241,6 @@ fn start_custodies(
             search: trusted
                 .map(|trusted| trusted.search.clone())
                 .unwrap_or_default(),
-            earlier_contradictions: before
-                .get(&jurisdiction)
-                .map_or(0, |custody| custody.contradictions()),
         };
         (jurisdiction, Arc::new(custody))
     };
@@ -403,7 +390,7 @@ impl Health for Edge {
             // Use `fetch_max`, so that two concurrent scrapes do not count the same events twice.
             contradictions
                 .inner()
-                .fetch_max(custody.contradictions(), Ordering::Relaxed);
+                .fetch_max(sealing.contradictions(), Ordering::Relaxed);
         }
     }
 }

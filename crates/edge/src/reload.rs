@@ -116,7 +116,7 @@ impl Edge {
             session_lifetime: self.identity.session_lifetime,
             high_water: self.identity.high_water.clone(),
         });
-        let all = start_custodies(&config, &self.cluster, &identity, &self.custodies)?;
+        let all = start_custodies(&config, &self.cluster, &identity)?;
         self.source.save(version)?;
         self.cluster.set_seeds(config.seeds.clone());
         let has_caught_up = || {

@@ -12,11 +12,12 @@ use bailiwick_api::evidence::{
 };
 use bailiwick_api::session::{ConfirmSession, HeldSession};
 use bailiwick_client::{VaultRefusal, calls};
+use bailiwick_consensus::{GroupKind, GroupStatus};
 use bailiwick_service::clock;
 use bailiwick_shard::{SessionState, query};
 use bailiwick_tlog::Checkpoint;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Identity, KeyId, ShardId};
+use bailiwick_types::{Identity, KeyId, NodeId, ShardId};
 use futures::future::join_all;
 use tokio::time::Instant;
 
@@ -181,8 +182,8 @@ impl Vault {
             .unwrap_or_default())
     }
 
-    /// Tells an edge whether this vault's own replica has a session or a block. If it does not and
-    /// no leader is known, refuses, because the entry may still be on its way.
+    /// Tells an edge whether this vault's own replica has a session or a block. If it does not, and
+    /// the entry may still be on its way, refuses.
     pub(super) async fn confirm_session(
         &self,
         asked: ConfirmSession,
@@ -201,12 +202,16 @@ impl Vault {
             });
             Ok(is_open.then_some(HeldSession::Open))
         };
+        let status = || {
+            let mut groups = self.host.group_status().into_iter();
+            groups.find(|group| group.kind == GroupKind::Shard(asked.shard))
+        };
+        let committed = status().map_or(u64::MAX, |group| group.applied + group.behind);
         if let Some(held) = self.wait_for_local_replica(asked.shard, held).await? {
             return Ok(held);
         }
-        self.group(asked.shard)
-            .ok()
-            .and_then(|group| self.host.leader(group))
+        status()
+            .filter(|group| is_current_voter(self.config.node, group, committed))
             .map(|_| HeldSession::Nothing)
             .ok_or(Refusal::Unavailable)
     }
@@ -235,5 +240,50 @@ impl Vault {
                 return Ok(None);
             }
         }
+    }
+}
+
+/// Returns whether a replica votes, has a leader, and has applied the entry `committed`. Any other
+/// replica may lack a block that the leader has stored, as a new vault does while it copies the store.
+fn is_current_voter(node: NodeId, group: &GroupStatus, committed: u64) -> bool {
+    let mut voters = group.members.iter().filter(|member| member.voter);
+    group.leader.is_some() && group.applied >= committed && voters.any(|voter| voter.node == node)
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_consensus::Lag;
+    use bailiwick_types::GroupId;
+
+    use super::*;
+
+    #[test]
+    fn only_a_voter_that_has_caught_up_contradicts_its_leader() {
+        let member = |node, voter| Lag {
+            node: NodeId(node),
+            voter,
+            entries: None,
+        };
+        let mut group = GroupStatus {
+            id: GroupId(1),
+            kind: GroupKind::Directory,
+            leader: Some(NodeId(1)),
+            term: 1,
+            last_log: 9,
+            committed: 9,
+            applied: 9,
+            behind: 3,
+            snapshot: 0,
+            purged: 0,
+            members: vec![member(1, true), member(2, true), member(3, false)],
+            store_bytes: 0,
+            running: true,
+        };
+        assert!(is_current_voter(NodeId(2), &group, 9));
+        assert!(!is_current_voter(NodeId(2), &group, 10), "it is behind");
+        assert!(!is_current_voter(NodeId(3), &group, 9), "a learner");
+        assert!(!is_current_voter(NodeId(4), &group, 0), "a new vault");
+        group.leader = None;
+        assert!(!is_current_voter(NodeId(2), &group, 9));
     }
 }

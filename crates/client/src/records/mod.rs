@@ -4,6 +4,7 @@
 pub(crate) mod append;
 pub(crate) mod claim;
 pub mod edge_http;
+mod findings;
 pub(crate) mod high_water;
 pub mod leaders;
 pub(crate) mod log_time;

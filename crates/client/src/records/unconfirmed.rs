@@ -16,7 +16,7 @@
 //! tracked, because the caller sends their records again.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
@@ -33,7 +33,8 @@ use crate::calls;
 use crate::cluster::Cluster;
 use crate::compat::{BlockBytes, append_block};
 use crate::records::append::AppendFailure;
-use crate::trust::TrustFile;
+use crate::records::findings::Findings;
+use crate::trust::{TrustFile, TrustedVoter};
 
 /// The maximum total size of the blocks that an edge keeps for one shard until a second voter
 /// confirms them. This is 200,000 records of 161 bytes, or 2.5 seconds of writes on the fastest
@@ -75,9 +76,9 @@ pub(crate) struct UnconfirmedBlocks {
     cluster: Cluster,
     shard: ShardId,
     /// The vaults whose confirmation counts. If the list is empty, any vault counts.
-    voters: Vec<Name>,
+    voters: Vec<TrustedVoter>,
     kept: Mutex<PendingBlocks>,
-    contradictions: AtomicU64,
+    findings: Arc<Findings>,
     has_warned: AtomicBool,
 }
 
@@ -140,18 +141,21 @@ enum VoterAnswer {
 
 impl UnconfirmedBlocks {
     /// Starts the background checks. They stop when the returned value is dropped.
-    pub(crate) fn start(cluster: Cluster, shard: ShardId, trust: &TrustFile) -> Arc<Self> {
+    pub(crate) fn start(
+        cluster: Cluster,
+        shard: ShardId,
+        trust: &TrustFile,
+        findings: Arc<Findings>,
+    ) -> Arc<Self> {
+        let trusted = trust.jurisdiction(shard.jurisdiction);
+        let voters = trusted.map_or_else(Vec::new, |trusted| trusted.voters.clone());
+        crate::lock(&findings.voters).clone_from(&voters);
         let unconfirmed = Arc::new(Self {
             cluster,
             shard,
-            voters: trust
-                .jurisdiction(shard.jurisdiction)
-                .into_iter()
-                .flat_map(|trusted| &trusted.voters)
-                .map(|voter| voter.name.clone())
-                .collect(),
+            voters,
             kept: Mutex::default(),
-            contradictions: AtomicU64::new(0),
+            findings,
             has_warned: AtomicBool::new(false),
         });
         let weak = Arc::downgrade(&unconfirmed);
@@ -169,7 +173,22 @@ impl UnconfirmedBlocks {
 
     /// Returns how many times a vault acknowledged data that no other voter had.
     pub(crate) fn contradictions(&self) -> u64 {
-        self.contradictions.load(Ordering::Relaxed)
+        self.findings.contradictions.load(Ordering::Relaxed)
+    }
+
+    /// Raises the alarm if the reason for refusing a block shows that the group has lost an earlier
+    /// one. A lane sends a block only after the one before it was acknowledged.
+    pub(crate) fn note_refusal(&self, block: &SentBlock, code: Option<&RejectionCode>) {
+        use RejectionCode::{BlockChain, BlockOutOfOrder, BlockUnknownSession};
+        if block.number > 0
+            && matches!(
+                code,
+                Some(BlockChain | BlockOutOfOrder | BlockUnknownSession)
+            )
+        {
+            self.findings.contradictions.fetch_add(1, Ordering::Relaxed);
+            tracing::error!(shard = %self.shard, "alarm: the leader lacks records that were acknowledged");
+        }
     }
 
     /// Returns how long the oldest acknowledged block has been waiting for a second voter to
@@ -341,7 +360,7 @@ impl UnconfirmedBlocks {
             return VoterAnswer::Nothing;
         };
         let vault = &connection.peer().id;
-        let counts = self.voters.is_empty() || self.voters.contains(vault);
+        let counts = self.voters.is_empty() || self.voters.iter().any(|voter| voter.name == *vault);
         if !counts || *vault == question.besides {
             return VoterAnswer::Nothing;
         }
@@ -360,16 +379,18 @@ impl UnconfirmedBlocks {
     }
 
     /// Raises the alarm that the vault `by` has acknowledged data that no other voter has, and
-    /// avoids that vault for a while.
+    /// avoids that vault for a while. A successor of the same name is not avoided.
     fn contradict(&self, by: &Name, records: u64) {
-        self.contradictions.fetch_add(1, Ordering::Relaxed);
+        self.findings.contradictions.fetch_add(1, Ordering::Relaxed);
         tracing::error!(
             shard = %self.shard,
             vault = %by,
             records,
             "alarm: this vault has acknowledged records that no other voter has"
         );
-        self.cluster.distrust(by);
+        if !self.findings.is_replaced(by, &self.voters) {
+            self.cluster.distrust(by);
+        }
     }
 
     /// Reports that the vault `by` acknowledged blocks that no other voter has, and sends the
@@ -430,6 +451,7 @@ impl UnconfirmedBlocks {
             .unwrap_or_default();
         let since = crate::now().minus(waited);
         if session.is_contradicted || session.lacking.is_some() {
+            self.findings.contradictions.fetch_add(1, Ordering::Relaxed);
             tracing::error!(
                 shard = %self.shard, records, %since, reason,
                 "alarm: acknowledged records are not stored: the services that sent records since \

@@ -11,15 +11,16 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::{
     AppendRecords, ConfirmSession, HeldSession, OpenSession, RecordsStored, SessionState,
 };
+use bailiwick_client::Cluster;
 use bailiwick_client::sealing::{MemoryHighWater, Sealed, Sealing};
 use bailiwick_envelope::block::SealedBlock;
 use bailiwick_transport::Operation;
-use bailiwick_types::{Digest, NodeId, SessionId, codec};
+use bailiwick_types::{Digest, NodeId, RejectionCode, SessionId, codec};
 use bytes::Bytes;
 use tokio::net::TcpListener;
 
 use crate::sealing::{identity, record};
-use crate::support::{Answer, Vault, World, answer, cluster, directory, home};
+use crate::support::{Answer, Vault, World, answer, cluster, directory, home, rejected};
 
 /// The deadline of a call, which is also how long another voter may lag.
 const DEADLINE: Duration = Duration::from_secs(2);
@@ -45,6 +46,9 @@ impl Group {
                 let message: AppendRecords = codec::decode(payload).expect("a block");
                 let block = SealedBlock::from_wire(&message.block).expect("a block");
                 let place = (block.manifest.sid, block.manifest.block);
+                if place.1 > 0 && !self.blocks.contains_key(&(place.0, place.1 - 1)) {
+                    return rejected(RejectionCode::BlockOutOfOrder.as_str());
+                }
                 self.blocks.insert(place, block.manifest.hash());
                 answer(&RecordsStored::default())
             }
@@ -70,7 +74,21 @@ impl Group {
 struct Voters {
     first: Vault,
     second: Vault,
+    group: Arc<Mutex<Group>>,
+    cluster: Cluster,
     sealing: Sealing,
+}
+
+/// Starts to seal under a trust file in which the first voter has this key.
+fn seal_with(cluster: &Cluster, first_key: &str) -> Sealing {
+    let identity = identity(&World::new(), Arc::new(MemoryHighWater::default()));
+    let mut identity = Arc::into_inner(identity).expect("not shared");
+    let voters = serde_json::json!([
+        {"name": "vault-1", "key": first_key},
+        {"name": "vault-2", "key": "second"},
+    ]);
+    identity.trust.jurisdictions[0].voters = serde_json::from_value(voters).expect("voters");
+    Sealing::start(cluster.clone(), home(), Arc::new(identity), 1)
 }
 
 impl Voters {
@@ -117,6 +135,7 @@ impl Voters {
         });
         let (described, certificates) = led_by(2);
         let questions = AtomicUsize::new(0);
+        let stored = group.clone();
         let second = Vault::of("vault-2", second, move |operation, payload| {
             let asks_for_block = operation == Operation::ConfirmSession
                 && codec::decode::<ConfirmSession>(payload)
@@ -127,7 +146,7 @@ impl Voters {
                 _ if asks_for_block && questions.fetch_add(1, Ordering::SeqCst) < behind => {
                     answer(&HeldSession::Nothing)
                 }
-                _ => group
+                _ => stored
                     .lock()
                     .expect("not poisoned")
                     .answer(operation, payload),
@@ -136,11 +155,12 @@ impl Voters {
 
         // The edge has only the first voter as a seed, and learns of the second from it.
         let cluster = cluster(&[&first], "edge", DEADLINE);
-        let identity = identity(&world, Arc::new(MemoryHighWater::default()));
         Self {
             first,
             second,
-            sealing: Sealing::start(cluster, home(), identity, 1),
+            group,
+            sealing: seal_with(&cluster, "first"),
+            cluster,
         }
     }
 
@@ -208,4 +228,35 @@ async fn a_voter_that_is_behind_is_asked_again_and_raises_no_alarm() {
     assert_eq!(voters.second.asked(Operation::ConfirmSession).len(), 3);
     assert_eq!(voters.sealing.contradictions(), 0);
     assert!(voters.second.asked(Operation::AppendRecords).is_empty());
+}
+
+#[tokio::test]
+async fn a_new_vault_is_not_avoided_for_the_blocks_of_an_old_one_of_its_name() {
+    let voters = Voters::start(&[], 1).await;
+    voters.put(1).await;
+    // The group is restored without the block, and the edge gets a new trust file.
+    voters.group.lock().expect("not poisoned").blocks.clear();
+    let reloaded = seal_with(&voters.cluster, "successor");
+    voters
+        .until("the block is stored again", |voters| {
+            voters.sealing.unconfirmed().is_zero()
+        })
+        .await;
+    assert_eq!(voters.first.asked(Operation::AppendRecords).len(), 2);
+    assert!(voters.second.asked(Operation::AppendRecords).is_empty());
+    assert_eq!(reloaded.contradictions(), 1, "the loss raises the alarm");
+}
+
+#[tokio::test]
+async fn the_loss_of_a_confirmed_block_raises_the_alarm() {
+    let voters = Voters::start(&[], 0).await;
+    voters.put(1).await;
+    voters
+        .until("the second voter has it", |voters| {
+            voters.sealing.unconfirmed().is_zero()
+        })
+        .await;
+    voters.group.lock().expect("not poisoned").blocks.clear();
+    voters.put(2).await;
+    assert_eq!(voters.sealing.contradictions(), 1);
 }

@@ -140,7 +140,7 @@ impl Lane {
         } = block;
         let shard = self.state.shard;
         let count = count_records(&jobs);
-        let results = match self.wait_out_freeze(&sent.bytes, answer, at).await {
+        let results = match self.wait_out_freeze(&sent, answer, at).await {
             Ok((by, stored)) => {
                 let expires_at = session.sealer.expires_at();
                 self.state.unconfirmed.keep(sent, expires_at, by);
@@ -170,11 +170,11 @@ impl Lane {
     /// a moment, because a new session for each attempt would exhaust the edge's rate limit.
     async fn wait_out_freeze(
         &self,
-        block: &BlockBytes,
+        sent: &SentBlock,
         mut answer: Answer,
         first_answered_at: Instant,
     ) -> Result<(Name, RecordsStored), AppendFailure> {
-        let state = &self.state;
+        let (state, block) = (&self.state, &sent.bytes);
         loop {
             let error = match answer {
                 Ok(stored) => {
@@ -183,6 +183,7 @@ impl Lane {
                 }
                 Err(error) => error,
             };
+            state.unconfirmed.note_refusal(sent, error.rejection_code());
             let is_frozen = error.rejection_code() == Some(&RejectionCode::Frozen);
             if is_frozen {
                 state.frozen.store(true, Ordering::Relaxed);

@@ -32,6 +32,7 @@ use tokio::sync::Semaphore;
 
 use crate::cluster::Cluster;
 use crate::lock;
+use crate::records::findings::ClusterFindings;
 use crate::records::retention::RetentionCache;
 use crate::trust::TrustFile;
 use gathering::{Gatherer, Inbox};
@@ -139,10 +140,12 @@ impl Sealing {
         identity: Arc<SealingIdentity>,
         _lanes: usize,
     ) -> Self {
-        let [ordinary, lasting] = LaneState::for_shard(&cluster, shard, &identity);
+        let (gatherer, findings): (Gatherer, ClusterFindings) = cluster.attachment();
+        let [ordinary, lasting] =
+            LaneState::for_shard(&cluster, shard, &identity, findings.of(shard));
         Self {
             inbox: writer::start([ordinary.clone(), lasting.clone()]),
-            gatherer: cluster.attachment(),
+            gatherer,
             room: Arc::new(Semaphore::new(QUEUED_RECORDS)),
             retention: RetentionCache::new(cluster, shard.jurisdiction),
             ordinary,
@@ -204,6 +207,7 @@ impl Sealing {
     }
 
     /// Returns how many times a vault acknowledged a session or blocks that no other voter had.
+    /// The count includes earlier instances for the same shard and [`Cluster`].
     pub fn contradictions(&self) -> u64 {
         self.ordinary.unconfirmed.contradictions()
     }

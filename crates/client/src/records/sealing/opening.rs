@@ -20,6 +20,7 @@ use crate::calls;
 use crate::certificates::{CertificatesError, LiveCertificate, current_certificate};
 use crate::cluster::{CallFailure, Cluster};
 use crate::lock;
+use crate::records::findings::Findings;
 use crate::records::high_water::TakenPeriod;
 use crate::records::log_time::LogTime;
 use crate::records::token_support::TokenSupport;
@@ -143,8 +144,10 @@ impl LaneState {
         cluster: &Cluster,
         shard: ShardId,
         identity: &Arc<SealingIdentity>,
+        findings: Arc<Findings>,
     ) -> [Arc<Self>; 2] {
-        let unconfirmed = UnconfirmedBlocks::start(cluster.clone(), shard, &identity.trust);
+        let unconfirmed =
+            UnconfirmedBlocks::start(cluster.clone(), shard, &identity.trust, findings);
         let frozen = Arc::<AtomicBool>::default();
         [false, true].map(|is_lasting| {
             Arc::new(Self {
