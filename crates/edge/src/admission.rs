@@ -181,11 +181,12 @@ impl Edge {
     }
 
     /// Identifies valid records, and refuses those of a stolen backend and those that are already past
-    /// their retention.
+    /// their retention. The `silent` jurisdictions are not asked, so their records must not be stored.
     pub(super) async fn admit(
         self: &Arc<Self>,
         backend: &Name,
         mut records: Vec<Admission>,
+        silent: &BTreeSet<Jurisdiction>,
     ) -> Result<Admissions, Response> {
         let now = clock::now();
         for admission in &mut records {
@@ -206,6 +207,7 @@ impl Edge {
             .flatten()
             .filter(|valid| may_be_due(&valid.record.plaintext, now))
             .map(|valid| valid.record.custody)
+            .filter(|custody| !silent.contains(custody))
             .collect();
         let asked = with_old_records.into_iter().map(|custody| async move {
             Some((

@@ -2,6 +2,7 @@
 //! `POST /v1/endings`. Every record gets its own result. A whole call is refused only if it cannot
 //! be parsed, or if none of its records could be processed.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -246,7 +247,7 @@ async fn check_batch(
     let records = read_batch(&edge, &caller, body)
         .await?
         .map_err(bad_request)?;
-    let admitted = edge.admit(&caller.id, records).await?;
+    let admitted = edge.admit(&caller.id, records, &BTreeSet::new()).await?;
     let mut reply = CheckReply::default();
     reply.results = admitted.records.into_iter().map(dry_run_result).collect();
     let unsearchable = |kind: Category| {

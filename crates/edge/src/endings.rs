@@ -123,7 +123,8 @@ impl Edge {
                 is_number: true,
             })
             .collect();
-        let mut keys = self.choose_keys(&events).await.into_iter();
+        let silent = self.silent_among(events.iter().map(|event| event.custody));
+        let mut keys = self.choose_keys(&events, &silent).await.into_iter();
         for (place, ending) in endings.into_iter().enumerate() {
             let mut result = RecordResult {
                 id: None,

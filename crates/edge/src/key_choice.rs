@@ -152,20 +152,30 @@ impl Edge {
         ))
     }
 
-    /// Returns the keys for each event, or the temporary reason that it cannot be stored. Events do not
-    /// wait for a jurisdiction without a leader if that would hold up those of another.
+    /// Returns the jurisdictions that a call for these `custodies` must not wait for. They are those
+    /// without a leader, unless the call has no others to hold up.
+    pub(super) fn silent_among(
+        &self,
+        mut custodies: impl Iterator<Item = Jurisdiction>,
+    ) -> BTreeSet<Jurisdiction> {
+        let mut silent = self.leaders.without_leader();
+        if custodies.all(|custody| silent.contains(&custody)) {
+            silent.clear();
+        }
+        silent
+    }
+
+    /// Returns the keys for each event, or the temporary reason that it cannot be stored. The events
+    /// of the `silent` jurisdictions fail at once.
     pub(super) async fn choose_keys(
         &self,
         events: &[Event<'_>],
+        silent: &BTreeSet<Jurisdiction>,
     ) -> Vec<Result<KeyChoice, FieldError>> {
         // Addresses are a group of their own, so that they do not fail with a batch's numbers.
         let groups: BTreeSet<_> = (events.iter())
             .map(|event| (event.custody, event.is_number))
             .collect();
-        let mut silent = self.leaders.without_leader();
-        if groups.iter().all(|(custody, _)| silent.contains(custody)) {
-            silent.clear();
-        }
         let questions: Vec<_> = groups
             .into_iter()
             .filter(|(custody, _)| !silent.contains(custody))

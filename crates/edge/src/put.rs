@@ -78,13 +78,14 @@ impl Edge {
         records: Vec<Admission>,
     ) -> Result<Vec<RecordResult>, Response> {
         let begun = Instant::now();
+        let silent = self.silent_among(records.iter().flatten().map(|valid| valid.record.custody));
         let Admissions {
             records,
             too_old,
             former_endings,
-        } = self.admit(backend, records).await?;
+        } = self.admit(backend, records, &silent).await?;
         let events: Vec<Event<'_>> = records.iter().flatten().map(event).collect();
-        let keys = self.choose_keys(&events).await;
+        let keys = self.choose_keys(&events, &silent).await;
         let edge = self.clone();
         let call = compute(records.len(), move || edge.prepare(records, keys)).await?;
         let mut results = call.results;

@@ -356,3 +356,30 @@ fn an_edges_keys_cannot_tell_concealed_addresses_apart() -> anyhow::Result<()> {
     }
     Ok(())
 }
+
+#[test]
+fn an_old_record_of_a_silent_jurisdiction_fails_without_a_wait() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let edge = Arc::new(sample_edge(folder.path())?);
+    let seen_at = clock::now().minus(Duration::from_secs(2 * 86_400));
+    let record = format!(
+        r#"{{"account":"a","residence":"FR","ip":{{"address":"80.1.1.1","seen_at":"{seen_at}"}}}}"#
+    );
+    let backend = name("backend-1");
+    let body = format!(r#"{{"records":[{record}]}}"#);
+    let records = edge.validate_batch(&backend, body.as_bytes())?;
+    let silent = BTreeSet::from([france()]);
+    let steps = async {
+        let admitted = edge.admit(&backend, records, &silent).await.ok()?;
+        let events: Vec<Event<'_>> = admitted.records.iter().flatten().map(event).collect();
+        edge.choose_keys(&events, &silent).await.pop()?.err()
+    };
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()?;
+    // The question about the retention would take four seconds.
+    let patience = Duration::from_secs(3);
+    let error = runtime.block_on(async { tokio::time::timeout(patience, steps).await })?;
+    assert!(error.is_some_and(|error| error.code == FieldErrorCode::NoSession));
+    Ok(())
+}
