@@ -119,16 +119,24 @@ impl Uploader {
             digests.push(part_digest);
             if is_last {
                 let receipt = Receipt::new(&self.key, object, &sizes, &digests).name(object);
-                self.target
-                    .put(&receipt, Bytes::from_static(RECEIPT_CONTENT))
+                self.put(&receipt, Bytes::from_static(RECEIPT_CONTENT), is_increment)
                     .await?;
                 stored.push(receipt);
-                return self.target.put(object, part).await;
+                return self.put(object, part, is_increment).await;
             }
             bytes = bytes.saturating_sub(part.len() as u64);
             let name = part_name(object, number);
-            self.target.put(&name, part).await?;
+            self.put(&name, part, is_increment).await?;
             stored.push(name);
+        }
+    }
+
+    /// Stores a file. An increment fails soon, because that is how a failing target gets reported.
+    async fn put(&self, name: &str, bytes: Bytes, is_increment: bool) -> anyhow::Result<()> {
+        if is_increment {
+            self.target.put(name, bytes).await
+        } else {
+            self.target.put_for_base(name, bytes).await
         }
     }
 }

@@ -16,6 +16,7 @@ use super::expiry::expired;
 use super::name::{ObjectName, Route, part_name};
 use super::objects::{PART_BYTES, Uploader, download};
 use super::progress::GroupBackup;
+use super::target::tests::{BUSY, start_bucket};
 use super::writer::is_base_due;
 use super::{DAY_SECONDS, Scope, Source};
 
@@ -195,6 +196,29 @@ async fn an_object_comes_back_only_with_all_its_parts_in_order() {
     let refused = huge.await.expect_err("too large");
     assert!(refused.to_string().contains("no room"), "{refused}");
     assert_eq!(listed().await, before);
+}
+
+#[tokio::test]
+async fn a_base_outlasts_more_refusals_than_one_request_does() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let (mut uploader, key) = uploader_in(folder.path());
+    let credentials = folder.path().join("credentials");
+    uploader.target = start_bucket("eu", &credentials).await.0;
+    let busy = uploader.target.put(BUSY, Bytes::from_static(b"four"));
+    busy.await.expect("stored");
+    let name = base(1, 100, 10);
+    let content = || std::iter::once(Ok(Bytes::from_static(b"content")));
+    uploader.upload(name, 0, content()).await.expect("stored");
+    let mut output = Vec::new();
+    let is_sound = download(&uploader.target, &key, name, &mut output).await;
+    assert!(is_sound.expect("the bucket answers") && output == b"content");
+
+    // Waiting does not help against wrong credentials.
+    let wrong = "access_key_id = 'old'\nsecret_access_key = 'hush'";
+    std::fs::write(&credentials, wrong).expect("written");
+    let refused = uploader.upload(base(1, 101, 10), 0, content());
+    let refused = tokio::time::timeout(std::time::Duration::from_secs(60), refused).await;
+    assert!(refused.expect("no long wait").is_err());
 }
 
 #[tokio::test]

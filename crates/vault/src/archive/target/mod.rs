@@ -10,12 +10,13 @@ pub(super) mod tests;
 use anyhow::{Context, bail, ensure};
 use bailiwick_service::config::BackupSection;
 use bytes::Bytes;
+use tokio::time::{Instant, sleep};
 
 use crate::snapshots::space;
 use bucket::Bucket;
 use folder::Folder;
+use request::{BASE_PATIENCE, BASE_PAUSE, OBJECT_BYTES, PAUSES_MS, RESTORE_PAUSES_MS, retry};
 pub(super) use request::{Entry, LastingFault};
-use request::{OBJECT_BYTES, PAUSES_MS, RESTORE_PAUSES_MS, retry};
 
 /// A folder or bucket. Every call has a deadline, and none blocks the runtime.
 pub struct Target(Storage);
@@ -54,6 +55,18 @@ impl Target {
             Storage::Bucket(bucket) => retry(PAUSES_MS, || bucket.put(name, bytes.clone())).await,
         }
         .with_context(|| format!("cannot write to {self}"))
+    }
+
+    /// Works like [`Target::put`], but outlasts an outage of ten minutes.
+    pub(super) async fn put_for_base(&self, name: &str, bytes: Bytes) -> anyhow::Result<()> {
+        let until = Instant::now() + BASE_PATIENCE;
+        loop {
+            match self.put(name, bytes.clone()).await {
+                Err(error) if !error.is::<LastingFault>() && Instant::now() < until => {}
+                outcome => return outcome,
+            }
+            sleep(BASE_PAUSE).await;
+        }
     }
 
     /// Checks that an object of `bytes` bytes would not fill a folder's disk, which may be the

@@ -21,8 +21,9 @@ fn open(lines: &str) -> Target {
     Target::open(&section).expect("a target")
 }
 
-/// Storing an object with this name makes the server refuse the next request as busy.
-const BUSY: &str = "busy";
+/// Storing an object with this name makes the server refuse the next request as busy, and a further one
+/// for each of its bytes.
+pub(crate) const BUSY: &str = "busy";
 /// Storing an object with this name makes the server refuse conditional writes.
 const UNCONDITIONAL: &str = "unconditional";
 /// Storing an object with this name makes the server list entity tags that are no MD5 digests.
@@ -49,7 +50,10 @@ async fn answer(
         return error(StatusCode::FORBIDDEN, "AccessDenied");
     }
     let mut objects = objects.lock().expect("not poisoned");
-    if objects.remove(BUSY).is_some() {
+    if let Some(further) = objects.remove(BUSY) {
+        if !further.is_empty() {
+            objects.insert(BUSY.to_owned(), further.slice(1..));
+        }
         return error(StatusCode::SERVICE_UNAVAILABLE, "SlowDown");
     }
     if method == Method::PUT {
