@@ -12,6 +12,7 @@ use std::time::Duration;
 use bailiwick_storage::{GroupLog, LogRecord};
 use bailiwick_types::{GroupId, NodeId};
 use bytes::Bytes;
+use openraft::async_runtime::WatchReceiver;
 
 use crate::error::with_causes;
 use crate::host::Host;
@@ -40,6 +41,8 @@ struct State {
     applied_at_start: u64,
     /// The number of such replacements.
     generation: u64,
+    /// Whether the content was replaced since the process started.
+    is_replaced: bool,
 }
 
 impl BackupMark {
@@ -48,6 +51,7 @@ impl BackupMark {
             released: 0,
             generation: machine.checks().generation(),
             applied_at_start: machine.applied_index(),
+            is_replaced: false,
         };
         Self {
             is_enabled,
@@ -66,10 +70,20 @@ impl BackupMark {
 }
 
 impl HostedGroup {
-    /// Returns the indexes of the entries that this process has applied to the replica's present
-    /// content. Earlier ones may belong to another history: a restored group uses the same indexes
-    /// again, and a snapshot may have replaced the content because the entries were wrong.
+    /// Returns the indexes of the applied entries that have led to the replica's present content.
+    /// Earlier ones may belong to another history: a restored group uses the same indexes again, and a
+    /// snapshot may have replaced the content because the entries were wrong.
+    ///
+    /// A restore and a forced recovery both set the members, so the entries of earlier processes
+    /// count only after the last change of members.
     fn applied_here(&self) -> Range<u64> {
+        let membership = self
+            .raft
+            .metrics()
+            .borrow_watched()
+            .membership_config
+            .clone();
+        let members_from = membership.log_id().as_ref().map(|id| id.index);
         let mut state = lock(&self.backup_mark.state);
         let generation = self.machine.checks().generation();
         if self.machine.is_loading() {
@@ -78,8 +92,10 @@ impl HostedGroup {
         let applied = self.machine.applied_index();
         if generation != state.generation {
             (state.generation, state.applied_at_start) = (generation, applied);
+            state.is_replaced = true;
         }
-        state.applied_at_start + 1..applied + 1
+        let members_from = members_from.filter(|_| !state.is_replaced);
+        state.applied_at_start.min(members_from.unwrap_or(u64::MAX)) + 1..applied + 1
     }
 
     /// Answers [`MemberCall::BackedUp`].
@@ -187,8 +203,8 @@ impl Host {
         self.wal().group(group.id).payload_bytes(kept)
     }
 
-    /// Returns whether this process has applied the entry, and the log has all later ones. It is
-    /// `false` for an entry whose effects came from a snapshot or a restore. Blocks the thread.
+    /// Returns whether the entry has led to this replica's content, and the log has all later ones. It
+    /// is `false` for an entry whose effects came from a restore. Blocks the thread.
     pub fn keeps_entries_after(&self, id: GroupId, term: u64, index: u64) -> bool {
         self.find_group(id)
             .is_some_and(|group| group.applied_here().contains(&index))
@@ -196,7 +212,7 @@ impl Host {
     }
 
     /// Returns the entries after index `after`, up to and including index `last`. Returns `None`
-    /// unless this process has applied all of them, and the log still has them.
+    /// unless this replica has applied all of them, and the log still has them.
     pub fn log_entries(&self, id: GroupId, after: u64, last: u64) -> Option<LogEntries> {
         let applied = self.find_group(id)?.applied_here();
         let log = self.wal().group(id);

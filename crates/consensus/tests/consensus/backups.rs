@@ -74,15 +74,24 @@ async fn any_replica_can_continue_the_backup_until_it_is_too_far_behind() {
         assert_eq!(between(backed_up - 1), None);
     }
 
-    // A restarted process cannot tell whether its group was restored meanwhile.
+    // A restart does not end the backup.
     let follower = leader % 3 + 1;
     cluster.stop(follower).await;
     cluster.start(follower).await;
     cluster.ensure(follower).await;
+    until("the restarted replica to offer its entries", || {
+        let host = cluster.host(follower);
+        host.keeps_entries_after(GROUP, term, last).then_some(())
+    })
+    .await;
     assert!(
-        !cluster
+        cluster
             .host(follower)
-            .keeps_entries_after(GROUP, term, last)
+            .keeps_entries_after(GROUP, term, backed_up)
+    );
+    assert_eq!(
+        commands_between(&cluster, follower, backed_up, last),
+        Some(commands)
     );
 
     let mut unread = cluster

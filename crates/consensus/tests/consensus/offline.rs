@@ -63,11 +63,14 @@ async fn a_restored_group_goes_on_on_other_nodes_with_what_the_snapshot_had() {
         cluster.stop(id).await;
     }
     let voters = nodes(&[4, 5, 6]);
+    let mut position = (0, 0);
     for id in 4..=6 {
         let node = OfflineNode::open(NodeId(id), cluster.data(id)).unwrap();
         assert!(node.has_opened(GROUP).unwrap() && !node.holds(GROUP).unwrap());
         let restored = node.restore(GROUP, &reader(&path), &voters, &[], |_| Ok(()));
-        assert_eq!(restored.unwrap().voters, voters);
+        let restored = restored.unwrap();
+        assert_eq!(restored.voters, voters);
+        position = (restored.term, restored.index);
         // A restore never overwrites existing data.
         let again = node.restore(GROUP, &reader(&path), &voters, &[], |_| Ok(()));
         assert!(matches!(again, Err(OfflineError::Exists(GROUP))));
@@ -87,6 +90,9 @@ async fn a_restored_group_goes_on_on_other_nodes_with_what_the_snapshot_had() {
             (cluster.local_rows(id) == expected).then_some(())
         })
         .await;
+        // A restore can change rows, so the old backup must not be continued.
+        let (term, index) = position;
+        assert!(!cluster.host(id).keeps_entries_after(GROUP, term, index));
     }
 }
 

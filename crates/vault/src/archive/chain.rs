@@ -37,15 +37,20 @@ impl Chain {
 /// Returns the chain that a new leader in `term` may continue after `route`.
 ///
 /// A restored or recovered group uses terms and indexes again for other entries. The route's end
-/// must therefore come from a vault that is still a member, and this process must have applied it.
+/// must therefore come from a vault that is still a member, and this replica must have applied it.
+/// If the group's `objects` show that a leader has begun another chain since, this one has ended.
 pub(super) fn continuable(
     route: &Route,
+    objects: &[ObjectName],
     members: &[NodeId],
     has_applied: impl FnOnce(ObjectName) -> bool,
     term: u64,
 ) -> Option<Chain> {
     let end = route.end();
-    (members.contains(&end.node) && has_applied(end)).then_some(Chain {
+    let has_ended = objects
+        .iter()
+        .any(|other| other.chain != end.chain && other.time >= end.time);
+    (!has_ended && members.contains(&end.node) && has_applied(end)).then_some(Chain {
         id: end.chain,
         term,
         index: end.index,

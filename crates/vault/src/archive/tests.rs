@@ -96,10 +96,13 @@ fn the_histories_before_and_after_a_restore_are_never_mixed() {
 
     let route = Route::furthest(&objects, &BTreeMap::new()).expect("a route");
     let continued = |node, has_applied: bool| {
-        continuable(&route, &[NodeId(node)], |_| has_applied, 3).map(|own| (own.id, own.index))
+        continuable(&route, &objects[..2], &[NodeId(node)], |_| has_applied, 3)
+            .map(|own| (own.id, own.index))
     };
     assert_eq!(continued(1, true), Some((1, 20)));
     assert_eq!((continued(11, true), continued(1, false)), (None, None));
+    let abandoned = continuable(&route, &objects, &[NodeId(1)], |_| true, 3);
+    assert_eq!(abandoned, None, "a later leader has begun another chain");
 
     objects.extend([increment(1, 102, 20, 90), base(2, 199, 21)]);
     assert_eq!(route_times(&objects, &[]), [199, 200]);
@@ -108,7 +111,7 @@ fn the_histories_before_and_after_a_restore_are_never_mixed() {
 #[test]
 fn an_earlier_leaders_chain_ends_once_a_replica_differs() {
     let route = Route::furthest(&[base(1, 100, 10)], &BTreeMap::new()).expect("a route");
-    let inherited = continuable(&route, &[NodeId(1)], |_| true, 3).expect("a chain");
+    let inherited = continuable(&route, &[], &[NodeId(1)], |_| true, 3).expect("a chain");
     let own = Chain {
         is_inherited: false,
         ..inherited

@@ -264,7 +264,7 @@ impl Vault {
             let has_applied = |end: ObjectName| host.keeps_entries_after(id, end.term, end.index);
             let chain = route
                 .as_ref()
-                .and_then(|route| continuable(route, &members, has_applied, term));
+                .and_then(|route| continuable(route, &objects, &members, has_applied, term));
             (route, chain)
         });
         let (route, chain) = finding.await?;
