@@ -19,3 +19,4 @@ pub(crate) mod saved;
 pub(crate) mod snapshot_receivers;
 #[cfg(test)]
 mod tests;
+mod view_file;

@@ -17,6 +17,7 @@ use crate::host::Host;
 use crate::membership::member_id::MemberId;
 use crate::raft::{SnapshotMeta, decode, encode, index_or_zero};
 use crate::storage::group_machine::{AppliedState, run_blocking};
+use crate::storage::view_file::ViewFile;
 
 /// A snapshot's position in its group's Raft log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -98,7 +99,8 @@ pub enum SaveError {
 pub struct SavedSnapshot {
     position: SnapshotPosition,
     reader: SnapshotReader,
-    disk: Arc<dyn Disk>,
+    /// The file's disk, or `None` if the snapshot is read from a view.
+    disk: Option<Arc<dyn Disk>>,
     path: String,
 }
 
@@ -107,11 +109,32 @@ bailiwick_types::debug_as!(SavedSnapshot as saved: "SavedSnapshot({})", saved.pa
 impl Drop for SavedSnapshot {
     fn drop(&mut self) {
         // If this fails, the node removes the file at its next start.
-        let _ = self.disk.remove(&self.path);
+        let _ = self.disk.as_ref().map(|disk| disk.remove(&self.path));
     }
 }
 
 impl SavedSnapshot {
+    /// Returns a snapshot that needs no space on the disk, because it keeps `view` open instead. This
+    /// call reads the whole view, and so does each pass over the snapshot. Reading fails once
+    /// `is_wanted` returns `false`. Blocks the thread.
+    ///
+    /// # Errors
+    /// Fails if the store cannot be read.
+    pub fn without_file(
+        view: Arc<StoreView>,
+        is_wanted: impl Fn() -> bool + Send + Sync + 'static,
+    ) -> io::Result<Self> {
+        let applied = AppliedState::load(&*view)?;
+        let file = ViewFile::measure(view, encode(&applied.meta())?, Box::new(is_wanted))?;
+        let path = "the open view".to_owned();
+        Ok(Self {
+            position: SnapshotPosition::from_applied(&applied),
+            reader: SnapshotReader::from_file(Box::new(file), &path).map_err(io::Error::other)?,
+            disk: None,
+            path,
+        })
+    }
+
     /// Returns the snapshot's position in the Raft log.
     pub fn position(&self) -> &SnapshotPosition {
         &self.position
@@ -177,7 +200,7 @@ pub(crate) fn save_view(
     Ok(Some(SavedSnapshot {
         position: SnapshotPosition::from_applied(&applied),
         reader,
-        disk,
+        disk: Some(disk),
         path,
     }))
 }

@@ -1,9 +1,11 @@
 //! Tests that every replica's log keeps the entries that the backup lacks, but only within its limits.
 #![allow(clippy::unwrap_used)] // A test that cannot go on has failed.
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use bailiwick_consensus::{GroupSpec, RaftTimings, command_of_record};
+use bailiwick_consensus::{GroupSpec, RaftTimings, SavedSnapshot, command_of_record};
 use bailiwick_types::{GroupId, NodeId};
 
 use crate::support::{Cluster, GROUP, steady, until, within};
@@ -161,4 +163,33 @@ async fn another_groups_backlog_gives_way_to_an_erasure_only_on_a_small_disk() {
         within("the erasure", erasure).await.unwrap();
         assert_eq!(host.kept_entry_bytes(other) > 1 << 20, keeps_backlog);
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_snapshot_without_a_file_has_the_bytes_of_one_with_a_file() {
+    let cluster = Cluster::of_three(steady()).await;
+    let commands: Vec<Vec<u8>> = (0..3).map(|number| vec![number; 900_000]).collect();
+    propose_all(&cluster, &commands).await;
+    let host = cluster.host(1);
+    let [first, second] = [(); 2].map(|()| host.read_local(GROUP).unwrap());
+    let file = host.save_snapshot(GROUP, first, 1).await.unwrap();
+    let (view, is_wanted) = (Arc::new(second), Arc::new(AtomicBool::new(true)));
+    let asked = is_wanted.clone();
+    let open = SavedSnapshot::without_file(view.clone(), move || asked.load(Ordering::SeqCst));
+    let open = open.unwrap();
+    cluster.propose(b"later").await;
+
+    assert_eq!(open.position(), file.position());
+    let checked = open.reader().check().unwrap();
+    assert!(checked.chunks > 2 && checked == file.reader().check().unwrap());
+    for offset in (0..file.length()).step_by(700_000) {
+        let [own, expected] = [&open, &file].map(|saved| saved.read(offset, 700_000).unwrap());
+        assert!(own == expected, "at {offset}");
+    }
+
+    open.read(0, 100).unwrap();
+    is_wanted.store(false, Ordering::SeqCst);
+    assert!(open.reader().check().is_err());
+    drop(open);
+    assert_eq!(Arc::strong_count(&view), 1, "no thread keeps the view open");
 }

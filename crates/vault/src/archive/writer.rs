@@ -10,9 +10,9 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use anyhow::{Context, ensure};
+use anyhow::{Context, bail, ensure};
 use bailiwick_api::Refusal;
-use bailiwick_consensus::{Agreement, GroupStatus, LogEntries};
+use bailiwick_consensus::{Agreement, GroupStatus, LogEntries, SavedSnapshot, Space};
 use bailiwick_service::config::BackupSection;
 use bailiwick_service::{clock, files};
 use bailiwick_types::{GroupId, NodeId, Region};
@@ -304,9 +304,34 @@ impl Vault {
     ) -> anyhow::Result<()> {
         let permit = self.snapshots.permits.acquire().await?;
         let asked = self.leader_snapshot(shard_of(group));
-        let (saved, header) = self.write_snapshot(asked).await?;
+        let abandon = self.stop.child_token();
+        let _abandon_at_end = abandon.clone().drop_guard();
+        let (saved, header, no_room) = self.take_snapshot(asked, abandon).await?;
         // A slow target must not keep an operator from saving a snapshot.
         drop(permit);
+        let uploading = Box::pin(self.upload_base(uploader, group, chain, saved, header));
+        // An open view keeps the files that merges have replaced, which could fill the disk.
+        let until_short = async {
+            while self.host.space() == Space::Ample {
+                tokio::time::sleep(TICK).await;
+            }
+        };
+        tokio::select! {
+            result = uploading => result,
+            () = until_short, if no_room.is_some() => {
+                bail!("the base was abandoned, because this vault's disk is nearly full")
+            }
+        }
+    }
+
+    async fn upload_base(
+        &self,
+        uploader: &Uploader,
+        group: &GroupStatus,
+        chain: u64,
+        saved: SavedSnapshot,
+        header: SnapshotHeader,
+    ) -> anyhow::Result<()> {
         self.check_backup_region(&uploader.section, &header)?;
         let name = ObjectName::new(&header, chain, None)?;
         let bytes = saved.length();

@@ -16,9 +16,10 @@ use bailiwick_types::store::StoreError;
 use bailiwick_types::{
     ClusterId, Digest, GroupId, Identity, Region, RejectionCode, ShardId, Timestamp,
 };
+use tokio_util::sync::CancellationToken;
 
 use super::file::FilePieces;
-use super::space;
+use super::space::{self, NoRoom};
 use super::temporary::Temporary;
 use crate::Vault;
 use crate::backup::SnapshotHeader;
@@ -124,9 +125,39 @@ impl Vault {
         &self,
         asked: SaveSnapshot,
     ) -> Result<(SavedSnapshot, SnapshotHeader), Refusal> {
+        match self.take_snapshot(asked, self.stop.clone()).await? {
+            (saved, header, None) => Ok((saved, header)),
+            (_, header, Some(error)) => {
+                tracing::error!(group = self.group_name(header.group), %error, "no room for a snapshot in the data folder");
+                Err(Refusal::Store)
+            }
+        }
+    }
+
+    /// Works like [`Self::write_snapshot`] if the copy fits on the disk. Otherwise it returns that
+    /// reason, with a snapshot that reads an open view until `abandon` is cancelled.
+    pub(crate) async fn take_snapshot(
+        &self,
+        asked: SaveSnapshot,
+        abandon: CancellationToken,
+    ) -> Result<(SavedSnapshot, SnapshotHeader, Option<NoRoom>), Refusal> {
         let (view, header) = self.describe_group(&asked).await?;
-        let group = header.group;
-        self.check_room_for_copy(group, view.clone()).await?;
+        let (group, data) = (header.group, self.config.data.clone());
+        let free = move || space::free_bytes(&data).unwrap_or(u64::MAX);
+        let statuses = self.host.group_status();
+        let status = statuses.into_iter().find(|status| status.id == group);
+        if !status.is_some_and(|status| space::is_ample(status.store_bytes, free())) {
+            let view = view.clone();
+            let too_large = read_blocking(move || {
+                let open = SavedSnapshot::without_file(view, move || !abandon.is_cancelled())
+                    .map_err(|error| StoreError(error.to_string()))?;
+                let room = space::check_room(open.length(), free());
+                Ok(room.err().map(|no_room| (open, no_room)))
+            });
+            if let Some((open, no_room)) = too_large.await? {
+                return Ok((open, header, Some(no_room)));
+            }
+        }
         let number = self.snapshots.number.fetch_add(1, Ordering::Relaxed);
         let _copy = Temporary::copy_of_group(&self.config.data, group, number);
         let view = Arc::into_inner(view).ok_or(Refusal::Store)?;
@@ -138,26 +169,7 @@ impl Vault {
                 tracing::error!(group = self.group_name(group), %error, "cannot write a snapshot");
                 Refusal::Store
             })?;
-        Ok((saved, header))
-    }
-
-    /// Refuses a snapshot whose temporary copy would fill this vault's disk.
-    async fn check_room_for_copy(
-        &self,
-        group: GroupId,
-        view: Arc<StoreView>,
-    ) -> Result<(), Refusal> {
-        let free = || space::free_bytes(&self.config.data).unwrap_or(u64::MAX);
-        let statuses = self.host.group_status();
-        let status = statuses.into_iter().find(|status| status.id == group);
-        if status.is_some_and(|status| space::is_ample(status.store_bytes, free())) {
-            return Ok(());
-        }
-        let bytes = read_blocking(move || space::measure(&*view)).await?;
-        space::check_room(bytes, free()).map_err(|error| {
-            tracing::error!(group = self.group_name(group), %error, "no room for a snapshot in the data folder");
-            Refusal::Store
-        })
+        Ok((saved, header, None))
     }
 
     fn header(
