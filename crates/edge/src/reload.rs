@@ -24,7 +24,7 @@ use tokio::time::{sleep, timeout};
 use super::config::EdgeConfig;
 use super::{Custodies, DEADLINE, Edge, api, start_custodies};
 
-/// How long the old sessions stay in use while there are no new ones. When an approver is down, a
+/// How long the old sessions stay in use while there are no new ones. When an approver hangs, a
 /// session takes ten seconds to open. The new file may also forbid the current keys, so the wait
 /// must end.
 const SESSION_PATIENCE: Duration = Duration::from_secs(20);

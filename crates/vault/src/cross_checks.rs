@@ -14,7 +14,7 @@ use bailiwick_api::session::{ConfirmSession, HeldSession};
 use bailiwick_client::{VaultRefusal, calls};
 use bailiwick_consensus::{GroupKind, GroupStatus};
 use bailiwick_service::clock;
-use bailiwick_shard::{SessionState, query};
+use bailiwick_shard::query;
 use bailiwick_tlog::Checkpoint;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Identity, KeyId, NodeId, ShardId};
@@ -25,6 +25,7 @@ use super::Vault;
 use super::access::seats::check_any_seat;
 use super::cosigning::pending_checkpoint::PendingCheckpoint;
 use super::queries::read_blocking;
+use super::records::sessions::has_quorum;
 
 /// How long to wait for Raft entries that this vault has not applied yet. A follower is normally
 /// one heartbeat behind.
@@ -194,13 +195,7 @@ impl Vault {
             if let Some(block) = block {
                 return Ok(query::manifest_hash(store, sid, block)?.map(HeldSession::Block));
             }
-            let is_open = query::session(store, sid, clock::now())?.is_some_and(|session| {
-                matches!(
-                    session.state,
-                    SessionState::Confirmed | SessionState::Degraded
-                )
-            });
-            Ok(is_open.then_some(HeldSession::Open))
+            Ok(has_quorum(store, sid)?.then_some(HeldSession::Open))
         };
         let status = || {
             let mut groups = self.host.group_status().into_iter();

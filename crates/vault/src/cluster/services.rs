@@ -14,7 +14,7 @@ use bailiwick_service::reporting::report_of;
 use bailiwick_shard::query;
 use bailiwick_transport::{Operation, ServerHandle, allowed};
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Digest, Identity, Jurisdiction, Name, PeerRole, ShardId};
+use bailiwick_types::{Digest, Identity, Jurisdiction, Name, PeerRole, Role, ShardId};
 use tokio::time::Instant;
 
 use crate::queries::{read_in_place, read_inline};
@@ -88,6 +88,15 @@ impl ServiceBoard {
             .filter(|service| service.role.committee().is_some())
             .map(|service| (service.role, service.name))
             .collect()
+    }
+
+    /// Counts the connected approvers of a committee, except those that report only other jurisdictions.
+    pub(crate) fn count_approvers(&self, jurisdiction: Jurisdiction, role: Role) -> usize {
+        let serves = |service: &&ConnectedService| {
+            service.role.committee() == Some(role)
+                && (service.report.is_none() || service.in_jurisdiction(jurisdiction).is_some())
+        };
+        self.connected_services().iter().filter(serves).count()
     }
 
     /// Returns the services that are connected now, each with its latest report.

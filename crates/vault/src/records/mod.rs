@@ -5,5 +5,5 @@ mod append;
 mod endings;
 mod labels;
 mod numbers;
-mod sessions;
+pub(super) mod sessions;
 pub(crate) mod shared_calls;

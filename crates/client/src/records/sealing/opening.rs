@@ -34,7 +34,7 @@ const CERTIFICATE_AGE: Duration = Duration::from_secs(60);
 /// key periods. Synchronised clocks differ by less than this.
 const PERIOD_PAUSE: Duration = Duration::from_millis(500);
 /// How long a session may take to open before the edge reports that it is not ready. When an
-/// approver is down, the shard waits ten seconds for it.
+/// approver hangs, the shard waits ten seconds for it.
 const NOT_READY_AFTER: Duration = Duration::from_secs(12);
 /// The maximum number of sessions that one block waits for. The session that was opened in advance
 /// may have expired, and the next attempt may fall between two key periods.
