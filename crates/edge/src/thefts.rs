@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use bailiwick_api::edge::{FieldError, FieldErrorCode};
 use bailiwick_client::{SendError, TrustFile, calls};
-use bailiwick_envelope::theft::{Sender, Theft, TheftDeclaration};
+use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft, TheftDeclaration};
 use bailiwick_service::current::Current;
 use bailiwick_types::{Jurisdiction, Name, ShardId, Timestamp};
 use futures::future::join_all;
@@ -22,6 +22,9 @@ use super::Edge;
 const ASKED_EVERY: Duration = Duration::from_secs(10);
 /// The pause after a round in which a jurisdiction did not answer.
 const RETRY: Duration = Duration::from_secs(1);
+/// How long after a declaration a new session may still be marked: that minute, and one for clocks
+/// that differ.
+const MARKED_FOR: Duration = Duration::from_secs(120);
 /// The most backends whose names an edge reports.
 const REPORTED_BACKENDS: usize = 256;
 
@@ -147,8 +150,34 @@ async fn exchange(edge: &Edge, home: ShardId) -> Result<(), SendError> {
         learn(&cluster.send(home, call, &home).await?);
     }
     let callers = (home, edge.stolen.callers());
-    cluster.send(home, calls::REPORT_BACKENDS, &callers).await?;
+    let reported = cluster.send(home, calls::REPORT_BACKENDS, &callers).await;
+    if !thefts.is_empty() {
+        renew_marked_sessions(edge, home.jurisdiction).await?;
+    }
+    reported.map(drop)
+}
+
+/// Ends the sessions whose records answers would mark as possibly forged. Each partition has its own
+/// time of declaration.
+async fn renew_marked_sessions(edge: &Edge, jurisdiction: Jurisdiction) -> Result<(), SendError> {
+    let custody = edge.custodies.get(&jurisdiction);
+    let mut partition = 0;
+    while let Some(sealing) = custody.and_then(|custody| custody.sealing.of(partition)) {
+        let shard = sealing.shard();
+        let thefts = edge.cluster.send(shard, calls::READ_THEFTS, &shard).await?;
+        sealing.renew_sessions_after(end_of_marks(&thefts));
+        partition += 1;
+    }
     Ok(())
+}
+
+/// Returns the time after which the theft of a backend marks no newly opened session.
+fn end_of_marks(thefts: &[DeclaredTheft]) -> Timestamp {
+    let of_backends = thefts
+        .iter()
+        .filter(|declared| declared.theft.sender == Sender::Backend);
+    let ends = of_backends.map(|declared| declared.declared_at.plus(MARKED_FOR));
+    ends.max().unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -218,6 +247,18 @@ mod tests {
             .into_iter()
             .filter(|text| stolen.check(code(text), &name("backend-1")).is_err())
             .collect()
+    }
+
+    #[test]
+    fn sessions_are_renewed_once_the_last_theft_no_longer_marks_them() {
+        let declared = |at| DeclaredTheft::new(theft("backend-1"), Timestamp::from_seconds(at));
+        let thefts = [declared(2000), declared(1000)];
+        let is_marked = |opened_at: Timestamp| {
+            let from = opened_at.minus(bailiwick_types::limits::HEADER_CLOCK_SKEW);
+            thefts[0].may_have_stored(&name("edge-1"), from, opened_at)
+        };
+        let end = end_of_marks(&thefts);
+        assert!(is_marked(end) && !is_marked(Timestamp(end.0 + 1)));
     }
 
     #[test]

@@ -275,6 +275,32 @@ async fn a_frozen_shard_is_waited_for_under_one_session() {
 }
 
 #[tokio::test]
+async fn a_session_is_renewed_once_when_its_time_has_passed() {
+    let world = World::new();
+    let states = vec![SessionState::Confirmed];
+    let leader = Leader::start(world.certificates(), states, |_| stored()).await;
+    let sealing = seal(&world, &leader, SOON);
+    for (number, lead) in [
+        (1, Some(SOON * 60)),
+        (2, Some(Duration::ZERO)),
+        (3, None),
+        (4, None),
+    ] {
+        sealing.put(vec![record(number)], 1).await.expect("sealed");
+        if let Some(lead) = lead {
+            sealing.renew_sessions_after(bailiwick_client::now().plus(lead));
+            tokio::time::sleep(Duration::from_millis(2)).await;
+        }
+    }
+    let places: Vec<_> = leader.blocks().iter().map(place).collect();
+    let opened = leader.opened();
+    let [first, second] = opened[..] else {
+        panic!("{opened:?}");
+    };
+    assert_eq!(places, [(first, 0), (first, 1), (second, 0), (second, 1)]);
+}
+
+#[tokio::test]
 async fn nothing_is_sealed_under_a_session_that_is_not_confirmed() {
     let world = World::new();
     let states = vec![

@@ -26,7 +26,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bailiwick_envelope::SigningKey;
-use bailiwick_types::{Name, RecordId, ShardId};
+use bailiwick_types::{Name, RecordId, ShardId, Timestamp};
 use futures::future::BoxFuture;
 use tokio::sync::Semaphore;
 
@@ -166,6 +166,14 @@ impl Sealing {
             self.ordinary.refresh_certificate().await;
             self.lasting.refresh_certificate().await;
         })
+    }
+
+    /// Seals the records after `time` only in sessions that were opened after it. Each call replaces
+    /// the time of the one before.
+    pub fn renew_sessions_after(&self, time: Timestamp) {
+        for lane in [&self.ordinary, &self.lasting] {
+            lane.renew_after.store(time.micros(), Ordering::Relaxed);
+        }
     }
 
     /// Returns whether a session has been confirmed, and no attempt to open one has failed since.

@@ -1,7 +1,7 @@
 //! Opens a session. The edge gives each approver of the current key certificate an encrypted part
 //! of the session's keys, and the approvers confirm that they can decrypt their parts.
 
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -123,6 +123,8 @@ pub(super) struct LaneState {
     /// The id of the most recently read key certificate. Sessions under any other certificate are
     /// no longer used.
     live_id: Mutex<Option<CertificateId>>,
+    /// The time in microseconds after which the sessions that were opened until then are no longer used.
+    pub(super) renew_after: AtomicU64,
     pub(super) tokens: TokenSupport,
     /// Whether an account id has needed the long padding. From then on all ids get it, so that a
     /// record's length does not show whose id is long.
@@ -156,6 +158,7 @@ impl LaneState {
                 identity: identity.clone(),
                 live: tokio::sync::Mutex::new(None),
                 live_id: Mutex::new(None),
+                renew_after: AtomicU64::new(0),
                 tokens: TokenSupport::new(cluster, shard, &identity.trust),
                 has_long_accounts: AtomicBool::new(false),
                 ready: AtomicBool::new(false),
@@ -372,9 +375,11 @@ impl LaneState {
         Ok(live)
     }
 
-    /// Returns whether a session uses the most recently read key certificate.
+    /// Returns whether a session uses the most recently read key certificate, and need not be renewed.
     pub(super) fn is_live(&self, session: &Session) -> bool {
+        let renew_after = Timestamp(self.renew_after.load(Ordering::Relaxed));
         *lock(&self.live_id) == Some(session.certificate)
+            && !(session.opened_at..self.log_time.now()).contains(&renew_after)
     }
 }
 
