@@ -441,7 +441,7 @@ operations! {
     /// Read the status of a vault's replicas, and whether each is damaged or leaving.
     ReadReplicaStatus = 0x023f, "read-replica-status", &[Operator, Auditor, Vault] => Vault;
     /// Read which of the groups that a vault leads refuse new records.
-    ReadRefusingGroups = 0x0254, "read-refusing-groups", &[Operator, Auditor] => Vault;
+    ReadRefusingGroups = 0x0254, "read-refusing-groups", &[Edge, Operator, Auditor] => Vault;
     /// Read how far behind the backups of the groups that a vault leads are.
     ReadBackups = 0x0280, "read-backups", &[Operator, Auditor] => Vault;
     /// Read when the backups of the groups that a vault leads were checked and rehearsed.
