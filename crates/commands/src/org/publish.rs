@@ -159,7 +159,7 @@ fn publishing_is_off() -> Failure {
     Failure::usage(
         WHAT,
         "publishing is off, so your machines take bundles only from their own folders",
-        "add [publishing] with `confirm_within = \"3d\"` to settings.toml, run `bailiwick org \
+        "add [publishing] with `confirm_within = \"10d\"` to settings.toml, run `bailiwick org \
          renew`, and copy that bundle to your machines by hand",
     )
 }
