@@ -25,4 +25,13 @@ service_ports: {vault: 7421, approver: 7431, edge: 7401, desk: 7421}
 ready_url: http://{{ bailiwick_health | default('127.0.0.1:' ~ service_ports[member_role]) }}/readyz
 operator_command: bailiwick --profile /etc/bailiwick/operator.toml
 
+# For restore.yml.
+is_provider: "{{ groups.vault | default([]) | length > 0 }}"
+vault_regions: "{{ groups.vault | default([]) | map('extract', hostvars, 'bailiwick_region') | unique | list }}"
+restore_name: restore-{{ restore }}
+vault_work: /var/lib/bailiwick/{{ restore_name }}
+accepts_faults: "{{ accept_faults | default(false) | bool }}"
+has_checkpoints: "{{ (exchange ~ '/in/' ~ restore_name ~ '.checkpoints') is file }}"
+loss_file: "{{ exchange }}/{{ 'out' if is_provider else 'in' }}/{{ restore_name }}.loss"
+
 ansible_pipelining: true

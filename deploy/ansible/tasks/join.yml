@@ -31,7 +31,7 @@
     - name: Run `node join`
       vars:
         join: >-
-          bailiwick node join --dir {{ member_folder }} {{ '' if is_person else '--start' }}
+          bailiwick node join --dir {{ member_folder }} {{ '--start' if starts | default(not is_person) else '' }}
           {{ '--console ' ~ bailiwick_console | quote if bailiwick_console is defined else '' }}
       ansible.builtin.shell: |
         [ "$(cat {{ member_folder }}/joined 2>/dev/null)" = {{ join | quote }} ] && exit

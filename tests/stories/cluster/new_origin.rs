@@ -1,4 +1,4 @@
-//! Tests recovery, as described in docs/backup.md, when only a snapshot older than the cosigned
+//! Tests recovery, as described in the manual, when only a snapshot older than the cosigned
 //! audit log is left. A normal restore is refused. Under a new origin, the jurisdiction stays
 //! closed until both committees have agreed. Its records can then be opened again, for new
 //! requests. Every result that the lost records could have changed says so.

@@ -1,5 +1,5 @@
-"""Follows docs/install.md, and then docs/backup.md: follow.py PROGRAM FOLDER. Run it as root in new network, mount and process
-namespaces.
+"""Follows docs/install.md, docs/backup.md and docs/operators/restore-by-hand.md: follow.py PROGRAM FOLDER. Run it as root in new
+network, mount and process namespaces.
 
 Each host in the guide's prompts gets its own network, /etc, /var/lib, /run and /home. Its commands run as written, and must print
 what the guide shows. The guide's codes stand for the real ones, so a code that the guide shows twice must be the same twice.
@@ -353,12 +353,12 @@ def check_shut_out(host, colleague):
     require(colleague.run("bailiwick request show 2027/2")[0] == 0, f"{colleague.name} cannot read requests either")
 
 
-def backups_reach(operator, moment):
-    """Returns whether `status` says that the backups of the directory and both jurisdictions cover a moment."""
+def backups_reach(operator, moment, groups=3):
+    """Returns whether `status` says that the backups of the directory and all jurisdictions cover a moment."""
     asked = time.time()
     status, _ = json.JSONDecoder().raw_decode(operator.run("bailiwick status --output json")[1])
     delays = [backup["behind_seconds"] for backup in status["backups"]]
-    return len(delays) == 3 and all(delay is not None and asked - delay - 1 > moment for delay in delays)
+    return len(delays) == groups and all(delay is not None and asked - delay - 1 > moment for delay in delays)
 
 
 def check_paused_bucket(hosts, bucket, backend):
@@ -463,7 +463,7 @@ def destroy_and_restore(hosts, reader, bucket, backend):
     for name in [STORAGE, "legal-1"]:
         ip(f"link set dev {name} up")
 
-    for step in (step for step in steps if step.section == "Restore all vaults"):
+    for step in read_guide("operators/restore-by-hand.md"):
         reader.follow(step)
         if step.command.startswith("restore "):
             check_owners(hosts["vault-1"])

@@ -13,11 +13,11 @@ import follow
 from follow import HAS_USERS, PEOPLE, SERVERS, SPARES, Host, address, check_owners, order_steps, read_guide, require, wait_for
 
 # These guides need another set-up, or other tests follow them.
-OTHER_GUIDES = ["desk-backup", "hand-written", "invitations", "mail", "publishing", "sizing", "succession"]
+OTHER_GUIDES = ["desk-backup", "hand-written", "invitations", "mail", "publishing", "restore", "restore-by-hand", "sizing", "succession"]
 GUIDES = sorted(f"operators/{page.name}" for page in (follow.REPOSITORY / "docs/operators").iterdir() if page.stem not in OTHER_GUIDES)
 PAGES = ["runbooks.md", "backup.md", "reference/signed-commands.md", *GUIDES]
 # follow.py has followed these sections.
-FOLLOWED = ["Rehearse a restore", "Rehearse every week", "Restore all vaults"]
+FOLLOWED = ["Rehearse a restore", "Rehearse every week"]
 PERSON = 1000 if HAS_USERS else 0
 # The pages' time of a theft, which stands for a recent one.
 EXAMPLE_TIME = "2026-12-01T08:00:00Z"

@@ -1,4 +1,4 @@
-"""Installs and upgrades the cluster of docs/install.md with deploy/ansible: playbooks.py PROGRAM FOLDER. Run it as root in new network,
+"""Installs, upgrades and restores the cluster of docs/install.md with deploy/ansible: playbooks.py PROGRAM FOLDER. Run it as root in new network,
 mount and process namespaces, with ansible-playbook on the PATH.
 
 The hosts are those of follow.py, on which the package is already installed. A stand-in for ssh enters them, and lets each organisation
@@ -22,10 +22,11 @@ SSH = """#!/bin/bash
 host=${@: -2:1}
 exec sh "$(dirname "$0")/logins/${host%%.*}" "${@: -1}"
 """
-# This stand-in also knows the two verbs of an upgrade. Another thread reads its lists at any time, so each appears in one step.
+# This stand-in also knows the verbs of an upgrade and a restore. Another thread reads its lists at any time, so each appears in one step.
 OTHER_VERBS = follow.STAND_INS["systemctl"].replace(">>/run/units", ">/run/units.new && mv /run/units.new /run/units")
 SYSTEMCTL = """#!/bin/sh
 case $1 in
+disable) echo "$3" >/run/stops.new; mv /run/stops.new /run/stops; while [ -e /run/stops ]; do sleep 0.1; done ;;
 show) cat "/run/$5.pid" 2>/dev/null || echo 0 ;;
 restart) shift; printf '%s\\n' "$@" >/run/restarts.new; mv /run/restarts.new /run/restarts; while [ -e /run/restarts ]; do sleep 0.1; done ;;
 *) """ + OTHER_VERBS + """ ;;
@@ -34,7 +35,7 @@ esac
 
 
 class Systemd(threading.Thread):
-    """Starts and restarts the units that the stand-in for systemctl has asked for."""
+    """Starts, stops and restarts the units that the stand-in for systemctl has asked for."""
 
     def __init__(self, hosts):
         super().__init__(daemon=True)
@@ -44,7 +45,11 @@ class Systemd(threading.Thread):
         while True:
             time.sleep(0.2)
             for host in self.hosts:
-                restarts = host.path("/run/restarts")
+                stops, restarts = host.path("/run/stops"), host.path("/run/restarts")
+                if stops.exists():
+                    for unit in set(stops.read_text().split()) & set(host.services):
+                        host.stop(unit)
+                    stops.unlink()
                 units = restarts.read_text().split() if restarts.exists() else []
                 for unit in units:
                     host.stop(unit)
@@ -154,6 +159,35 @@ def install(provider, counsel):
         print(f"== {administrator.name} has typed {administrator.commands} commands")
 
 
+def restore(provider: Administrator, counsel: Administrator, reader: Reader) -> None:
+    """Follows docs/operators/restore.md, with a backup that lacks the leaves of one request."""
+    hosts, moment, subject = reader.hosts, time.time(), ("alice", "+33199001234")
+    follow.wait_for(lambda: follow.backups_reach(hosts["olga"], moment, groups=2), "the backups do not catch up")
+    follow.ip(f"link set dev {follow.STORAGE} down")
+    reader.follow(follow.order_steps(subject, "2027/2")[0])
+    reader.follow(follow.Step("", ["olga"], "bailiwick log verify FR", []))
+    for name in follow.VAULTS:
+        hosts[name].services["bailiwick-vault.service"].kill()
+    follow.ip(f"link set dev {follow.STORAGE} up")
+
+    run = ("--extra-vars", "restore=test", "restore.yml")
+    for sender, receiver, file in [
+        (provider, counsel, "provider.roster"),
+        (counsel, provider, "restore-test.checkpoints"),
+        (provider, counsel, "restore-test.loss"),
+    ]:
+        require(f"out/{file} to the" in sender.run(*run), f"{sender.name} is not told to send {file}")
+        shutil.copy(sender.exchange / "out" / file, receiver.exchange / "in")
+    counsel.run(*run)
+    for step in [*read_guide("operators/restore.md"), *follow.order_steps(subject, "2027/3")]:
+        reader.follow(step)
+    for host in (hosts[name] for name in follow.VAULTS):
+        require(host.path("/var/lib/bailiwick/restore-test/old/data/groups").exists(), f"{host.name} has lost its old data")
+        require(not list(host.root.rglob("backup.key")), f"{host.name} has kept the backup's private key")
+    changes = re.findall(r"vault-\d +: ok=\d+ +changed=(\d+)", provider.run(*run))
+    require(changes == ["0"] * len(follow.VAULTS), "a further run has changed a restored vault")
+
+
 def replace_program(host):
     """Replaces the program's file as a package does. The first call takes the place of follow.py's mount."""
     subprocess.run([*host.enter, "umount", "--quiet", "/home/bin/bailiwick"])
@@ -195,7 +229,8 @@ def main(hosts):
     require(systemd.restarted == order, f"the upgrade has restarted {systemd.restarted}")
     check_unchanged(counsel.run("upgrade.yml"))
     reader.follow(follow.Step("", ["olga"], "bailiwick status --check", []))
-    print("the playbooks have installed and upgraded a cluster that answers an order")
+    restore(provider, counsel, reader)
+    print("the playbooks have installed, upgraded and restored a cluster that answers an order")
 
 
 if __name__ == "__main__":

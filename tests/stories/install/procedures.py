@@ -316,7 +316,7 @@ class Procedures(Installation):
         return len(delays) == 2 and all(delay is not None and asked - delay - 1 > moment for delay in delays)
 
     def restore(self, loses_leaves):
-        """backup.md, "Restore all vaults". With `loses_leaves`, the backup ends before the log, which then needs a new origin."""
+        """operators/restore-by-hand.md. With `loses_leaves`, the backup ends before the log, which then needs a new origin."""
         operator, provider, moment = self.holder("operator"), self.admin("provider"), self.now()
         wait_for(lambda: self.backups_reach(moment), "the backups do not catch up")
         backed_up = set(BACKUPS.rglob("*"))

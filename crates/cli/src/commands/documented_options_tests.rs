@@ -9,12 +9,14 @@ use super::Arguments;
 
 /// The guides to check, and folders of them. Every option that they mention belongs to `bailiwick`,
 /// except on lines that run another program.
-const PAGES: [&str; 8] = [
+const PAGES: [&str; 10] = [
     "auditors/audit.md",
     "backends",
     "backup.md",
     "clerks",
     "command-line",
+    "operators/recover-group.md",
+    "operators/restore-by-hand.md",
     "reference/legal-process.md",
     "reviewers",
     "runbooks.md",
