@@ -375,9 +375,12 @@ def check_paused_bucket(hosts, bucket, backend):
     bucket.check_vaults_cannot_delete()
 
 
-def check_new_leader(operator, bucket):
-    """Checks that a new leader continues the chain, and so writes no base."""
-    last = bucket.increments("FR")[-1]
+def check_new_leader(hosts, bucket):
+    """Checks that a new leader continues the chain even after its restart, and so writes no base."""
+    operator, last = hosts["olga"], bucket.increments("FR")[-1]
+    successor = hosts[VAULTS[last.node % len(VAULTS)]]
+    successor.stop("bailiwick-vault.service")
+    successor.start("bailiwick-vault.service")
 
     def has_moved():
         operator.run(f"bailiwick operator transfer --jurisdiction FR --to {last.node % len(VAULTS) + 1}")
@@ -433,7 +436,7 @@ def order_steps(subject, reference):
 
 def destroy_and_restore(hosts, reader, bucket, backend):
     steps = read_guide("backup.md")
-    check_new_leader(hosts["olga"], bucket)
+    check_new_leader(hosts, bucket)
     [rehearsal] = (step for step in steps if step.section == "Rehearse a restore")
     reader.follow(rehearsal)
     for step in (step for step in steps if step.section == "Rehearse every week"):
