@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::authenticity::CertificateText;
 use crate::elsewhere::FormerHolder;
+use crate::last_address::LastAddressSearch;
 use crate::links::Links;
 use crate::retention::RetentionLimit;
 
@@ -24,6 +25,10 @@ pub struct Cover {
     /// Whether the order names no period and asks for the current phone number. Each lookup then
     /// concerns the instant at which its period starts.
     pub is_current: bool,
+    /// The search for the last address, if the order asks for it. Each lookup of IP records then ends
+    /// at the order's cut-off.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_address: Option<LastAddressSearch>,
     /// The jurisdiction whose records were searched.
     pub custody: Option<Jurisdiction>,
     /// When the request's records were selected.

@@ -21,6 +21,7 @@ pub mod grounds;
 pub mod heading;
 pub mod impossibility;
 pub mod language;
+pub mod last_address;
 pub mod letter;
 pub mod limits;
 pub mod link_doubts;

@@ -11,6 +11,7 @@ use crate::grounds::translate_citation;
 use crate::heading::{BLANK, Heading};
 use crate::language::Language;
 use crate::language::Text;
+use crate::last_address::format_cutoff;
 use crate::package::{AccountName, AnswerRecord, ListedFile};
 use crate::pdf::{Cell, Document, Paragraph};
 use crate::record_words::{UNKNOWN, describe_end, describe_event, format_time};
@@ -18,6 +19,7 @@ use crate::storage::format_storage;
 use crate::texts::annex as text;
 pub(crate) use crate::texts::annex::ESCAPES;
 use crate::texts::denial;
+use crate::texts::last_address;
 use crate::users;
 
 /// The annex with the records of one request.
@@ -85,8 +87,10 @@ impl Annex<'_> {
         } else {
             text::PERIOD_SEARCHED_UTC
         };
-        let write = |searched: Period| {
-            if self.cover.is_current {
+        let write = |kind: Category, searched: Period| {
+            if kind == Category::Ip && self.cover.last_address.is_some() {
+                last_address::up_to(self.language, &format_cutoff(searched.to))
+            } else if self.cover.is_current {
                 format_minute(searched.from)
             } else {
                 format_period(searched)
@@ -95,7 +99,10 @@ impl Annex<'_> {
         let heads = [text::ACCOUNT, text::DATA, when, text::RECORDS];
         let none = self.say(text::NONE);
         let rows = periods.into_iter().map(|((account, kind), periods)| {
-            let periods: Vec<String> = periods.into_iter().map(write).collect();
+            let periods: Vec<String> = periods
+                .into_iter()
+                .map(|period| write(kind, period))
+                .collect();
             let count = counts.get(&(account, kind.as_str()));
             [
                 format_account(account, self.language),
@@ -284,6 +291,7 @@ impl Annex<'_> {
 
     fn kind_label(&self, kind: Category) -> &'static str {
         self.say(match kind {
+            Category::Ip if self.cover.last_address.is_some() => last_address::KIND,
             Category::Ip => text::KIND_LABEL_IP,
             Category::Phone if self.cover.is_current => text::KIND_LABEL_PHONE,
             Category::Phone => text::KIND_LABEL_PHONE_PHONE_NUMBERS,

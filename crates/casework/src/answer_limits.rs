@@ -1,10 +1,11 @@
 //! Finds what the answer to a request cannot cover: the records that are past their retention, and
 //! those that its search could not examine. None of this depends on who has records.
 
+use bailiwick_answer::last_address::Unasked;
 use bailiwick_answer::retention::RetentionLimit;
 use bailiwick_api::order::ReadOrder;
 use bailiwick_client::{Cluster, calls};
-use bailiwick_envelope::request::{DisclosureRequest, Purpose};
+use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_policy::Policy;
 use bailiwick_policy::order::OrderScope;
@@ -25,6 +26,9 @@ pub struct AnswerLimits {
     pub(crate) gaps: Vec<SearchGap>,
     /// Whether a search may have missed some of the records that it selected.
     pub(crate) is_search_partial: bool,
+    /// The jurisdictions that could not be asked for the last addresses.
+    #[serde(skip_serializing_if = "Unasked::is_empty")]
+    pub(crate) unasked: Unasked,
     /// The searches whose gaps have yet to be read.
     #[serde(skip)]
     searches: Vec<RequestId>,
@@ -51,6 +55,16 @@ impl AnswerLimits {
             retention: affecting(custody, starts.collect(), now),
             ..Self::default()
         }
+    }
+
+    /// Notes the result of looking up the last addresses. Their retention matters only if a window of
+    /// `scope` still reaches back to it.
+    pub(crate) fn note_last_addresses(&mut self, scope: &[ScopeLine], unasked: Unasked) {
+        self.retention.retain(|limit| {
+            let reaches = |line: &ScopeLine| line.from.start() < limit.kept_from;
+            limit.kind != Category::Ip || scope.iter().any(reaches)
+        });
+        self.unasked = unasked;
     }
 
     /// Notes a search that the request follows.

@@ -59,6 +59,9 @@ pub struct CoverNote {
     /// The subjects to whom a phone number led. Only intake needs them, so they are not written.
     #[serde(skip)]
     found_by_number: BTreeSet<SubjectPseudonym>,
+    /// Whether the order asks for the last address. The request's salt says so, and not the note.
+    #[serde(skip)]
+    is_for_last_address: bool,
     /// The subjects' pseudonyms under later pseudonym keys, each with its first pseudonym.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub aliases: BTreeMap<SubjectPseudonym, SubjectPseudonym>,
@@ -143,6 +146,7 @@ impl CoverNote {
         }
         let mut note = Self::of_document(&entered.document, key);
         note.received_at = received_at;
+        note.is_for_last_address = entered.ordered_last_address().is_some();
         note.confirmations = confirmations;
         note.limits = entered.limits.clone();
         note.aliases = key.aliases_in(&entered.request.scope);
@@ -299,13 +303,14 @@ impl CoverNote {
     /// Returns whether the order asks for the current phone number. The note then has the order's
     /// date but no period, and the request covers only the minute in which it was entered.
     pub(crate) fn is_for_current_number(&self, request: &DisclosureRequest) -> bool {
-        self.issued_at.is_some()
-            && self.period.is_none()
-            && request
-                .scope
-                .iter()
-                .filter(|line| !self.opens_matched_logins || line.categories != [Category::Ip])
-                .all(|line| line.to.0.saturating_sub(line.from.0) == 1)
+        request.asks_for_last_address()
+            || (self.issued_at.is_some()
+                && self.period.is_none()
+                && request
+                    .scope
+                    .iter()
+                    .filter(|line| !self.opens_matched_logins || line.categories != [Category::Ip])
+                    .all(|line| line.to.0.saturating_sub(line.from.0) == 1))
     }
 
     /// Stores this cover note's hash in the request's salt, so that the request's id changes and
@@ -319,6 +324,7 @@ impl CoverNote {
         // These properties need no list of extensions, so every release can take the request.
         properties.bind(request, seed_of(&bytes));
         let rules = self.carry_rules(request);
+        properties.is_for_last_address = self.is_for_last_address;
         properties.is_narrowed =
             self.narrows_answer() || self.may_open_former_numbers(request) || !rules.is_empty();
         BoundNote {
@@ -333,6 +339,7 @@ impl CoverNote {
     fn narrows_answer(&self) -> bool {
         let mut uses = self.addresses.values().flat_map(|address| &address.uses);
         self.opens_matched_logins
+            || self.is_for_last_address
             || uses.any(|used| used.port.is_some() || used.is_whole_minute)
             || self.links.has_reservation(self.issued_at)
             || self.links.concerns_others()

@@ -4,7 +4,7 @@
 //! The lookup decrypts nothing. Each jurisdiction's audit log records who made it, and a hash
 //! of the case.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_client::Cluster;
 use bailiwick_client::holdings::{AskedAccounts, Holdings, look_for_records};
@@ -15,11 +15,12 @@ use bailiwick_policy::Policy;
 use bailiwick_service::failure::{Failure, FailureKind, OrFail};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::account::{has_mark, marked, number_or_address};
-use bailiwick_types::{Category, Jurisdiction, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Jurisdiction, Minute, SubjectPseudonym, Timestamp};
 use futures::future::LocalBoxFuture;
 
 use crate::confirmations::ConfirmationLookup;
 use crate::entry::Entered;
+use crate::last_address::LastAddresses;
 use crate::losses::Inquiry;
 use crate::plan::places_or_home;
 use crate::profile::{Profile, policies, pseudonym_key};
@@ -147,6 +148,32 @@ pub async fn remove_replaced(
         let replaced = lookup.only_replaced_numbers(*place, asked, accounts).await;
         accounts.retain(|account| !replaced.contains(account));
     }
+    Ok(())
+}
+
+/// Completes the lookup for an order for the last address before `end`. An account then counts where it
+/// has its newest address, and where it has its current number if `asked` is about that.
+///
+/// # Errors
+/// Returns [`Failure`] if the profile's trust file cannot be read.
+pub async fn add_last_addresses(
+    profile: &Profile,
+    cluster: &Cluster,
+    (asked, end): (AskedAccounts<'_>, Minute),
+    holdings: &mut Holdings,
+) -> Result<(), Failure> {
+    if !asked.line.categories.contains(&Category::Phone) {
+        holdings.looked.values_mut().for_each(BTreeSet::clear);
+    }
+    let own_keys = own_keys(profile);
+    let lookup = ConfirmationLookup {
+        cluster,
+        trust: &profile.trust_file()?,
+        keys: &own_keys.iter().map(|(place, key)| (*place, key)).collect(),
+        case: asked.case,
+    };
+    let found = LastAddresses::look_up(lookup, asked.accounts, end).await;
+    found.add_to(holdings, asked.accounts);
     Ok(())
 }
 

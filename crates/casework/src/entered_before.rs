@@ -155,17 +155,25 @@ fn both_ask_for_current_number(earlier: &RequestView, request: &DisclosureReques
         let is_same = |before: &ScopeLine| {
             before.subject == line.subject && is_current(before, earlier.logged_at)
         };
+        // The cut-off of an order with only a date can also be the minute of its entry.
+        let is_same_address = |before: &ScopeLine| {
+            (before.subject, before.from) == (line.subject, line.from)
+                && before.to.0.abs_diff(line.to.0) <= 1
+        };
         // The logins that a search matched have the same minutes each time.
         earlier.request.scope.contains(line)
+            || (line.categories == [Category::Ip]
+                && earlier.request.last_address_lines().any(is_same_address))
             || (is_current(line, bailiwick_client::now())
                 && earlier.request.scope.iter().any(is_same))
     })
 }
 
-/// Returns whether two requests have the same recipient and purpose. If they were treated as
-/// duplicates otherwise, the second recipient would never get an answer.
+/// Returns whether two requests have the same recipient, purpose and kind of answer. If they were
+/// treated as duplicates otherwise, the second would never get its answer.
 fn is_answered_alike(request: &DisclosureRequest, other: &DisclosureRequest) -> bool {
     (&request.recipient, request.purpose) == (&other.recipient, other.purpose)
+        && request.asks_for_last_address() == other.asks_for_last_address()
 }
 
 #[cfg(test)]

@@ -32,6 +32,7 @@ use bailiwick_types::{Category, Digest, Name, SubjectPseudonym, Timestamp};
 
 use super::answer_limits::AnswerLimits;
 use super::found::{AccountCounts, LateEnd};
+use super::last_address::whole_window;
 use super::plan::Demand;
 use super::search;
 
@@ -419,9 +420,18 @@ impl Entry<'_> {
             _ => asked.kinds.iter().copied().collect(),
         };
         let (from, to) = window(order, ask, self.now)?;
-        let mut lines: Vec<ScopeLine> = subjects
-            .map(|subject| scope_line(subject, kinds.clone(), from, to))
-            .collect();
+        let mut lines = Vec::new();
+        for subject in subjects {
+            let Some(cutoff) = asked.last_address else {
+                lines.push(scope_line(subject, kinds.clone(), from, to));
+                continue;
+            };
+            // The window of the last address is shortened once its minute has been looked up.
+            lines.extend(kinds.iter().map(|kind| match kind {
+                Category::Phone => scope_line(subject, vec![*kind], from, to),
+                Category::Ip => whole_window(subject, cutoff.end(self.now)),
+            }));
+        }
         lines.sort();
         lines.dedup();
         Ok(lines)

@@ -29,6 +29,7 @@
 //! comparison      the second person whom a "no data" letter needs
 //! reading         the approvers' assessments that a "no data" letter needs
 //! losses          what a restore may have lost, as far as it affects a result
+//! last_address    where and when an account last used an IP address
 //! answer_limits   the retention and the gaps of a search, as far as they affect a result
 //! letter          refusing an order, or asking about it
 //! disclose        the answer: opened records, packages and their encryption
@@ -57,6 +58,7 @@ pub mod found;
 pub mod holds;
 pub mod intake_notes;
 pub mod keys;
+pub mod last_address;
 pub mod letter;
 pub mod letter_case;
 mod limits;

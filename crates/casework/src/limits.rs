@@ -31,7 +31,7 @@ impl<'a> RequestPolicies<'a> {
 
     /// Returns the legal category of the data that a request asks for.
     pub(crate) fn category(&self, request: &DisclosureRequest) -> DataCategory {
-        DataCategory::of_request(request, None, self.forum.identify_minutes())
+        self.forum.category_of(request, None)
     }
 
     /// Returns the stricter limits of the two policies, as the rules apply them.

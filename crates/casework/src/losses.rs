@@ -50,7 +50,9 @@ impl Inquiry {
     /// Describes a statement about an order that no request has answered.
     pub fn of_order(order: &OrderSaid) -> Self {
         let scope = order.scope.as_ref();
-        let logins = scope.filter(|scope| !scope.kinds.contains(&Category::Phone));
+        let logins = scope.filter(|scope| {
+            !scope.kinds.contains(&Category::Phone) && scope.last_address.is_none()
+        });
         Self::since(logins.map_or(Timestamp(0), |scope| scope.from.minute().start())).with_targets(
             &order.targets,
             scope.map(|scope| address_span(scope).0.start()),

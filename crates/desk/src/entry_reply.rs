@@ -141,6 +141,19 @@ pub(super) fn submission_problem(error: SubmissionError) -> Problem {
                           1 MiB: ask the authority for a smaller file, or for the order signed by its officer";
             Problem::input("attachments", "unverifiable", reason)
         }
+        SubmissionError::LastAddressTooOld => {
+            let reason = "a vault is too old for it: enter the order when all vaults and approvers are upgraded";
+            Problem::new(
+                unavailable,
+                "order.scope.last_address",
+                "upgrade_first",
+                reason,
+            )
+        }
+        SubmissionError::SecondMinute => {
+            let reason = "this order has already opened another minute of an account: ask the authority for a new order";
+            Problem::input("order.scope.last_address", "second_minute", reason)
+        }
         SubmissionError::Seal(error) => {
             Problem::new(unavailable, "certificate", "not_sealed", &error.to_string())
         }

@@ -4,21 +4,25 @@
 //! Statements about a case are signed by the person who makes them, and are handled in `requests`
 //! and `signers`.
 
+use std::collections::BTreeSet;
+
 use axum::http::StatusCode;
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_answer::reply::is_wrongly_entered;
 use bailiwick_answer::{Heading, Reply};
 use bailiwick_api::desk::{
-    AskedHoldings, LetterKind, LetterPart, LetterText, Nothing, OfJurisdiction, OfRequest,
-    OfficeDetail, OfficePart,
+    AskedHoldings, LetterKind, LetterPart, LetterText, Nothing, OfRequest, OfficeDetail, OfficePart,
 };
+use bailiwick_api::moment::Moment;
 use bailiwick_api::request::RequestView;
+use bailiwick_api::schema::{Described, Object, Schemas};
 use bailiwick_casework::comparison::{NOT_COMPARED, awaits_comparison};
 use bailiwick_casework::confirmations::ConfirmationLookup;
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::correspondence::coverage::Coverage;
 use bailiwick_casework::display_name::display_name;
 use bailiwick_casework::holds::coverage::Preserved;
+use bailiwick_casework::last_address::LastAddresses;
 use bailiwick_casework::letter::Draft;
 use bailiwick_casework::lookup::{LookupReply, Spellings};
 use bailiwick_casework::losses::Inquiry;
@@ -36,7 +40,9 @@ use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::named_pseudonym;
 use bailiwick_types::limits::{SCOPE_LINES, TEXT_BYTES};
-use bailiwick_types::{Jurisdiction, Name, Timestamp};
+use bailiwick_types::{Category, Jurisdiction, Name, Timestamp};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use super::Desk;
 use super::access::attributed;
@@ -268,9 +274,30 @@ pub(super) async fn mark_sent(
     Ok(Nothing {})
 }
 
+/// The parameters of a call that asks whether accounts have records.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct HoldingsIn {
+    jurisdiction: Jurisdiction,
+    last_address_before: Option<Moment>,
+}
+
+impl Described for HoldingsIn {
+    const NAME: Option<&'static str> = Some("HoldingsIn");
+
+    fn schema(schemas: &mut Schemas) -> Value {
+        let last = "For an order for the last address: an account's IP records count only if no jurisdiction \
+                    has a newer one before this time. The window then applies only to phone numbers.";
+        Object::new("Where to look for records.")
+            .field::<Jurisdiction>(schemas, "jurisdiction", "The jurisdiction.", false)
+            .field::<Option<Moment>>(schemas, "last_address_before", last, false)
+            .finish(true)
+    }
+}
+
 pub(super) async fn holdings(
     desk: Call<Desk>,
-    asked: OfJurisdiction,
+    asked: HoldingsIn,
     ask: AskedHoldings,
 ) -> Result<LookupReply, Problem> {
     let jurisdiction = asked.jurisdiction;
@@ -279,39 +306,54 @@ pub(super) async fn holdings(
         Problem::input("accounts", error.code(), &error.to_string())
             .because(ErrorCause::from(error))
     })?;
-    let lines = desk.lines(jurisdiction, &ask, &spellings)?;
+    let mut lines = desk.lines(jurisdiction, &ask, &spellings)?;
     let case = attributed(&ask.reference, &desk.caller.id);
-    let looked = Intake::new(desk.cluster.clone())
-        .accounts_with_records_under(
-            (jurisdiction, &desk.custody(jurisdiction)?.pseudonyms),
-            &lines,
-            &case,
-        )
-        .await;
-    Ok(match looked {
-        Ok(found) => {
-            let inquiry = Inquiry::of_lookup(&lines);
-            let lookup = ConfirmationLookup {
-                cluster: &desk.cluster,
-                trust: &desk.trust,
-                keys: &desk.pseudonym_keys(),
-                case: &case,
-            };
-            let asked = AskedAccounts {
-                accounts: &spellings.ids().map(str::to_owned).collect::<Vec<_>>(),
-                line: &lines[0],
-                case: &case,
-            };
-            let replaced = lookup
-                .only_replaced_numbers(jurisdiction, asked, &found)
-                .await;
-            LookupReply {
-                replaced: spellings.fully_replaced(&found, &replaced),
-                may_be_lost: inquiry.is_doubtful(&desk.cluster, jurisdiction).await,
-                ..spellings.reply(jurisdiction, &found)
-            }
+    let lookup = ConfirmationLookup {
+        cluster: &desk.cluster,
+        trust: &desk.trust,
+        keys: &desk.pseudonym_keys(),
+        case: &case,
+    };
+    let ids: Vec<String> = spellings.ids().map(str::to_owned).collect();
+    let mut newest = BTreeSet::new();
+    if let Some(Moment(end)) = asked.last_address_before {
+        let found = LastAddresses::look_up(lookup, &ids, end.minute()).await;
+        match found.newest_in(jurisdiction, &ids) {
+            Some(accounts) => newest = accounts,
+            None => return Ok(LookupReply::unknown(jurisdiction)),
         }
-        Err(_) => LookupReply::unknown(jurisdiction),
+        for line in &mut lines {
+            line.categories.retain(|kind| *kind != Category::Ip);
+        }
+        lines.retain(|line| !line.categories.is_empty());
+    }
+    let (mut found, mut replaced) = (BTreeSet::new(), BTreeSet::new());
+    if let Some(line) = lines.first() {
+        let key = &desk.custody(jurisdiction)?.pseudonyms;
+        let intake = Intake::new(desk.cluster.clone());
+        match intake
+            .accounts_with_records_under((jurisdiction, key), &lines, &case)
+            .await
+        {
+            Ok(accounts) => found = accounts,
+            Err(_) => return Ok(LookupReply::unknown(jurisdiction)),
+        }
+        let asked = AskedAccounts {
+            accounts: &ids,
+            line,
+            case: &case,
+        };
+        replaced = lookup
+            .only_replaced_numbers(jurisdiction, asked, &found)
+            .await;
+    }
+    replaced.retain(|index| !newest.contains(index));
+    found.extend(newest);
+    let inquiry = Inquiry::of_lookup(&lines);
+    Ok(LookupReply {
+        replaced: spellings.fully_replaced(&found, &replaced),
+        may_be_lost: inquiry.is_doubtful(&desk.cluster, jurisdiction).await,
+        ..spellings.reply(jurisdiction, &found)
     })
 }
 

@@ -349,7 +349,12 @@ impl Desk {
             || kept
                 .iter()
                 .any(|kept| kept.mail.versions.has_answered_request);
-        let entered = add_arrival(&self.cluster, entered, arrived_at).await?;
+        let mut entered = add_arrival(&self.cluster, entered, arrived_at).await?;
+        // Approvers would otherwise take a correction with a later date for a new order.
+        if entered.ordered_last_address().is_some() {
+            let version = kept.as_ref().map_or(1, |case| case.generation_of(&entered));
+            entered.request.generation = entered.request.generation.max(version);
+        }
         let jurisdiction = entered.request.jurisdiction;
         let names_accounts = entered.request.purpose != Purpose::Search && entered.found.is_none();
         let digest = entered.ticket.as_ref().map(|ticket| ticket.order);
@@ -483,7 +488,7 @@ impl Desk {
         let case = attributed(&view.request.reference, &caller.id);
         let asked = AskedAccounts {
             accounts,
-            line: view.request.scope.first()?,
+            line: &view.request.lookup_line()?,
             case: &case,
         };
         let keys = self.pseudonym_keys();

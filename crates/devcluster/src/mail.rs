@@ -53,6 +53,8 @@ pub struct MailedOrder {
     pub window: Window,
     /// The id and the e-mail address of the authority.
     pub sender: (&'static str, &'static str),
+    /// Whether the order asks for the first account's current number and last address instead.
+    pub is_for_last_address: bool,
 }
 
 impl MailedOrder {
@@ -63,6 +65,7 @@ impl MailedOrder {
             accounts: [format!("Иван-{number}"), format!("example-{number}")],
             window: Window::recent(now),
             sender: (FORUM.1, "registry@court.example.org"),
+            is_for_last_address: false,
         }
     }
 
@@ -122,12 +125,23 @@ impl MailedOrder {
         let [from, to] =
             [self.window.from, self.window.to].map(|at| at.to_string()[..16].replace('T', " "));
         let [first, second] = &self.accounts;
+        let demand = if self.is_for_last_address {
+            format!(
+                "The holder of this account is suspected of fraud:\n\n{first}\n\n\
+                 He is said to have sold goods that never existed. The maximum sentence is 5 years.\n\n\
+                 To identify him, you are ordered to disclose his phone number, and the IP address that he used last."
+            )
+        } else {
+            format!(
+                "The holders of these accounts are suspected of fraud:\n\n{first}\n{second}\n\n\
+                 They are said to have sold goods that never existed. The maximum sentence is 5 years.\n\n\
+                 To identify them, you are ordered to disclose their phone numbers, and the IP addresses that they used from \
+                 {from} to {to} UTC."
+            )
+        };
         let text = format!(
             "{court}\n\nEuropean Production Order\nunder Regulation (EU) 2023/1543\n\nCase {reference}, issued on {to} UTC\n\n\
-             The holders of these accounts are suspected of fraud:\n\n{first}\n{second}\n\n\
-             They are said to have sold goods that never existed. The maximum sentence is 5 years.\n\n\
-             To identify them, you are ordered to disclose their phone numbers, and the IP addresses that they used from \
-             {from} to {to} UTC.\n\nSigned: {officer}\n\n(This court and its order are invented.)\n",
+             {demand}\n\nSigned: {officer}\n\n(This court and its order are invented.)\n",
             court = title(self.sender.0),
             reference = self.reference,
             officer = title(officer(self.sender.0).as_str()),

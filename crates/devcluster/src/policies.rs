@@ -134,6 +134,7 @@ legal-review = 2
 max_subjects = 5
 max_window_minutes = 525600
 max_records = 10000
+last_address = "identification"
 
 [reach]
 forums = ["{code}"]

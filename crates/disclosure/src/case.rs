@@ -12,6 +12,7 @@ pub mod assess;
 mod contacts;
 pub mod earlier_requests;
 pub mod found;
+pub(crate) mod last_address;
 pub mod links;
 pub(crate) mod received_files;
 pub mod subjects;
@@ -35,7 +36,7 @@ use bailiwick_policy::case::{
 };
 use bailiwick_policy::law::CategoryTerms;
 use bailiwick_policy::order::Validator;
-use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory, Party, Priority};
+use bailiwick_policy::vocabulary::{AuthorityStatus, Party, Priority};
 use bailiwick_policy::{
     AuthorityEntry, Deadlines, IntakeFindings, Law, OfficerEntry, Order, OrderRefusal, Register,
 };
@@ -81,7 +82,7 @@ impl<'a> CaseSources<'a> {
     ) -> Option<(&'a Law, &'a CategoryTerms)> {
         let policy = self.policies.get(request.forum)?;
         let law = policy.law()?;
-        let category = DataCategory::of_request(request, Some(order), policy.identify_minutes());
+        let category = policy.category_of(request, Some(order));
         let terms = law.instruments.get(&order.instrument)?.terms(category)?;
         Some((law, terms))
     }
@@ -135,6 +136,9 @@ pub enum CaseRefusal {
     /// The request asks for more than the order.
     #[error("{0}: the request asks for more than the order")]
     Beyond(&'static str),
+    /// The order for the last address has opened another minute of one of the accounts, or still may.
+    #[error("scope.last_address: this order was entered before, for another minute")]
+    SecondMinute,
     /// It is not known whether the order's files have the seal that it needs.
     /// [`SealFailure::Pending`] is not final, and the driver must try again.
     #[error("seal: {0}")]
@@ -155,6 +159,7 @@ impl CaseRefusal {
             | Self::Differs(_) => RefusalCode::Authenticity,
             Self::Order(refusal) => refusal.code,
             Self::Beyond(_) => RefusalCode::Overbroad,
+            Self::SecondMinute => RefusalCode::Duplicate,
         }
     }
 }
@@ -198,6 +203,9 @@ impl KnownCase {
                     .ok_or(CaseRefusal::NoTicket)?;
                 let order = read_order(case, logged, request)?;
                 check_scope(&order, request, subjects, place.logged_at)?;
+                subjects
+                    .last_addresses()
+                    .check_order(&order, request, place, sources)?;
                 let assembly = CaseAssembly {
                     sources,
                     request,
@@ -343,8 +351,13 @@ fn check_scope(
             .iter()
             .all(|kind| order_scope.kinds.contains(kind))
     };
-    // A search for a phone number covers all stored records, whatever the order's window.
-    let is_bounded = |line: &ScopeLine| !is_search || line.categories != [Category::Phone];
+    // A search for a phone number covers all stored records, whatever the order's window. The windows
+    // of a last address have their own check.
+    let is_bounded = |line: &ScopeLine| match line.categories[..] {
+        [Category::Phone] => !is_search,
+        [Category::Ip] => !request.asks_for_last_address(),
+        _ => true,
+    };
     let is_outside = |line: &ScopeLine| {
         let covers = |(from, to): (Minute, Minute)| from <= line.from && line.to <= to;
         if !is_search && !subjects.is_matched_logins(line) {

@@ -55,7 +55,7 @@ macro_rules! words {
 
 /// The fields of `bailiwick_policy::Order`, in the same sequence as in the sample order. Fields of
 /// the same group are adjacent.
-static FIELDS: [Field; 28] = fields! {
+static FIELDS: [Field; 30] = fields! {
     "forum": Shape::Country, "the state that issued the order, such as DE", "";
     "instrument": Shape::Name, "the instrument, as the policy names it", "";
     "legal_basis": Shape::Text, "the law that the order cites", "";
@@ -82,6 +82,8 @@ static FIELDS: [Field; 28] = fields! {
     "scope.subjects": Shape::Accounts, "the accounts that the order is about", "account";
     "scope.kinds": Shape::Words(words!(Category)), "what the order asks for: phone, ip", "";
     "scope.purpose": Shape::Word(|| vec!["identify", "history"]), "what for", "";
+    "scope.last_address": Shape::Flag, "whether the order asks only for the last IP address", "";
+    "scope.day_end": Shape::Instant, "when the day of issue ends, if such an order has only a date", "";
     "scope.from": Shape::Instant, "when the window begins", "";
     "scope.to": Shape::Instant, "when the window ends", "";
 };
@@ -235,6 +237,11 @@ impl Draft {
         self
     }
 
+    /// Returns whether the order asks only for the last IP address, and so needs no period.
+    pub fn asks_for_last_address(&self) -> bool {
+        self.value("scope.last_address") == Some("true")
+    }
+
     /// Sets a field to a value that the file states explicitly.
     pub(crate) fn state(&mut self, key: &'static str, value: Option<impl ToString>) {
         self.put(key, value, None);
@@ -289,7 +296,8 @@ impl Draft {
             .iter()
             .filter(|field| !self.entries.contains_key(field.key))
             .filter(|field| match field.key.split_once('.') {
-                Some(("scope", "from" | "to")) => !self.is_current,
+                Some(("scope", "from" | "to")) => !self.is_current && !self.asks_for_last_address(),
+                Some(("scope", "last_address" | "day_end")) => false,
                 Some(("scope", _)) => true,
                 Some((group, _)) => self.has_group(group),
                 None => field.key != "gag_until",
@@ -357,6 +365,10 @@ impl Draft {
             let Some(entry) = self.entries.get(field.key) else {
                 continue;
             };
+            // Approvers that do not know the key would refuse an order that has it.
+            if field.key == "scope.last_address" && !self.asks_for_last_address() {
+                continue;
+            }
             let (head, key) = match field.key.split_once('.') {
                 Some((head, key)) => (head, key),
                 None => ("", field.key),

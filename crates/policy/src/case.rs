@@ -168,6 +168,8 @@ pub struct EarlierFact {
     /// Whether the earlier request was answered, or still may be. If it ended unanswered, the
     /// authority may ask again, and the reviewers are told.
     pub answered: bool,
+    /// Whether the earlier request asked for the last address.
+    pub is_for_last_address: bool,
 }
 
 /// Whether the alleged conduct is also an offence outside the issuing state.

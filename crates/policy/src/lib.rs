@@ -25,6 +25,7 @@ pub mod evaluation;
 pub mod facts;
 pub mod findings;
 pub mod intake_note;
+pub mod last_address;
 pub mod law;
 pub mod lifecycle;
 mod measurement;

@@ -17,6 +17,7 @@ use serde::Deserialize;
 
 use crate::cause::ErrorCause;
 use crate::connection::{self, Connection, ConnectionEntry};
+use crate::last_address::LastAddress;
 use crate::policy::Policy;
 use crate::vocabulary::{CaseType, DataCategory, IssuerKind, Priority, SubjectRole, VictimClass};
 
@@ -74,6 +75,9 @@ pub struct OrderScope {
     /// Whether the order names no period and so asks for the current phone number. `from` and `to` then bound the time at
     /// which it may be entered.
     pub is_current: bool,
+    /// The cut-off, if the order asks for the last IP address. It then names no period, so
+    /// `is_current` is set.
+    pub last_address: Option<LastAddress>,
 }
 
 impl OrderScope {
@@ -237,6 +241,9 @@ struct ScopeFile {
     purpose: Option<Purpose>,
     from: Option<String>,
     to: Option<String>,
+    #[serde(default)]
+    last_address: bool,
+    day_end: Option<String>,
 }
 
 impl Order {
@@ -399,15 +406,16 @@ fn scope(file: ScopeFile, issued_at: &str, valid_until: &str) -> Result<OrderSco
         refuse(RefusalCode::Overbroad, "scope.to", "the window has no end")
             .because(ErrorCause::NoEnd)
     };
-    let is_current =
-        file.from.is_none() && file.to.is_none() && !file.kinds.contains(&Category::Ip);
+    let last_address = last_address(&file, &subjects, issued_at)?;
+    let is_current = last_address.is_some()
+        || (file.from.is_none() && file.to.is_none() && !file.kinds.contains(&Category::Ip));
     let (from, to) = if is_current {
         (
             instant("issued_at", issued_at)?,
             instant("valid_until", valid_until)?,
         )
     } else {
-        let reason = "missing: only an order for the current phone number needs no period";
+        let reason = "missing: only an order for the current phone number or the last address needs no period";
         let from = file.from.ok_or_else(|| missing("scope.from", reason))?;
         (
             instant("scope.from", &from)?,
@@ -430,7 +438,50 @@ fn scope(file: ScopeFile, issued_at: &str, valid_until: &str) -> Result<OrderSco
         from,
         to,
         is_current,
+        last_address,
     })
+}
+
+/// Parses the cut-off of an order for the last address.
+fn last_address(
+    file: &ScopeFile,
+    subjects: &[String],
+    issued_at: &str,
+) -> Result<Option<LastAddress>, OrderRefusal> {
+    let wrong = |field, reason| Err(refuse(RefusalCode::ManifestErrors, field, reason));
+    if !file.last_address {
+        return match file.day_end {
+            Some(_) => wrong("scope.day_end", "only an order for the last address has it"),
+            None => Ok(None),
+        };
+    }
+    let is_address = |subject: &String| {
+        account::number_or_address(subject).is_some_and(|(kind, _)| kind == Category::Ip)
+    };
+    let field = "scope.last_address";
+    if file.from.is_some() || file.to.is_some() {
+        return wrong(field, "an order for the last address names no period");
+    }
+    if !file.kinds.contains(&Category::Ip) {
+        return wrong(field, "scope.kinds does not ask for IP addresses");
+    }
+    if subjects.iter().any(is_address) {
+        return wrong(
+            field,
+            "an order for the last address names only accounts and phone numbers",
+        );
+    }
+    let day_end = file
+        .day_end
+        .as_deref()
+        .map(|end| instant("scope.day_end", end));
+    match LastAddress::new(instant("issued_at", issued_at)?, day_end.transpose()?) {
+        None => wrong(
+            "scope.day_end",
+            "not the end of the day that begins at issued_at",
+        ),
+        cutoff => Ok(cutoff),
+    }
 }
 
 /// Parses one subject of an order: an account, a phone number or an IP address. Ranges and

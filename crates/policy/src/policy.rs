@@ -20,6 +20,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::ticket::DRILL;
 use bailiwick_envelope::{HashTag, hash};
 use bailiwick_types::limits::{SCOPE_LINES, SELECTION_RECORDS, TEXT_BYTES};
@@ -27,8 +28,9 @@ use bailiwick_types::{Category, Digest, Jurisdiction, Name, Role, Slot, Timestam
 use serde::Deserialize;
 
 use crate::law::{Instrument, Intake, Law, Notice, Preservation, Report, Retention, Safeguards};
+use crate::order::Order;
 use crate::rule::RuleId;
-use crate::vocabulary::IssuerKind;
+use crate::vocabulary::{DataCategory, IssuerKind};
 
 /// The maximum size of a policy file in bytes. It leaves ample room for 256 authorities with
 /// 64-character names, and for the sources.
@@ -88,6 +90,9 @@ pub struct Limits {
     /// one is a history, and a request for it with the purpose `identify` is flagged for the
     /// reviewers. Defaults to `max_window_minutes`.
     pub max_identify_minutes: Option<u32>,
+    /// The category of an account's last IP address, however old it is: `identification` or
+    /// `traffic`. Without it, an order for the last address is refused.
+    pub last_address: Option<DataCategory>,
 }
 
 /// The states and authorities that may ask for records. An empty list allows none.
@@ -327,6 +332,18 @@ impl Policy {
             .unwrap_or(limits.max_window_minutes)
     }
 
+    /// Returns the legal category of the data that a request asks for.
+    pub fn category_of(&self, request: &DisclosureRequest, order: Option<&Order>) -> DataCategory {
+        let is_for_last_address = request.asks_for_last_address()
+            || order.is_some_and(|order| order.scope.last_address.is_some());
+        let identify_minutes = match self.file.limits.last_address {
+            _ if !is_for_last_address => self.identify_minutes(),
+            Some(DataCategory::Identification) => u32::MAX,
+            _ => 0,
+        };
+        DataCategory::of_request(request, order, identify_minutes)
+    }
+
     /// Returns the policy's digest, `H("policy", the file's bytes as read)`.
     pub fn digest(&self) -> Digest {
         self.digest
@@ -386,6 +403,12 @@ fn check_limits(limits: &Limits) -> Result<(), PolicyError> {
     }
     if limits.max_window_minutes == 0 {
         return Err(field("limits.max_window_minutes", "must be at least 1"));
+    }
+    if limits.last_address == Some(DataCategory::Subscriber) {
+        return Err(field(
+            "limits.last_address",
+            "must be identification or traffic",
+        ));
     }
     if limits.max_records == 0 || limits.max_records > SELECTION_RECORDS {
         let reason = format!("must be 1 to {SELECTION_RECORDS}");

@@ -463,6 +463,7 @@ fn earlier(word: EarlierWord, request: &DisclosureRequest) -> Vec<EarlierFact> {
         scope: request.scope.clone(),
         documents: request.documents,
         answered: true,
+        is_for_last_address: false,
     };
     match word {
         EarlierWord::None => Vec::new(),

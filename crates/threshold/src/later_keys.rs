@@ -12,13 +12,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use aes_gcm::aes::Aes256;
 use aes_gcm::aes::cipher::{Array, BlockCipherDecrypt, BlockCipherEncrypt, KeyInit};
 use bailiwick_envelope::found::FoundAccounts;
+use bailiwick_envelope::letter_case::{all_spellings, canonical_spelling};
 use bailiwick_envelope::pseudonym_keys::{KeySuccessor, ScheduledKey, last_minute, mark};
 use bailiwick_envelope::request::ScopeLine;
+use bailiwick_types::account::unmarked;
 use bailiwick_types::{Digest, Minute, SubjectPseudonym};
 use zeroize::Zeroizing;
 
 use crate::prf::Prf;
-use crate::pseudonym::PseudonymKey;
+use crate::pseudonym::{Identifier, PseudonymKey, pseudonym};
 
 /// One later key. Both secrets are zeroed on drop.
 pub(crate) struct LaterKey {
@@ -68,6 +70,26 @@ impl PseudonymKey {
     ) -> impl Iterator<Item = SubjectPseudonym> {
         let aliases = self.later_keys.iter().map(move |key| key.alias(first));
         std::iter::once(first).chain(aliases)
+    }
+
+    /// Groups the accounts among an order's `names` by their canonical spelling, which is in lower case
+    /// for a UUID. Returns each one's pseudonyms in every spelling and under every key.
+    pub fn pseudonyms_by_account(
+        &self,
+        names: &[String],
+    ) -> BTreeMap<String, BTreeSet<SubjectPseudonym>> {
+        let mut accounts = BTreeMap::<String, BTreeSet<_>>::new();
+        for name in names
+            .iter()
+            .filter(|name| Identifier::parse(name).is_none())
+        {
+            let id = unmarked(name);
+            let pseudonyms = accounts.entry(canonical_spelling(id)).or_default();
+            for spelling in all_spellings(id) {
+                pseudonyms.extend(self.all_pseudonyms(pseudonym(self, &spelling)));
+            }
+        }
+        accounts
     }
 
     /// Returns a subject's pseudonym under the key `number`. That is the first one unless `number`

@@ -517,6 +517,8 @@ operations! {
     LookUpAccountsPart = 0x0754, "look-up-accounts-part", &[Intake, ApproverWorkflow, ApproverLegalReview, Auditor] => Vault;
     /// Look up in which minutes an order's accounts confirmed phone numbers, with the edges' proofs.
     LookUpConfirmations = 0x0760, "look-up-confirmations", &[Intake, Recipient] => Vault;
+    /// Look up the minute in which each of an order's accounts last used an IP address.
+    LookUpLastAddresses = 0x0761, "look-up-last-addresses", &[Intake] => Vault;
     /// Erase a subject's records in one of its several partitions. The caller asks the others too.
     EraseSubjectPart = 0x0755, "erase-subject-part", &[Intake] => Vault;
     /// Read the times for which a restore or a recovery may have lost a group's writes.

@@ -286,6 +286,7 @@ impl Vault {
             answer(calls::LOOK_UP_PART, |m| self.look_up(peer, m));
             answer(calls::LOOK_UP_ACCOUNTS_PART, |m| self.look_up_accounts(peer, m));
             answer(calls::LOOK_UP_CONFIRMATIONS, |m| self.look_up_confirmations(peer, m));
+            answer(calls::LOOK_UP_LAST_ADDRESSES, |m| self.look_up_last_addresses(peer, m));
             answer(calls::LOG_LOOKUPS, |m| self.log_lookups(peer, m));
             answer(calls::APPEND_RELEASE, |m| self.append_release(call, m));
             answer(calls::PUT_PARTIAL, |m| self.put_partial(peer, m));

@@ -1,4 +1,5 @@
-//! Tests orders for phone numbers that users confirmed long before the order's time window.
+//! Tests orders for phone numbers that users confirmed long before the order's time window,
+//! and orders without a window.
 
 use std::time::Duration;
 
@@ -12,6 +13,9 @@ use super::day::COURT_OFFICER;
 use super::search::order;
 use super::team::Case;
 
+const ENTER: &str =
+    "order enter order-signed.json --recipient desk-1.card.toml --findings findings.json";
+
 /// Returns the start of the day that is `ago` days before `now`.
 pub(super) fn day(now: Timestamp, ago: u64) -> Timestamp {
     Timestamp::from_seconds((now.seconds() / 86_400 - ago) * 86_400)
@@ -19,10 +23,13 @@ pub(super) fn day(now: Timestamp, ago: u64) -> Timestamp {
 
 /// Enters and approves the case's order, and returns the records of its answer.
 async fn answer(case: &Case<'_>, number: &str) -> anyhow::Result<Vec<Value>> {
+    answer_in(case, number, "").await
+}
+
+/// Works like [`answer`], and enters the order with further `options`.
+async fn answer_in(case: &Case<'_>, number: &str, options: &str) -> anyhow::Result<Vec<Value>> {
     case.signs(COURT_OFFICER, "order").await?;
-    let enter =
-        "order enter order-signed.json --recipient desk-1.card.toml --findings findings.json";
-    case.types(INTAKE, enter).await?;
+    case.types(INTAKE, &format!("{ENTER}{options}")).await?;
     case.is_approved("DE").await?;
     let open = format!("disclose open {number} --order order.json --package answer");
     case.types(RECIPIENT, &open).await?;
@@ -141,5 +148,51 @@ pub(crate) async fn the_current_number(cluster: &Running) -> anyhow::Result<()> 
         shown == [json!(["+4915112345632", day(now, 100).to_string(), null])],
         "{records:?}"
     );
+    Ok(())
+}
+
+/// An order for the last address opens each user's newest minute before its time of issue. One user
+/// has a newer address in France, so Germany opens none of hers.
+pub(crate) async fn the_last_address(cluster: &Running) -> anyhow::Result<()> {
+    let now = bailiwick_client::now();
+    let mut order: Value = serde_json::from_str(&order("2026/122", "quinn")?)?;
+    let issued = Timestamp::parse_rfc3339(order["issued_at"].as_str().context("a date")?)?;
+    let before = |hours: u64, seconds: u64| {
+        issued
+            .minute()
+            .start()
+            .minus(Duration::from_secs(hours * 3600 - seconds))
+    };
+    let rows = [
+        ("quinn", "DE", 1, before(90, 0)),
+        ("quinn", "DE", 2, before(50, 10)),
+        ("quinn", "DE", 3, before(50, 40)),
+        ("quinn", "DE", 4, now),
+        ("rosa", "DE", 5, before(50, 0)),
+        ("rosa", "FR", 6, before(40, 0)),
+    ]
+    .map(|(account, place, host, at)| format!("{account},{place},192.0.2.12{host},40001,{at}\n"));
+    let logins = format!("account,residence,address,port,seen_at\n{}", rows.concat());
+    order["scope"] = json!({
+        "subjects": ["quinn", "rosa"], "kinds": ["ip"], "purpose": "identify", "last_address": true,
+    });
+    let files = [("logins.csv", logins), ("order.json", order.to_string())];
+    let case = Case::open(cluster, "2026/122", &files)?;
+    case.types(BACKEND, "record import logins.csv").await?;
+
+    let records = answer_in(&case, "2026/122", " --jurisdiction DE").await?;
+    let values: Vec<_> = records.iter().map(|record| &record["value"]).collect();
+    ensure!(values == ["192.0.2.122", "192.0.2.123"], "{records:?}");
+
+    order["issued_at"] = json!(before(60, 0).to_string());
+    let case = Case::open(cluster, "2026/122", &[("order.json", order.to_string())])?;
+    case.signs(COURT_OFFICER, "order").await?;
+    let again = case
+        .tries(INTAKE, &format!("{ENTER} --jurisdiction DE"))
+        .await?;
+    let said = again
+        .err()
+        .context("an earlier cut-off opens another minute")?;
+    ensure!(said.contains("another minute"), "{said}");
     Ok(())
 }

@@ -13,6 +13,7 @@ use crate::grounds::Grounds;
 use crate::heading::{BLANK, CLOSING, GREETING, Heading};
 use crate::language::Language;
 use crate::language::Text;
+use crate::last_address::describe_none;
 use crate::letter::{COVERED, Letter};
 use crate::package::{AnswerRecord, ListedFile};
 use crate::pdf::{Cell, Document, Paragraph, PrintedPdf};
@@ -467,7 +468,38 @@ impl<'a> OrderLetter<'a> {
         }
     }
 
+    /// Says that a part has no records of a target. The jurisdiction may have older addresses than
+    /// the last one, so an order for that has its own sentence.
     fn not_held(&self, part: usize) -> String {
+        let asked = &self.outline.parts[part];
+        let (end, searched_at, has_numbers) = match (self.enclosure(part), &asked.status) {
+            (Some(Enclosure { cover, .. }), _) => {
+                let lookup = |kind: Category| cover.asked.iter().find(|lookup| lookup.kind == kind);
+                let last = lookup(Category::Ip).filter(|_| cover.last_address.is_some());
+                let end = last.map(|lookup| lookup.period.to);
+                (end, cover.searched_at, lookup(Category::Phone).is_some())
+            }
+            (None, Status::NoData { kinds, .. }) => (
+                asked.last_address,
+                asked.searched_at,
+                kinds.contains(&Category::Phone),
+            ),
+            (None, _) => (None, None, false),
+        };
+        let Some(end) = end else {
+            return self.not_held_in_period(part);
+        };
+        let language = self.outline.language;
+        let search = name_search(searched_at, language);
+        let none = describe_none(&search, self.place(part), end, language);
+        if has_numbers {
+            format!("{} {none}", self.not_held_in_period(part))
+        } else {
+            none
+        }
+    }
+
+    fn not_held_in_period(&self, part: usize) -> String {
         let (language, place) = (self.outline.language, self.place(part));
         let searched_at = match self.enclosure(part) {
             Some(enclosure) => enclosure.cover.searched_at,

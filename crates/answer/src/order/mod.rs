@@ -100,6 +100,9 @@ pub struct Part {
     /// When it looked for records. It is written only if the letter can say that it found none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub searched_at: Option<Timestamp>,
+    /// The first instant after the cut-off, if it asks for the last address and has selected nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_address: Option<Timestamp>,
     /// How far it has come.
     pub status: Status,
 }
@@ -226,6 +229,7 @@ impl Outline {
             is_compared: false,
             retention: Vec::new(),
             searched_at: None,
+            last_address: None,
             status: Status::Open,
         });
     }

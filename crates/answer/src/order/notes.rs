@@ -110,6 +110,13 @@ impl OrderLetter<'_> {
         {
             reservations.push(self.say(crate::elsewhere::HOLDER_NOT_CHECKED).to_owned());
         }
+        let is_found = self.outline.targets[position].kind.is_some();
+        for enclosure in sources.iter().filter_map(|(part, _)| self.enclosure(*part)) {
+            let search = enclosure.cover.last_address.as_ref();
+            let language = self.outline.language;
+            reservations
+                .extend(search.and_then(|search| search.unasked.reservation(is_found, language)));
+        }
         reservations.extend(self.about_gaps(position, outcome, &sources));
         reservations.extend(self.about_retention(position, &sources));
         let is_hidden = |(number, _): &(usize, &Part)| {

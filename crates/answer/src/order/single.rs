@@ -35,6 +35,7 @@ pub(super) fn describe(
         is_compared: true,
         retention: Vec::new(),
         searched_at: None,
+        last_address: None,
         status: Status::Opened,
     });
     let outline = Outline {

@@ -10,6 +10,7 @@ use super::words;
 use crate::cover::Cover;
 use crate::language::Language;
 use crate::language::Text;
+use crate::last_address::describe_none;
 use crate::package::AnswerRecord;
 use crate::pdf::Paragraph;
 use crate::readable::{format_briefly, format_instant, name_search};
@@ -33,6 +34,12 @@ pub(super) struct Summary<'a> {
 impl Summary<'_> {
     /// Adds the results for `account`. `records` are its records, sorted as a package sorts them.
     pub(super) fn add_account(&mut self, account: &str, records: &[AnswerRecord]) {
+        let lookup = |kind: Category| {
+            let mut lookups = self.cover.asked.iter();
+            lookups.find(|lookup| lookup.account == account && lookup.kind == kind)
+        };
+        let (asks_for_numbers, logins) = (lookup(Category::Phone).is_some(), lookup(Category::Ip));
+        let last_address = self.cover.last_address.as_ref().zip(logins);
         let users = users::of_account(records, self.language);
         for user in &users {
             self.paragraphs
@@ -42,6 +49,9 @@ impl Summary<'_> {
             for number in numbers {
                 self.add_number(number);
             }
+            if let Some((search, lookup)) = last_address.filter(|_| !addresses.is_empty()) {
+                self.add(search.describe(lookup.period.to, self.language));
+            }
             self.add_addresses(&addresses);
         }
         if users.iter().any(|user| user.introduction.is_some()) {
@@ -49,16 +59,16 @@ impl Summary<'_> {
             self.paragraphs.extend(self.notes.cite(vec![reservation]));
         }
         let search = name_search(self.cover.searched_at, self.language);
-        for (kind, none) in [
-            (Category::Phone, words::no_number(self.language, &search)),
-            (Category::Ip, words::no_address(self.language, &search)),
-        ] {
-            let mut lookups = self.cover.asked.iter();
-            if lookups.any(|lookup| lookup.account == account && lookup.kind == kind)
-                && records.iter().all(|record| record.kind != kind.as_str())
-            {
-                self.add(none);
-            }
+        if asks_for_numbers && !records.iter().any(AnswerRecord::is_phone) {
+            self.add(words::no_number(self.language, &search));
+        }
+        if logins.is_some() && records.iter().all(AnswerRecord::is_phone) {
+            self.add(match last_address.zip(self.cover.custody) {
+                Some(((_, lookup), place)) => {
+                    describe_none(&search, place.as_str(), lookup.period.to, self.language)
+                }
+                None => words::no_address(self.language, &search),
+            });
         }
     }
 

@@ -56,6 +56,7 @@ fn part(place: &str, targets: &[usize], status: Status) -> Part {
         is_compared: true,
         retention: Vec::new(),
         searched_at: None,
+        last_address: None,
         status,
     }
 }

@@ -125,6 +125,7 @@ calls! {
     LOOK_UP_PART = LookUpPart: Call<request::LookUp, request::LabelList>;
     LOOK_UP_ACCOUNTS_PART = LookUpAccountsPart: Call<request::LookUpAccounts, request::FoundAccounts>;
     LOOK_UP_CONFIRMATIONS = LookUpConfirmations: Call<LookUpConfirmations, ConfirmationPage>;
+    LOOK_UP_LAST_ADDRESSES = LookUpLastAddresses: Call<request::LookUpAccounts, Vec<Option<bailiwick_types::Minute>>>;
     LOG_LOOKUP = LogLookup: Call<request::LogLookup, Accepted>;
     LOG_LOOKUPS = LogLookups: Call<request::LogLookups, Accepted>;
 

@@ -194,6 +194,17 @@ impl<'a> ConfirmationLookup<'a> {
         Some(all.filter(|other| *other != here).collect())
     }
 
+    /// Returns all jurisdictions that the cluster, the trust file or the keys know of.
+    pub(crate) async fn jurisdictions(self) -> BTreeSet<Jurisdiction> {
+        let described = self.cluster.describe().await;
+        let described = described.map(|cluster| cluster.jurisdictions());
+        let trusted = self.trust.jurisdictions.iter();
+        let known = trusted
+            .map(|trust| trust.jurisdiction)
+            .chain(self.keys.keys().copied());
+        known.chain(described.unwrap_or_default()).collect()
+    }
+
     /// Returns the confirmations and traces of each account id, for a request in the jurisdiction
     /// `here`. Any account can have traces, so the result says if they are missing.
     pub(crate) async fn find(self, here: Jurisdiction, accounts: &[String]) -> Vec<Confirmations> {

@@ -120,6 +120,9 @@ impl Coverage {
         let request = &view.request;
         let is_search = request.purpose == Purpose::Search;
         let is_narrowed = order.scope.as_ref().is_some_and(|scope| {
+            if request.asks_for_last_address() {
+                return !is_covered_by(view, &Vec::from_iter(&request.scope), scope);
+            }
             // A line that only opens the logins which a search matched is an addition to the order.
             let is_ordered = |line: &&ScopeLine| {
                 is_search

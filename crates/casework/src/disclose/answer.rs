@@ -15,6 +15,7 @@ use std::net::IpAddr;
 use std::path::Path;
 
 use bailiwick_answer::cover::{AddressSearch, Cover, Lookup, Period};
+use bailiwick_answer::last_address::LastAddressSearch;
 use bailiwick_answer::package::{AccountName, AnswerRecord};
 use bailiwick_answer::{Heading, Language, pdf};
 use bailiwick_api::request::RequestView;
@@ -288,6 +289,14 @@ impl Answer {
                 searched_at: Some(view.logged_at),
                 ordered: note.period.map(|(from, to)| Period { from, to }),
                 is_current,
+                last_address: view
+                    .request
+                    .last_address_lines()
+                    .next()
+                    .map(|_| LastAddressSearch {
+                        searched_at: view.logged_at,
+                        unasked: note.limits.unasked,
+                    }),
                 asked: Vec::new(),
                 addresses: Vec::new(),
                 links: Default::default(),

@@ -21,6 +21,10 @@ pub enum SubmissionError {
     /// The order has no officer's signature, the policy accepts no call-back, and no file is small enough for the
     /// approvers to verify its seal. They would refuse the order permanently.
     Unverifiable,
+    /// The order asks for the last address, and a vault is too old for that.
+    LastAddressTooOld,
+    /// The order asks for the last address, and has already opened another minute of an account.
+    SecondMinute,
     /// The order could not be encrypted to the approvers.
     Seal(SealOrderError),
     /// The vaults refused the request, or did not answer.
@@ -69,6 +73,16 @@ impl From<SubmissionError> for Failure {
                 "nothing was entered",
                 "no officer signed the order, and the files with the authority's seal are larger than 1 MiB",
                 "ask the authority for a smaller file, or for the order signed by its officer",
+            ),
+            SubmissionError::LastAddressTooOld => Self::refused(
+                "nothing was entered",
+                "the order asks for the last address, and a vault is too old for that",
+                "enter it again when the operators have upgraded all vaults and approvers",
+            ),
+            SubmissionError::SecondMinute => Self::refused(
+                "nothing was entered",
+                "this order has already opened an account's last address, and would now open another minute",
+                "ask the authority for a new order",
             ),
             SubmissionError::Seal(SealOrderError::Certificate(error)) => {
                 error.to_failure(not_sealed)

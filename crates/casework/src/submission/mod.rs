@@ -1,8 +1,8 @@
 //! Enters a prepared request at the vaults. The desk and all commands call [`submit`], and differ only in their
 //! [`Options`]. The steps are:
 //!
-//! 1. Add the other letter case of each UUID, look for the accounts' phone numbers in the other
-//!    jurisdictions, and bind the cover note and the extensions to the request.
+//! 1. Add the other letter case of each UUID, look for the accounts' phone numbers and last
+//!    addresses in all jurisdictions, and bind the cover note and the extensions to the request.
 //! 2. Look for a request that was already entered for the same order.
 //! 3. Check that the order is unambiguous, and that the approvers can authenticate it.
 //! 4. Encrypt the order to the approvers, and submit it with the request and the small files.
@@ -39,6 +39,7 @@ use crate::disclose::thefts::ask_partition;
 use crate::entered_before::{EnteredBefore, complete, withdraw_unsigned};
 use crate::entry::Entered;
 use crate::intake_notes::send_note;
+use crate::last_address::fit_request;
 use crate::letter_case::cover_other_cases;
 use attachments::{SealedAttachments, missing_files_warning};
 
@@ -131,6 +132,7 @@ pub fn submit<'a>(
             keys: options.all_pseudonyms,
             case: &case,
         };
+        Box::pin(fit_request(lookup, &mut entered, options.pseudonyms)).await?;
         let confirmations = lookup.for_request(&entered).await;
         let mut thefts = Vec::new();
         if entered.found.is_some() {

@@ -13,12 +13,13 @@ use bailiwick_policy::Policy;
 use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::account::{named, number_or_address};
-use bailiwick_types::{Jurisdiction, SubjectPseudonym};
+use bailiwick_types::{Category, Jurisdiction, Minute, SubjectPseudonym};
 
 use super::is_void;
 use crate::correspondence::OrderSaid;
 use crate::correspondence::coverage::pseudonyms;
-use crate::custody::{own_keys, remove_replaced};
+use crate::custody::{add_last_addresses, own_keys, remove_replaced};
+use crate::last_address::whole_window;
 use crate::profile::{Profile, policies, pseudonym_key};
 
 const NOT_CHECKED: &str = "could not find out whether the order concerns other jurisdictions";
@@ -84,7 +85,11 @@ impl MissingRequests {
                 line: &part.line,
                 case: &request.reference,
             };
-            let holdings = look_up(profile, cluster, asked, &places).await?;
+            let mut holdings = look_up(profile, cluster, asked, &places).await?;
+            if let Some(end) = part.last_address_end.filter(|_| !places.is_empty()) {
+                holdings.looked.retain(|place, _| places.contains(place));
+                add_last_addresses(profile, cluster, (asked, end), &mut holdings).await?;
+            }
             missing.disclosures.extend(holdings.found());
             missing.unchecked.extend(holdings.unknown);
         }
@@ -98,6 +103,8 @@ struct OrderPart {
     accounts: Vec<String>,
     /// Its subject is blank, because pseudonyms differ between jurisdictions.
     line: ScopeLine,
+    /// The first minute after the cut-off, if the request asks for the last address.
+    last_address_end: Option<Minute>,
 }
 
 impl OrderPart {
@@ -126,11 +133,20 @@ impl OrderPart {
                     .map(|line| (account, line))
             })
             .unzip();
-        let line = ScopeLine {
+        let mut line = ScopeLine {
             subject: SubjectPseudonym([0; 16]),
             ..lines.first().copied()?.clone()
         };
-        Some(Self { accounts, line })
+        let last_address_end = view.request.last_address_lines().next().map(|last| last.to);
+        // Other jurisdictions must not learn the minute of the last address.
+        if let Some(end) = last_address_end.filter(|_| line.categories == [Category::Ip]) {
+            line = whole_window(line.subject, end);
+        }
+        Some(Self {
+            accounts,
+            line,
+            last_address_end,
+        })
     }
 
     fn shares_account_with(&self, other: &Self) -> bool {

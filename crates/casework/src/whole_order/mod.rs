@@ -312,6 +312,8 @@ impl WholeOrder<'_> {
             Status::Searched(report) => report.matches.values().any(|found| found.accounts == 0),
             _ => false,
         };
+        let last_address = view.request.last_address_lines().next();
+        let last_address = last_address.filter(|_| matches!(status, Status::NoData { .. }));
         // Opened records stay in the letter even if the search that led to them is not at hand. If the
         // order needs no search, they are those of a mistyped account.
         let may_be_found = targets.iter().any(|target| target.kind.is_some());
@@ -325,6 +327,7 @@ impl WholeOrder<'_> {
             is_compared: is_compared(view, &self.order.targets),
             retention,
             searched_at: may_deny.then_some(view.logged_at),
+            last_address: last_address.map(|line| line.to.start()),
             status,
         })
     }

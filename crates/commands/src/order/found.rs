@@ -287,7 +287,8 @@ async fn look_up(
         subjects: accounts.to_vec(),
         ..options.clone()
     };
-    let request = prepare(&caller.profile, jurisdiction, &only_accounts)?.request;
+    let entered = prepare(&caller.profile, jurisdiction, &only_accounts)?;
+    let request = &entered.request;
     let asked = AskedAccounts {
         accounts,
         line: (request.scope.first()).expect("an order without accounts is refused"),
@@ -295,6 +296,10 @@ async fn look_up(
     };
     let mut holdings = custody::look(&caller.profile, &caller.cluster, asked).await?;
     custody::remove_replaced(&caller.profile, &caller.cluster, asked, &mut holdings).await?;
+    if let Some(end) = entered.last_address_end() {
+        let (profile, cluster) = (&caller.profile, &caller.cluster);
+        custody::add_last_addresses(profile, cluster, (asked, end), &mut holdings).await?;
+    }
     Ok(holdings)
 }
 

@@ -17,7 +17,7 @@ use bailiwick_api::desk::{EnterRequest, OrderPackage, OrderSummary};
 use bailiwick_api::moment::Moment;
 use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::correspondence::found::not_entered;
-use bailiwick_casework::custody::custodies_of_request;
+use bailiwick_casework::custody::{add_last_addresses, custodies_of_request};
 use bailiwick_casework::entry::{
     Entered, Entry, accounts_without_search, read_package, sign_order, validate_order,
 };
@@ -297,9 +297,12 @@ pub fn enter<'a>(
             case: &first.request.reference,
         };
         let as_written = options.accounts_as_written;
-        let custodies =
-            custodies_of_request(&caller.profile, &caller.cluster, named, asked, as_written)
-                .await?;
+        let (profile, cluster) = (&caller.profile, &caller.cluster);
+        let mut custodies =
+            custodies_of_request(profile, cluster, named, asked, as_written).await?;
+        if let Some((end, holdings)) = first.last_address_end().zip(custodies.holdings.as_mut()) {
+            add_last_addresses(profile, cluster, (asked, end), holdings).await?;
+        }
         let demand = Demand::disclosure(first.request.forum, asked.accounts);
         let lookups = Lookups {
             holdings: custodies.holdings.clone(),

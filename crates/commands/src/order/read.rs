@@ -11,6 +11,7 @@ use bailiwick_casework::files::write_new;
 use bailiwick_casework::lookup::AccountRecords;
 use bailiwick_client::named::RequestName;
 use bailiwick_policy::Order;
+use bailiwick_policy::order::OrderScope;
 use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_service::files::create_private_folder;
 use bailiwick_types::Jurisdiction;
@@ -176,6 +177,16 @@ fn line(name: &str, value: &str) -> String {
     format!("{name:12}  {value}")
 }
 
+fn describe_window(scope: &OrderScope) -> String {
+    let Some(cutoff) = scope.last_address else {
+        return format!("from {} until before {}", scope.from, scope.to);
+    };
+    match cutoff.day_end() {
+        Some(end) => format!("only the last address up to the first entry, and before {end}"),
+        None => format!("only the last address up to {}", cutoff.issued_at()),
+    }
+}
+
 fn order_lines(order: &Order) -> Vec<String> {
     let scope = &order.scope;
     let kinds: Vec<_> = scope.kinds.iter().map(|kind| kind.as_str()).collect();
@@ -202,10 +213,7 @@ fn order_lines(order: &Order) -> Vec<String> {
         ),
         line("breaks terms", &yes_or_no(order.terms_violation)),
         line("asks for", &kinds.join(" and ")),
-        line(
-            "window",
-            &format!("from {} until before {}", scope.from, scope.to),
-        ),
+        line("window", &describe_window(scope)),
         line(
             "valid",
             &format!(

@@ -34,12 +34,12 @@ impl AccountRecords {
     ) -> Vec<Self> {
         let mut accounts = targets.to_vec();
         accounts.retain(|target| number_or_address(target).is_none());
-        let Some(line) = request.scope.first().filter(|_| !accounts.is_empty()) else {
+        let Some(line) = request.lookup_line().filter(|_| !accounts.is_empty()) else {
             return Vec::new();
         };
         let asked = AskedAccounts {
             accounts: &accounts,
-            line,
+            line: &line,
             case,
         };
         let holdings = look_for_records(cluster, keys, asked)

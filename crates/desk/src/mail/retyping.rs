@@ -3,6 +3,7 @@
 
 use std::io;
 
+use bailiwick_casework::entry::Entered;
 use bailiwick_casework::mail::messages::OrderChange;
 use bailiwick_casework::search::is_same_search;
 use bailiwick_policy::Order;
@@ -33,6 +34,22 @@ impl Case {
             }
         }
         outdated
+    }
+
+    /// Returns the generation of a request, if each replaced request about one of its subjects counts as
+    /// an earlier one.
+    pub(crate) fn generation_of(&self, entered: &Entered) -> u32 {
+        let shares_subject = |order: Order| {
+            let mut subjects = order.scope.subjects.iter();
+            subjects.any(|subject| entered.document.accounts.contains(subject))
+        };
+        let earlier = self.entries.iter().filter(|entry| {
+            entry.jurisdiction == entered.request.jurisdiction
+                && !entry.is_search
+                && self.mail.versions.is_replaced(entry.request)
+                && Order::parse(&entry.order).is_ok_and(shares_subject)
+        });
+        u32::try_from(earlier.count() + 1).unwrap_or(u32::MAX)
     }
 
     /// Returns two counts that tell the version of a new request for `order` from all earlier ones.

@@ -52,6 +52,7 @@ impl Site {
         Router::new()
             .route("/", get(start))
             .route("/order", on_click(Act::Mail))
+            .route("/last-address", on_click(Act::MailLastAddress))
             .route("/approvals", on_click(Act::Approve))
             .route("/answer.eml", get(answer))
             .route(

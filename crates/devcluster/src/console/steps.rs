@@ -30,6 +30,8 @@ pub(super) enum Act {
     Look,
     /// Have the court e-mail a new order, which starts the story again.
     Mail,
+    /// Do the same with an order for one user's last address.
+    MailLastAddress,
     /// Sign the approvals that the clerk's case still lacks.
     Approve,
 }
@@ -124,7 +126,7 @@ impl<'a> Steps<'a> {
     async fn perform(&mut self, act: Act) -> Progress {
         let done = match act {
             Act::Look => Ok(()),
-            Act::Mail => self.mail().await,
+            Act::Mail | Act::MailLastAddress => self.mail(act == Act::MailLastAddress).await,
             Act::Approve => self.approve().await,
         };
         let seen = self.refresh().await;
@@ -166,8 +168,11 @@ impl<'a> Steps<'a> {
         }
     }
 
-    async fn mail(&mut self) -> Result<(), Failure> {
-        let order = example::mailed(self.layout).await?;
+    async fn mail(&mut self, is_for_last_address: bool) -> Result<(), Failure> {
+        let order = MailedOrder {
+            is_for_last_address,
+            ..example::mailed(self.layout).await?
+        };
         mailbox::deliver(self.layout, &order)?;
         self.mailed = Some((order, bailiwick_client::now()));
         Ok(())

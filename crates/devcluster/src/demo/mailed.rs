@@ -9,7 +9,7 @@ use bailiwick_client::case::Speaker;
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::register::typed_contact_digest;
-use bailiwick_threshold::pseudonym;
+use bailiwick_threshold::{Opening, pseudonym};
 use bailiwick_types::RequestId;
 use serde_json::json;
 
@@ -61,10 +61,7 @@ pub(super) async fn run(stage: &Stage, timeline: &Timeline) -> Result<(), Failur
          one hour. A clerk types it in, and signs that her copy says what the original says.",
     );
 
-    let called = Stated::CalledBack {
-        contact: typed_contact_digest(CALLBACK_CONTACT),
-        confirmed: true,
-    };
+    let called = confirmed_call();
     let own_call = state(stage, CLERK, request, called.clone()).await?;
     expect(own_call.is_err(), "the clerk's own call is refused", || {
         "it was taken".to_owned()
@@ -76,18 +73,7 @@ pub(super) async fn run(stage: &Stage, timeline: &Timeline) -> Result<(), Failur
          number in our register, and signs that it confirmed the order.",
     );
 
-    for person in REVIEWERS {
-        let (_, reviewer) = stage.caller(person)?.reviewer()?;
-        let decided = reviewer
-            .decide(&view, Decision::Approve, "compared with the original")
-            .await;
-        decided.map_err(|error| review_failure(&error))?;
-    }
-    let recipient = stage.caller(RECIPIENT)?.recipient()?;
-    let opened = recipient
-        .open(court::jurisdiction(), request, PATIENCE, false)
-        .await;
-    let opening = opened.map_err(|error| disclosure_failure(&error))?.opening;
+    let opening = approve_and_open(stage, &view).await?;
     timeline.step(
         "Two reviewers of each of two independent committees compare the order with the original and with the law, and \
          approve it. Only now can the records be read. The answer to the court lists:",
@@ -112,7 +98,62 @@ pub(super) async fn run(stage: &Stage, timeline: &Timeline) -> Result<(), Failur
         ));
     }
     timeline.detail("The two replaced numbers, and an address from the day before, were not ordered and stay unreadable.");
+    Box::pin(last_address(stage, timeline, order)).await
+}
+
+/// Answers a second order, which asks for the first user's number and last address.
+async fn last_address(
+    stage: &Stage,
+    timeline: &Timeline,
+    first: MailedOrder,
+) -> Result<(), Failure> {
+    let order = MailedOrder {
+        reference: format!("{}a", first.reference),
+        is_for_last_address: true,
+        ..first
+    };
+    let request = enter(stage, &order).await?.id;
+    wait_for_state(stage, request, RequestState::Incomplete).await?;
+    state(stage, CLERK, request, Stated::Transcribed).await??;
+    state(stage, COLLEAGUE, request, confirmed_call()).await??;
+    let view = wait_for_state(stage, request, RequestState::InReview).await?;
+    let records = disclosed(&approve_and_open(stage, &view).await?);
+    let mut values: Vec<&str> = records.iter().map(|record| record.value.as_str()).collect();
+    values.sort_unstable();
+    let (account, (number, address)) = (&order.accounts[0], RECORDS[0]);
+    expect(
+        values == [number, address],
+        "the account's number and its last address",
+        || values.join(", "),
+    )?;
+    timeline.step(&format!(
+        "Another order names no period, and asks for the number and the last IP address of {account}. After the same \
+         checks, only his newest minute opens: {number}, {address}."
+    ));
     Ok(())
+}
+
+fn confirmed_call() -> Stated {
+    Stated::CalledBack {
+        contact: typed_contact_digest(CALLBACK_CONTACT),
+        confirmed: true,
+    }
+}
+
+/// Has both committees approve a request, and opens its records.
+async fn approve_and_open(stage: &Stage, view: &RequestView) -> Result<Opening, Failure> {
+    for person in REVIEWERS {
+        let (_, reviewer) = stage.caller(person)?.reviewer()?;
+        let decided = reviewer
+            .decide(view, Decision::Approve, "compared with the original")
+            .await;
+        decided.map_err(|error| review_failure(&error))?;
+    }
+    let recipient = stage.caller(RECIPIENT)?.recipient()?;
+    let opened = recipient
+        .open(court::jurisdiction(), view.id, PATIENCE, false)
+        .await;
+    Ok(opened.map_err(|error| disclosure_failure(&error))?.opening)
 }
 
 /// Enters the clerk's transcription of the order, together with the original PDF.
@@ -127,6 +168,11 @@ async fn enter(stage: &Stage, order: &MailedOrder) -> Result<RequestView, Failur
     );
     typed["scope"]["subjects"] = json!(order.accounts);
     typed["scope"]["kinds"] = json!(["phone", "ip"]);
+    if order.is_for_last_address {
+        typed["scope"] = json!({
+            "subjects": [order.accounts[0]], "kinds": ["phone", "ip"], "purpose": "identify", "last_address": true,
+        });
+    }
     let recipient = RecipientCard::load(&stage.layout.recipient_card())?;
     let intake = stage.caller(INTAKE)?;
     submit_transcribed(

@@ -115,12 +115,12 @@ pub(super) async fn run(
     let main = &checked.tables.main;
     let seen = ["received", "disclosed_full", "refused"].map(|column| total(main, column));
     expect(
-        seen == [6, 3, 2],
-        "6 requests in the report, 3 answered, 2 refused",
+        seen == [7, 4, 2],
+        "7 requests in the report, 4 answered, 2 refused",
         || format!("{seen:?}"),
     )?;
     timeline.step(&format!(
-        "the quarter's transparency report: 6 requests, 3 answered, 2 refused; {} cells \
+        "the quarter's transparency report: 7 requests, 4 answered, 2 refused; {} cells \
          recounted from the opened leaves of the logs in {:.1} s",
         checked.cells,
         begun.elapsed().as_secs_f64(),

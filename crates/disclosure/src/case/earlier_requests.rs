@@ -38,6 +38,17 @@ struct EarlierRequest {
     subjects: u32,
     documents: Digest,
     not_after: Timestamp,
+    /// The end of its windows, if it asks for the last address.
+    last_address_end: Option<Timestamp>,
+}
+
+/// An earlier request for the same order for the last address.
+pub(crate) struct EarlierEntry<'a> {
+    pub(crate) scope: &'a [ScopeLine],
+    /// Its log time, if that is still known and it has the same reference.
+    pub(crate) entered_at: Option<Timestamp>,
+    /// Whether an approver has released it, or still may.
+    pub(crate) may_open: bool,
 }
 
 /// The requests of one jurisdiction whose content this approver has fetched and read.
@@ -129,6 +140,10 @@ impl EarlierRequests {
             subjects: count_subjects(request),
             documents: request.documents,
             not_after: request.not_after,
+            last_address_end: request
+                .last_address_lines()
+                .map(|line| line.to.start())
+                .max(),
         };
         let id = request.id();
         if request.purpose == Purpose::Search && !self.is_search(id) {
@@ -288,6 +303,57 @@ impl EarlierRequests {
             .collect()
     }
 
+    /// Returns the requests for the last address that were logged before `place` for the same order
+    /// as `request`, or for a version that it corrects. Returns `None` while any earlier request is
+    /// unread.
+    ///
+    /// # Security
+    /// An order's digest changes whenever a clerk types it again, so it cannot identify the order.
+    /// Within a case, an order is new only if it was issued after the earlier request's entry, and is
+    /// no later generation. A correction can change the reference too, so in any case of the
+    /// authority it must also have been issued after that request's recall.
+    pub(crate) fn entries_of_order(
+        &self,
+        follower: &LogFollower,
+        place: LeafPlace,
+        request: &DisclosureRequest,
+        issued_at: Timestamp,
+    ) -> Option<Vec<EarlierEntry<'_>>> {
+        let mut entries = Vec::new();
+        for (id, history) in requests_logged_before(follower, place) {
+            let earlier = match self.requests.get(&id) {
+                None if self.forgotten.contains(&id) => continue,
+                earlier => earlier?,
+            };
+            let Some(end) = earlier.last_address_end else {
+                continue;
+            };
+            let logged = history.and_then(RequestHistory::logged);
+            let entered_at = logged.map(|logged| logged.logged_at);
+            let recall = history.and_then(RequestHistory::recall);
+            let is_same_case = is_same_reference(&earlier.reference, &request.reference);
+            let is_repeated = is_same_case && issued_at <= entered_at.unwrap_or(end);
+            let is_corrected = (is_same_case && earlier.generation < request.generation)
+                || recall.is_some_and(|recall| issued_at <= recall.logged_at);
+            if earlier.authority != request.authority || !(is_repeated || is_corrected) {
+                continue;
+            }
+            let may_open = |history: &RequestHistory| {
+                let is_over = recall.is_some()
+                    || history.refusal().is_some()
+                    || earlier.not_after <= follower.log_time()
+                    || history.selections().iter().all(|(list, _)| list.count == 0);
+                !is_over || !history.releases().is_empty()
+            };
+            entries.push(EarlierEntry {
+                scope: &earlier.scope,
+                entered_at: entered_at.filter(|_| is_repeated),
+                may_open: history.is_none_or(may_open),
+            });
+        }
+        Some(entries)
+    }
+
     /// Returns the requests logged before `place` that share a case, a subject or documents with
     /// `request`. Returns `None` while any earlier request is unread, because the check is then
     /// incomplete.
@@ -337,6 +403,7 @@ impl EarlierRequests {
                     scope: earlier.scope.clone(),
                     documents: earlier.documents,
                     answered: !(is_over && may_ask_again),
+                    is_for_last_address: earlier.last_address_end.is_some(),
                 });
             }
         }

@@ -22,6 +22,7 @@ use bailiwick_policy::Order;
 use bailiwick_threshold::{Identifier, PseudonymKey, named_pseudonym, open_search_results};
 use bailiwick_types::{Category, Digest, Minute, RequestId, SubjectPseudonym, Timestamp};
 
+use crate::case::last_address::LastAddresses;
 use crate::found::{
     FoundSubjects, SearchResultRefusal, SearchResultSources, find_subjects, most_people,
 };
@@ -52,6 +53,8 @@ pub struct SubjectsConfirmed {
     logins: BTreeSet<(SubjectPseudonym, Minute)>,
     /// When the last of the records by which subjects were found was stored.
     linked_at: Option<Timestamp>,
+    /// The windows of the request, if it asks for the last address.
+    last_addresses: LastAddresses,
 }
 
 /// The reason that an approver cannot match a request's subjects to the accounts in its order. No
@@ -127,6 +130,9 @@ pub enum SubjectRefusal {
     /// The scope does not ask for the same records under each pseudonym key.
     #[error("the request does not ask for the same records under each pseudonym key")]
     Aliases,
+    /// A request for the last address has several windows of addresses for one account.
+    #[error("the request asks for more than one last address of an account")]
+    SeveralLastAddresses,
     /// The request's carry rules have another date than the order.
     #[error("the request's extensions have another date than the order")]
     OrderDate,
@@ -150,6 +156,7 @@ impl SubjectRefusal {
             | Self::OrderDate
             | Self::SearchedAccount
             | Self::Kind { .. } => RefusalCode::Authenticity,
+            Self::SeveralLastAddresses => RefusalCode::Overbroad,
             Self::Jurisdiction | Self::Malformed(_) => RefusalCode::ManifestErrors,
             // The subjects cannot be determined, and the authority is not at fault.
             Self::OtherDocument
@@ -268,7 +275,9 @@ impl<'a> OpenedOrder<'a> {
             }
         };
         check_keys(self.request, pseudonyms, &named_subjects)?;
+        let names = (&self.document.accounts[..], &named_subjects);
         Ok(SubjectsConfirmed {
+            last_addresses: LastAddresses::verify(self.request, names, pseudonyms)?,
             request: self.request.id(),
             seat: self.seat,
             repeated_subjects: self.count_repeated(pseudonyms, named_subjects),
@@ -459,6 +468,11 @@ impl SubjectsConfirmed {
         line.categories == [Category::Ip]
             && is_proven(line.from)
             && is_proven(Minute(line.to.0.saturating_sub(1)))
+    }
+
+    /// Returns the window in which the request asks for each account's last address.
+    pub(crate) fn last_addresses(&self) -> &LastAddresses {
+        &self.last_addresses
     }
 
     /// Returns the order's date, if there is an order.

@@ -208,7 +208,8 @@ pub enum LabelRefusal {
     },
     /// A label lies outside the request's scope, or names a different edge than its session. Phone
     /// numbers confirmed before a window are in scope only if they are all from the same minute,
-    /// apart from later ones that are doubtful.
+    /// apart from later ones that are doubtful. A last address is in scope only in the first minute
+    /// of its window.
     #[error("the label of record {index} lies outside the request")]
     OutOfScope {
         /// The record's index in the selection.
@@ -663,7 +664,12 @@ impl<'a> LabelVerifier<'a> {
         let is_doubtful = self
             .doubtful
             .includes(&label.subject, session.header.body(), manifest);
+        let is_last = |line: &ScopeLine| (line.subject, line.from) == (label.subject, label.minute);
+        let is_second_minute = label.category == Category::Ip
+            && request.asks_for_last_address()
+            && !request.last_address_lines().any(is_last);
         let inside = label.jurisdiction == request.jurisdiction
+            && !is_second_minute
             && self
                 .carried
                 .admits_with_doubt(&request.scope, label, is_doubtful);

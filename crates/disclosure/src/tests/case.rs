@@ -5,6 +5,7 @@ mod call_backs;
 mod duplicates;
 mod emergencies;
 mod enforcing;
+mod last_address;
 mod passkeys;
 mod seals;
 mod search;

@@ -3,6 +3,7 @@
 //! ```text
 //! bytes  0 to  7   "encrypt:"             the answer must be encrypted
 //! bytes  8 to 11   "ext1"                 the other bytes are the hash of a list of extensions
+//!                  "last"                 the same, and the request asks for the last address
 //! bytes 24 to 31   "pseudo", count u16    the number of pseudonym keys, if there are several
 //! ```
 //! The salt has no room for more. A further fact belongs in the list.
@@ -13,6 +14,7 @@ use crate::request::{DisclosureRequest, Purpose};
 
 const MUST_ENCRYPT: &[u8; 8] = b"encrypt:";
 const HAS_LIST: &[u8; 4] = b"ext1";
+const LAST_ADDRESS: &[u8; 4] = b"last";
 const HAS_LIST_AT: usize = 8;
 const KEYS: &[u8; 6] = b"pseudo";
 const KEYS_AT: usize = 24;
@@ -22,14 +24,17 @@ const KEYS_AT: usize = 24;
 pub(crate) struct SaltMarks {
     must_encrypt: bool,
     pub(crate) has_list: bool,
+    pub(crate) is_for_last_address: bool,
     pseudonym_keys: u16,
 }
 
 impl SaltMarks {
     pub(crate) fn read(request: &DisclosureRequest) -> Self {
+        let is_for_last_address = request.salt[HAS_LIST_AT..].starts_with(LAST_ADDRESS);
         Self {
             must_encrypt: request.must_encrypt(),
-            has_list: request.salt[HAS_LIST_AT..].starts_with(HAS_LIST),
+            has_list: is_for_last_address || request.salt[HAS_LIST_AT..].starts_with(HAS_LIST),
+            is_for_last_address,
             pseudonym_keys: request.pseudonym_keys(),
         }
     }
@@ -38,6 +43,7 @@ impl SaltMarks {
         Self {
             must_encrypt: properties.must_encrypt,
             has_list: false,
+            is_for_last_address: false,
             pseudonym_keys: properties.pseudonym_keys,
         }
     }
@@ -45,6 +51,7 @@ impl SaltMarks {
     pub(crate) fn with_list(properties: &RequestProperties) -> Self {
         Self {
             has_list: true,
+            is_for_last_address: properties.is_for_last_address,
             ..Self::without_list(properties)
         }
     }
@@ -62,7 +69,12 @@ impl SaltMarks {
             salt[..MUST_ENCRYPT.len()].copy_from_slice(MUST_ENCRYPT);
         }
         if self.has_list {
-            salt[HAS_LIST_AT..][..HAS_LIST.len()].copy_from_slice(HAS_LIST);
+            let word = if self.is_for_last_address {
+                LAST_ADDRESS
+            } else {
+                HAS_LIST
+            };
+            salt[HAS_LIST_AT..][..word.len()].copy_from_slice(word);
         }
         mark(&mut salt, self.pseudonym_keys);
         salt
@@ -91,6 +103,17 @@ impl DisclosureRequest {
     /// Returns [`RequestProperties::must_encrypt`], without the request's list of extensions.
     pub fn must_encrypt(&self) -> bool {
         self.salt.starts_with(MUST_ENCRYPT)
+    }
+
+    /// Returns [`RequestProperties::is_for_last_address`], without the request's list of extensions.
+    /// It is false for a search.
+    pub fn asks_for_last_address(&self) -> bool {
+        self.purpose != Purpose::Search && self.has_last_address_mark()
+    }
+
+    /// Returns whether the salt has the mark of a request for the last address, whatever the purpose is.
+    pub fn has_last_address_mark(&self) -> bool {
+        SaltMarks::read(self).is_for_last_address
     }
 
     /// Returns the number of pseudonym keys under which the scope names each subject. A search uses

@@ -35,6 +35,14 @@ pub fn all_spellings(account: &str) -> Vec<String> {
     [spellings(account), other_cases(account)].concat()
 }
 
+/// Returns the one text that all spellings of an account id have in common.
+pub fn canonical_spelling(account: &str) -> String {
+    if is_uuid(account) {
+        return plain(account).to_ascii_lowercase();
+    }
+    spellings(account).swap_remove(0)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

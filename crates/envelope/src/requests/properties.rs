@@ -39,6 +39,10 @@ pub struct RequestProperties {
     pub is_narrowed: bool,
     /// Whether the request follows a search, and reviewers must answer findings about its result.
     pub has_findings: bool,
+    /// Whether each window of IP addresses may select only its first minute, and so shows that the
+    /// subject has no later address before the window's end. This is a mark in the salt and no
+    /// extension, because approvers must know it after the vaults have deleted the list.
+    pub is_for_last_address: bool,
 }
 
 impl RequestProperties {
@@ -49,6 +53,7 @@ impl RequestProperties {
             pseudonym_keys,
             is_narrowed: false,
             has_findings: false,
+            is_for_last_address: false,
         }
     }
 
@@ -99,7 +104,10 @@ impl RequestProperties {
                 false => Ok(marks.properties()),
             };
         };
-        let properties = Self::from_extensions(&extensions.list)?;
+        let properties = Self {
+            is_for_last_address: marks.is_for_last_address,
+            ..Self::from_extensions(&extensions.list)?
+        };
         if extensions.salt(request, &properties) != request.salt
             || marks != SaltMarks::with_list(&properties)
         {
@@ -144,6 +152,7 @@ impl RequestProperties {
             pseudonym_keys,
             is_narrowed: is_set(ExtensionTag::NARROWED)?,
             has_findings: is_set(ExtensionTag::FINDINGS)?,
+            is_for_last_address: false,
         })
     }
 }
@@ -263,12 +272,14 @@ mod tests {
                 pseudonym_keys,
                 is_narrowed: true,
                 has_findings: must_encrypt,
+                is_for_last_address: pseudonym_keys > 1,
             };
             let mut request = request();
             let own = properties.bind(&mut request, SEED).expect("a list");
             let verify = |shown| RequestProperties::verify(&request, shown);
             assert_eq!(verify(Some(&own)), Ok(properties));
             assert_eq!(request.pseudonym_keys(), pseudonym_keys);
+            assert_eq!(request.asks_for_last_address(), pseudonym_keys > 1);
             assert_eq!(request.salt.starts_with(b"encrypt:"), must_encrypt);
             assert!(request.has_seed(SEED, Some(&own)) && !request.has_seed([8; 32], Some(&own)));
 

@@ -136,6 +136,27 @@ impl DisclosureRequest {
                 .any(|line| line.covers(&label.subject, label.category, label.minute))
     }
 
+    /// Iterates over the lines that ask for a subject's last address. There are none unless
+    /// [`Self::asks_for_last_address`] holds.
+    pub fn last_address_lines(&self) -> impl Iterator<Item = &ScopeLine> {
+        self.scope
+            .iter()
+            .filter(|line| self.asks_for_last_address() && line.categories.contains(&Category::Ip))
+    }
+
+    /// Returns the kinds and the window with which to look up where the request's accounts have
+    /// records. The window of a last address belongs to one account, and other jurisdictions must
+    /// not learn it.
+    pub fn lookup_line(&self) -> Option<ScopeLine> {
+        let mut line = self.scope.first()?.clone();
+        if let Some(last) = self.last_address_lines().next() {
+            line.categories.push(Category::Ip);
+            line.categories.dedup();
+            (line.from, line.to) = (Minute(0), line.to.max(last.to));
+        }
+        Some(line)
+    }
+
     /// Encodes the fields up to `entered_by`, which identify the subjects, the authority and the
     /// case. An excerpt hides these fields.
     pub(crate) fn encode_particulars(&self, encoder: &mut Encoder) {

@@ -39,7 +39,6 @@ pub(crate) struct Context<'a> {
 impl<'a> Context<'a> {
     pub(crate) fn new(policy: &'a Policy, facts: &'a RequestFacts<'a>) -> Self {
         let request = facts.request;
-        let minutes = policy.identify_minutes();
         let is_forum = policy.jurisdiction() == request.forum;
         let order = facts.case.map(|case| &case.order);
         let named = order.map(|order| &order.instrument);
@@ -47,7 +46,7 @@ impl<'a> Context<'a> {
         Self {
             policy,
             facts,
-            category: DataCategory::of_request(request, order, minutes),
+            category: policy.category_of(request, order),
             instrument: named
                 .zip(instruments)
                 .and_then(|(name, instruments)| instruments.get(name))

@@ -10,7 +10,7 @@ use bailiwick_types::Minute;
 use super::order::{is_sealed, is_transcribed};
 use super::{Context, Ruling, failed, needs_human, not_applicable, passed, unknown};
 use crate::arrival::EntryDelay;
-use crate::case::{CaseFacts, EnforcingAnswer, NoticeFact};
+use crate::case::{CaseFacts, EarlierFact, EnforcingAnswer, NoticeFact};
 use crate::deadline::hours;
 use crate::facts::Stage;
 use crate::measurement::Measurement;
@@ -19,7 +19,8 @@ use crate::vocabulary::Party;
 
 /// Checks R20: the same authority has not already had an answer for this case and scope, whether in
 /// one window or in several. Other requests with the same documents or subjects may indicate order
-/// shopping, and are flagged for the reviewers.
+/// shopping, and are flagged for the reviewers. So are repeated orders for the last address, which
+/// could add up to a history.
 pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
     let case = context.case()?;
     let request = context.facts.request;
@@ -39,16 +40,22 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
     if !known.is_empty() && request.scope.iter().all(|line| is_covered(line, &known)) {
         return failed(Code::Duplicate, Reason::AnsweredBefore, evidence);
     }
-    let shopped = earlier.iter().any(|previous| {
-        let subject = |line: &ScopeLine| {
-            request
-                .scope
-                .iter()
-                .any(|asked| asked.subject == line.subject)
-        };
-        previous.documents == request.documents || previous.scope.iter().any(subject)
-    });
-    if shopped {
+    let shares_subject = |previous: &EarlierFact| {
+        let is_asked =
+            |line: &ScopeLine| request.scope.iter().any(|own| own.subject == line.subject);
+        previous.scope.iter().any(is_asked)
+    };
+    let last_addresses = earlier
+        .iter()
+        .filter(|previous| previous.is_for_last_address && shares_subject(previous))
+        .count();
+    let shopped = earlier
+        .iter()
+        .any(|previous| previous.documents == request.documents || shares_subject(previous));
+    if last_addresses > 0 && request.asks_for_last_address() {
+        let evidence = format!("{evidence}, {last_addresses} for the last address");
+        context.reviewed(Reason::LastAddressAskedBefore, evidence)
+    } else if shopped {
         context.reviewed(Reason::AskedElsewhere, evidence)
     } else {
         passed(evidence)

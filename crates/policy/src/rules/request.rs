@@ -10,7 +10,7 @@ use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_types::limits::SELECTION_RECORDS;
 use bailiwick_types::{Category, Digest, Name, Role, Slot};
 
-use super::{Context, Ruling, failed, not_applicable, passed};
+use super::{Context, Ruling, failed, not_applicable, passed, unknown};
 use crate::case::{AttributionPoint, CaseFacts};
 use crate::facts::{RequestFacts, Stage};
 use crate::measurement::Measurement;
@@ -59,7 +59,8 @@ fn overlaps(scope: &[ScopeLine]) -> bool {
 
 /// Checks R15: each window is bounded, not in the future, and within the policy's maximum. A long
 /// window with the purpose `identify` amounts to a history, and is flagged for the reviewers. A
-/// search for a phone number has no maximum window.
+/// search for a phone number has no maximum window. Nor has the last address, of whose window
+/// approvers open only one minute.
 pub(super) fn window_bounded(context: &Context<'_>) -> Ruling {
     let policy = context.policy;
     let facts = context.facts;
@@ -67,7 +68,11 @@ pub(super) fn window_bounded(context: &Context<'_>) -> Ruling {
     let request = facts.request;
     let is_search = request.purpose == Purpose::Search;
     let length = |line: &ScopeLine| line.to.0.saturating_sub(line.from.0);
-    let is_bounded = |line: &&ScopeLine| !is_search || line.categories.contains(&Category::Ip);
+    let is_last = request.asks_for_last_address();
+    let is_bounded = |line: &&ScopeLine| match line.categories[..] {
+        [Category::Ip] => !is_last,
+        _ => !is_search || line.categories.contains(&Category::Ip),
+    };
     let longest = request
         .scope
         .iter()
@@ -109,11 +114,16 @@ pub(super) fn window_bounded(context: &Context<'_>) -> Ruling {
     {
         return ruling;
     }
+    // Without the earlier requests, the approver cannot tell whether the order has opened another
+    // minute. R20 says so too, but a policy need not enable it.
+    if is_last && facts.case.is_some_and(|case| case.earlier.is_none()) {
+        return Err(unknown(Reason::EarlierNotLookedUp, &evidence));
+    }
     let history = |line: &ScopeLine| {
         let bound = limits
             .max_identify_minutes
             .unwrap_or(limits.max_window_minutes);
-        line.categories.contains(&Category::Ip) && length(line) > bound
+        is_bounded(&line) && line.categories.contains(&Category::Ip) && length(line) > bound
     };
     if request.purpose == Purpose::Identify && request.scope.iter().any(history) {
         return context.reviewed(Reason::IdentificationOverHistory, evidence);
@@ -306,8 +316,13 @@ pub(super) fn kinds_allowed(context: &Context<'_>) -> Ruling {
     }
     let terms = context.terms()?;
     let kinds = terms.map_or(policy.kinds(), |terms| &terms.kinds);
+    let is_for_last_address = asked.contains(&Category::Ip)
+        && (request.asks_for_last_address()
+            || order.is_some_and(|order| order.scope.last_address.is_some()));
     let reason = if asked.is_empty() || !asked.is_subset(policy.kinds()) {
         Reason::KindNotAllowed
+    } else if is_for_last_address && policy.limits().last_address.is_none() {
+        Reason::LastAddressNotAllowed
     } else if !asked.is_subset(kinds) {
         Reason::KindNotOfInstrument
     } else if terms.is_some_and(|terms| !terms.purposes.contains(&purpose)) {

@@ -127,6 +127,7 @@ fn identity() -> Vec<(&'static str, String)> {
                     reference: w.request.reference.clone(),
                     scope: w.request.scope.clone(),
                     answered: true,
+                    is_for_last_address: false,
                     documents: w.request.documents,
                 };
                 w.case.earlier = Some(vec![earlier]);

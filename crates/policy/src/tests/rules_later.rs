@@ -135,6 +135,7 @@ fn r20_not_answered_before() {
                 scope: w.request.scope.clone(),
                 documents: w.request.documents,
                 answered: true,
+                is_for_last_address: false,
             };
             change(&mut fact);
             w.case.earlier = Some(vec![fact]);
@@ -170,6 +171,7 @@ fn r20_finds_an_order_that_is_entered_in_another_way() {
                 scope: world.request.scope.clone(),
                 documents: Digest([1; 32]),
                 answered: true,
+                is_for_last_address: false,
             }]);
             world.request.reference = "epoc-2026-0471".to_owned();
             change(world);

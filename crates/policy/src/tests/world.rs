@@ -372,6 +372,7 @@ fn case(
         documents: Digest([5; 32]),
         scope: OrderScope {
             is_current: false,
+            last_address: None,
             connections: Vec::new(),
             subjects: vec!["u1".to_owned()],
             kinds: Category::ALL.into_iter().collect(),

@@ -287,4 +287,6 @@ features! {
     OldEndingsRefused = 19,
     /// A group keeps its own regions, number of replicas and retirement.
     Residency = 19,
+    /// A request can ask for the last address, and intake can look up its minute.
+    LastAddress = 19,
 }

@@ -70,6 +70,7 @@ pub use crate::period_end::{
 };
 pub use crate::records::block_tree::{blocks_root, is_due as must_cover_blocks, prove_block};
 pub use crate::records::indexes::must_build as must_index;
+pub use crate::records::last_address::last_address;
 pub use crate::records::numbers::expiring::count as expiring_numbers;
 pub use crate::records::numbers::unconfirmed::{
     acceptances as ending_acceptances, has_room as has_room_for_endings,

@@ -6,6 +6,7 @@ pub(crate) mod block_tree;
 pub(crate) mod blocks;
 pub(crate) mod duplicates;
 pub(crate) mod indexes;
+pub(crate) mod last_address;
 pub(crate) mod lookups;
 pub(crate) mod numbers;
 pub(crate) mod origins;

@@ -453,6 +453,9 @@ reasons! {
              the limit: ask the authority for a new reference"
         )]
         TooManyWithReference { limit: usize } => RequestTooManyWithReference,
+        /// A request for the last address would select a second minute.
+        #[error("scope: an account has a later address than the request begins with: enter the order again")]
+        LaterAddress => RequestLaterAddress,
     }
 }
 

@@ -38,6 +38,13 @@ pub(crate) fn check(
     request: &DisclosureRequest,
     extensions: Option<&RequestExtensions>,
 ) -> Result<CarryRules, Stop> {
+    if request.has_last_address_mark() && !machine.has(Feature::LastAddress)? {
+        // Replicas that do not know the mark take it for random bytes, which no list can match.
+        return match extensions {
+            Some(_) => Err(Rejection::Malformed.into()),
+            None => Ok(CarryRules::default()),
+        };
+    }
     if extensions.is_some() || machine.has(Feature::Extensions)? {
         RequestProperties::verify(request, extensions).map_err(|_| Rejection::Malformed)?;
     }

@@ -169,7 +169,10 @@ fn build_entry(
         .scope
         .iter()
         .filter(|line| line.categories.contains(&Category::Ip))
-        .map(|line| line.to.0.saturating_sub(line.from.0))
+        .map(|line| match request.asks_for_last_address() {
+            true => 1,
+            false => line.to.0.saturating_sub(line.from.0),
+        })
         .max();
     let case = case.filter(|case| case.ticket.is_some());
     let certificates = involved_certificates(store, row)?;

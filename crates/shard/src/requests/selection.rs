@@ -13,8 +13,10 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Digest, RequestId, ShardId, Timestamp};
 
 use super::searches;
+use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::period_end::SpentPeriods;
+use crate::records::last_address::last_address;
 use crate::records::numbers::{with_carried_under, with_preserved};
 use crate::records::reader::RecordReader;
 use crate::rejection::RequestRejection;
@@ -122,6 +124,12 @@ pub(crate) fn find_records(
     }
     let store = machine.reader();
     let shard = machine.state.shard;
+    // A login can arrive between intake's look-up and the request, which no approver would release.
+    for line in request.last_address_lines() {
+        if last_address(store, line)? > Some(line.from) && machine.has(Feature::LastAddress)? {
+            return Err(RequestRejection::LaterAddress.into());
+        }
+    }
     let positions = find_positions(store, shard, request, rules, spent, machine.stamp)?;
     check_cap(request, positions.len())?;
     let entries = read_entries(store, shard, positions.into_values())?;

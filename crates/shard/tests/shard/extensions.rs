@@ -1,6 +1,7 @@
 //! Tests that a shard keeps the extensions of requests and of lists of signers, and that its leader can
 //! neither strip nor change them.
 
+use bailiwick_envelope::block::SealedRecord;
 use bailiwick_envelope::extensions::{
     ExtendedRoster, ExtensionTag, Extensions, RequestExtensions, RequestProperties,
 };
@@ -8,8 +9,9 @@ use bailiwick_envelope::pseudonym_keys::KeySuccessor;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::signers::{SignerRoster, Signers};
 use bailiwick_policy::intake_note::IntakeNote;
-use bailiwick_shard::{CommandBody, OrderWithFiles, Outcome, query};
-use bailiwick_types::{Minute, Role, Slot};
+use bailiwick_shard::rejection::RequestRejection;
+use bailiwick_shard::{CommandBody, CommandVersion, Feature, OrderWithFiles, Outcome, query};
+use bailiwick_types::{Category, Minute, Role, Slot};
 
 use crate::orders::stocked;
 use crate::signed::{ORIGIN, publishing, refused};
@@ -129,4 +131,59 @@ fn a_list_of_signers_counts_only_with_the_extensions_that_were_signed() {
             .unwrap()
             .contains(&plain)
     );
+}
+
+/// Builds a request for subject 1's last address, whose window begins at `from`.
+fn for_last_address(world: &World, from: Minute) -> (DisclosureRequest, RequestExtensions) {
+    let mut request = world.request(1, 1);
+    let line = &mut request.scope[0];
+    (line.categories, line.from) = (vec![Category::Ip], from);
+    let mut properties = RequestProperties::under_keys(1);
+    properties.is_for_last_address = true;
+    let list = properties.bind(&mut request, [1; 32]).unwrap();
+    (request, list)
+}
+
+#[test]
+fn a_request_for_the_last_address_selects_one_minute() {
+    let mut world = World::ready();
+    let mut session = world.open("edge-1", 1);
+    let ago = |minutes: u32| Minute(world.now.minute().0 - minutes);
+    let [first, last, number] = [9, 5, 2].map(ago);
+    let records = [
+        (first, Category::Ip),
+        (last, Category::Ip),
+        (last, Category::Ip),
+        (number, Category::Phone),
+    ]
+    .map(|(minute, category)| SealedRecord {
+        category,
+        ciphertext: vec![0; SealedRecord::ciphertext_length(category)],
+        ..world.record(1, minute)
+    });
+    world.append(&mut session, records.into());
+    let (request, list) = for_last_address(&world, last);
+    world.adopt_version(CommandVersion(Feature::LastAddress.version().0 - 1));
+    let too_early = entering(&world, &request, list.clone());
+    refused(&mut world, "intake-1", too_early);
+    world.adopt();
+
+    let (wider, its_list) = for_last_address(&world, first);
+    let mut line = wider.scope[0].clone();
+    assert_eq!(
+        query::last_address(&world.store, &line).unwrap(),
+        Some(last)
+    );
+    line.to = last;
+    assert_eq!(
+        query::last_address(&world.store, &line).unwrap(),
+        Some(first)
+    );
+    let outcome = world.by("intake-1", entering(&world, &wider, its_list));
+    assert_eq!(
+        outcome,
+        Outcome::Rejected(RequestRejection::LaterAddress.into())
+    );
+    world.by("intake-1", entering(&world, &request, list));
+    assert_eq!(world.view(request.id()).selection.count, 2);
 }

@@ -568,3 +568,11 @@ users-after = { $user } dieser Kontokennung, nach ihrer Löschung am { $after }:
 users-between = { $user } dieser Kontokennung, zwischen ihren Löschungen am { $after } und am { $until }:
 users-different-people = Die Kennung eines gelöschten Kontos kann erneut verwendet werden. Vor und nach einer Löschung kann sie verschiedenen Personen gehört haben.
 users-user = Nutzer
+
+## last_address: What was searched for an order for the last IP address.
+
+last_address-last-use = Dies ist die letzte Nutzung bis einschließlich der Minute { $cutoff } UTC, die bei uns am { $searched } UTC gespeichert war.
+last_address-none = { $search } hat im Rechtsraum { $place } bis einschließlich der Minute { $cutoff } UTC keine letzte Adresse dieses Kontos ergeben.
+last_address-unasked = In { $places } konnten wir die letzte Adresse dieses Kontos nicht abfragen. Dort kann eine spätere Nutzung gespeichert sein.
+last_address-kind = Letzte IP-Adresse
+last_address-up-to = bis { $cutoff }

@@ -801,3 +801,18 @@ users-between = { $user } of this account id, between its deletions at { $after 
 users-different-people = The id of a deleted account can be used again. Before and after a deletion, it may have belonged to different people.
 
 users-user = User
+
+## last_address: What was searched for an order for the last IP address.
+
+# Values: $searched, $cutoff
+last_address-last-use = This is the last use that we had on record at { $searched } UTC, up to and including the minute { $cutoff } UTC.
+
+# Values: $search, $place, $cutoff
+last_address-none = { $search } found no last address of this account in { $place }, up to and including the minute { $cutoff } UTC.
+
+# Values: $places
+last_address-unasked = We could not ask { $places } for this account's last address. A later use may be on record there.
+last_address-kind = Last IP address
+
+# Values: $cutoff
+last_address-up-to = up to { $cutoff }

@@ -59,7 +59,14 @@ arrival-offence-hint = Choose the first that fits. The policy has special rules 
 arrival-optional = Only if the order says so.
 arrival-period = Period
 arrival-current-number = None: the order asks for the current phone number.
-arrival-period-hint = Leave this empty if the order asks only for the current phone number.
+
+# Values: $issued
+arrival-last-address = The order asks only for the last IP address up to { $issued }.
+
+# Values: $end
+arrival-last-address-of-day = The order asks only for the last IP address. It has only a date, so addresses count up to its first entry, and at the latest until { $end }.
+arrival-last-address-hint = Such an order has no period. If it has only a date, type 00:00 as its time of issue.
+arrival-period-hint = Leave this empty if the order asks only for the current phone number or the last IP address.
 arrival-gag = Secret until (UTC)
 arrival-local-issued-at = Issued at
 arrival-local-valid-from = Valid from
@@ -1225,6 +1232,9 @@ desk_tables-field-valid-until = Valid until (UTC)
 desk_tables-field-scope-subjects = Accounts, numbers and addresses, one per line
 desk_tables-field-scope-kinds = Which records
 desk_tables-field-scope-purpose = Purpose
+desk_tables-field-scope-last-address = Which IP addresses
+desk_tables-option-last-address = Only the last address
+desk_tables-option-last-address-no = Those of a period
 desk_tables-field-scope-from = The period begins (UTC)
 desk_tables-field-scope-to = The period ends (UTC)
 
@@ -1755,6 +1765,7 @@ reasons-conduct-not-described = The alleged conduct is not described.
 reasons-earlier-not-looked-up = Nobody has checked for earlier requests.
 reasons-answered-before = This authority has made the same request in the same case before. That request is still open, or its records were released.
 reasons-asked-elsewhere = Another request concerned the same order or the same person.
+reasons-last-address-asked-before = An earlier request also asked for this person's last IP address. Several such orders add up to a history.
 reasons-no-emergency-for-category = The policy has no emergency procedure for this category of data.
 reasons-threat-missing = The order does not say what the danger is.
 reasons-emergency-officer-unknown = The officer who claims the emergency is not in the register.
@@ -1806,6 +1817,7 @@ reasons-address-for-account = An IP address is given where an account must be na
 reasons-several-people = A number or an address matches more people than the policy allows.
 reasons-kind-not-allowed = The policy does not allow one of the kinds of data requested.
 reasons-kind-not-of-instrument = This kind of order does not cover one of the kinds of data requested.
+reasons-last-address-not-allowed = The policy allows no order for the last IP address. The order must name a period.
 reasons-purpose-not-of-instrument = This kind of order cannot be used for this purpose.
 reasons-policy-of-other-state = The policy belongs to a state that neither issued the order nor keeps the records.
 reasons-forum-never-answered = We never answer orders from this state.
@@ -2160,6 +2172,9 @@ service_error-code-request-over-cap = The maximum number of records is too small
 service_error-code-request-lapsed = The order has expired, or is valid for longer than a request can be.
 service_error-code-request-recipient = This recipient may not receive the result of this request. Choose another one.
 service_error-code-request-policy = The desk does not have the policy that is in force. Tell its operator.
+service_error-code-request-later-address = An account has used a later address in the meantime. Enter the order again.
+service_error-code-second-minute = This order has already opened an account's last address, and would now open another. The authority must issue a new order.
+service_error-code-last-address-too-old = The servers cannot look for the last address until their upgrade is finished. Ask the operators.
 service_error-code-request-too-many-open = A limit on the number of such actions has been reached. Finish some open cases, or try again tomorrow.
 service_error-code-request-state = The case has moved on, so this is no longer possible. Open its page again.
 service_error-code-own-request = You entered this request, so somebody else must do this.

@@ -572,3 +572,11 @@ users-after = { $user } de cet identifiant de compte, après sa suppression le {
 users-between = { $user } de cet identifiant de compte, entre ses suppressions le { $after } et le { $until } :
 users-different-people = L'identifiant d'un compte supprimé peut être réutilisé. Avant et après une suppression, il a pu appartenir à des personnes différentes.
 users-user = Utilisateur
+
+## last_address: What was searched for an order for the last IP address.
+
+last_address-last-use = Il s'agit de la dernière utilisation, jusqu'à la minute { $cutoff } UTC incluse, qui figurait dans nos données le { $searched } UTC.
+last_address-none = { $search } n'a pas trouvé de dernière adresse de ce compte dans le ressort { $place }, jusqu'à la minute { $cutoff } UTC incluse.
+last_address-unasked = Nous n'avons pas pu rechercher la dernière adresse de ce compte dans { $places }. Une utilisation plus récente peut y être enregistrée.
+last_address-kind = Dernière adresse IP
+last_address-up-to = jusqu'au { $cutoff }

@@ -19,7 +19,7 @@ use bailiwick_envelope::sha256;
 use bailiwick_shard::query;
 use bailiwick_tlog::Hash;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Digest, RequestId, RequestState, SelectionId, Timestamp, codec};
+use bailiwick_types::{Digest, Minute, RequestId, RequestState, SelectionId, Timestamp, codec};
 use serde::{Deserialize, Serialize};
 
 use crate::queries::MAX_LIST_ROWS;
@@ -84,6 +84,7 @@ readings![
     ReadPartDoubts,
     NumberEnds,
     ReadNumberLinks,
+    LastAddresses,
 ];
 
 /// Reads some leaves of the audit log, and the root hash of the log that ends with them. The result
@@ -157,6 +158,19 @@ impl Reading for LinesWithRecords {
 
     fn read(&self, store: &dyn ReadStore) -> Result<Self::Output, StoreError> {
         query::lines_with_records(store, &self.0)
+    }
+}
+
+/// Reads the last minute with an IP record in each line of a scope.
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct LastAddresses(pub(crate) Vec<ScopeLine>);
+
+impl Reading for LastAddresses {
+    type Output = Vec<Option<Minute>>;
+
+    fn read(&self, store: &dyn ReadStore) -> Result<Self::Output, StoreError> {
+        let lines = self.0.iter();
+        lines.map(|line| query::last_address(store, line)).collect()
     }
 }
 

@@ -1,6 +1,7 @@
 //! Answers look-ups, which reveal on which days a subject has records and of which kind, without
-//! opening any. A look-up of confirmations also reveals the minutes of phone records. Other times
-//! are revealed only by a request, which is itself logged.
+//! opening any. A look-up of confirmations also reveals the minutes of phone records, and that of
+//! the last address reveals its minute. Other times are revealed only by a request, which is itself
+//! logged.
 //!
 //! A look-up needs no committee's approval. The home group therefore logs the caller before it is
 //! answered, and each service has a daily budget ([`bailiwick_shard::LOOKUPS_A_DAY`]).
@@ -17,10 +18,10 @@ use bailiwick_envelope::event::SNAPSHOT_CASE;
 use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, Feature};
 use bailiwick_transport::Operation;
-use bailiwick_types::{CommandKey, Identity, Name, ShardId};
+use bailiwick_types::{CommandKey, Identity, Minute, Name, ShardId};
 
 use crate::Vault;
-use crate::confirmation::readings::LinesWithRecords;
+use crate::confirmation::readings::{LastAddresses, LinesWithRecords};
 use crate::proposals::command_key;
 
 /// The time window in seconds within which a repeated look-up is logged only once. A retry should
@@ -113,6 +114,27 @@ impl Vault {
             .await?;
         let lines = self.confirmed_query(shard, LinesWithRecords(lines)).await?;
         Ok(FoundAccounts { lines })
+    }
+
+    /// Tells a caller in which minute each of an order's accounts last used an IP address, and logs
+    /// the query. All partitions share one leaf.
+    pub(crate) async fn look_up_last_addresses(
+        &self,
+        peer: &Identity,
+        message: LookUpAccounts,
+    ) -> Result<Vec<Option<Minute>>, Refusal> {
+        self.versions.serve(
+            Feature::LastAddress.version(),
+            calls::LOOK_UP_LAST_ADDRESSES,
+        )?;
+        let LookUpAccounts { shard, lines, case } = message;
+        self.check_enrolled(peer, shard).await?;
+        let key = key(&peer.id, Operation::LogLookups, |e| {
+            e.text("last addresses").items(&lines).text(&case);
+        });
+        self.log_accounts(peer, shard, key, case, lines.len())
+            .await?;
+        self.confirmed_query(shard, LastAddresses(lines)).await
     }
 
     /// Proves to a caller in which minutes an order's accounts confirmed phone numbers, and logs the

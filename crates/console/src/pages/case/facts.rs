@@ -267,8 +267,20 @@ fn record_facts(language: Language, file: &CaseFile, order: Option<&Order>) -> V
     facts
 }
 
+/// Says up to which time an order asks for the last address, if it does.
+pub(in crate::pages) fn describe_last_address(language: Language, order: &Order) -> Option<String> {
+    let at = |instant| moments::at(language, instant);
+    Some(match order.scope.last_address?.day_end() {
+        Some(end) => arrival::last_address_of_day(language, &at(end)),
+        None => arrival::last_address(language, &at(order.issued_at)),
+    })
+}
+
 /// Returns the facts about the time window that an order covers.
 pub(in crate::pages) fn period(language: Language, order: &Order) -> Vec<Fact> {
+    if let Some(sentence) = describe_last_address(language, order) {
+        return vec![fact(language.of(arrival::PERIOD), sentence)];
+    }
     if order.scope.is_current {
         return vec![fact(
             language.of(arrival::PERIOD),

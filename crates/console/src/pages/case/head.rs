@@ -105,7 +105,7 @@ pub(in crate::pages) fn summary(
             &subjects,
             needs_search,
         )),
-        period,
+        period.or_else(|| super::facts::describe_last_address(language, order)),
         order
             .offence
             .as_ref()

@@ -26,6 +26,8 @@ use crate::pages::case::facts::NOT_LISTED;
 pub(super) const AIM: &str = "aim";
 /// The form field with the time zone of the typed times. The order itself has them in UTC.
 pub(super) const ZONE: &str = "zone";
+/// The field of an order that says that it asks only for the last IP address.
+pub(super) const LAST_ADDRESS: &str = "scope.last_address";
 /// The value of the form field `AIM` if the authority asks for records to be preserved rather than
 /// disclosed.
 pub(super) const PRESERVE: &str = "preserve";
@@ -226,7 +228,11 @@ impl OrderDraft {
         if targets.iter().any(TypedTarget::is_ambiguous) {
             wrong.push((SUBJECTS.to_owned(), "a subject is ambiguous".to_owned()));
         }
-        let filled = filled.with(&scope_of(&targets));
+        let mut filled = filled.with(&scope_of(&targets));
+        if let Some(end) = self.day_end(&filled, zone.as_ref()) {
+            // A clerk who has typed the field keeps her value.
+            let _ = filled.set("scope.day_end", &end.to_string());
+        }
         // A preservation becomes an order only so that its numbers and addresses can be searched for.
         let is_order = !self.is_preservation() || preservation::needs_search(&filled);
         let has_authority = filled.value("authority") != Some(NOT_LISTED);
@@ -238,6 +244,24 @@ impl OrderDraft {
             wrong,
             targets,
         }
+    }
+
+    /// Returns the end of the day of issue, if the order asks for the last address and has only a
+    /// date. The form then has midnight as its time.
+    fn day_end(&self, order: &Draft, zone: Option<&Zone>) -> Option<Timestamp> {
+        let typed = self
+            .typed_text("issued_at")
+            .filter(|text| until::is_local(text));
+        let issued = typed.or(order.value("issued_at"))?;
+        let (day, time) = issued.split_at_checked(10)?;
+        if !order.asks_for_last_address()
+            || time.contains(|digit: char| ('1'..='9').contains(&digit))
+        {
+            return None;
+        }
+        let end = until::parse_end(day, None)?;
+        zone.filter(|_| typed.is_some())
+            .map_or(Some(end), |zone| zone.instant(end))
     }
 
     /// Returns the registered authority that sent the order, if the mail server has verified that.
@@ -509,6 +533,38 @@ mod tests {
             };
             assert_eq!(draft.stand().filled.value("case_type"), kind);
         }
+    }
+
+    #[test]
+    fn an_order_for_the_last_address_needs_no_period_and_may_have_only_a_date() {
+        let order = |further: &[(&str, &str)]| {
+            let mut typed = pairs(&TYPED);
+            typed.retain(|(key, _)| {
+                !["issued_at", "scope.from", "scope.to"].contains(&key.as_str())
+            });
+            typed.extend(pairs(further));
+            let draft = OrderDraft {
+                files: vec![Digest([1; 32])],
+                typed,
+                ..OrderDraft::default()
+            };
+            draft.stand().order.expect("whole").expect("accepted")
+        };
+        for (issued, day_end) in [
+            ("2026-11-23T09:00", None),
+            ("2026-11-23T00:00", Some("2026-11-23T23:00:00Z")),
+        ] {
+            let (order, _) = order(&[
+                (ZONE, "Europe/Berlin"),
+                ("issued_at", issued),
+                (LAST_ADDRESS, "true"),
+            ]);
+            let end = order.scope.last_address.expect("a cut-off").day_end();
+            assert_eq!(end.map(|end| end.to_string()).as_deref(), day_end);
+        }
+        let [issued, from, to] = [TYPED[14], TYPED[20], TYPED[21]];
+        let (_, declined) = order(&[issued, from, to, (LAST_ADDRESS, "false")]);
+        assert_eq!(declined, order(&[issued, from, to]).1);
     }
 
     #[test]

@@ -10,7 +10,7 @@ use bailiwick_policy::vocabulary::{CaseType, IssuerKind, Priority};
 use bailiwick_types::{Name, Timestamp};
 
 use super::authority_search::{AUTHORITY_NAME, SEARCHES, label};
-use super::draft::{AIM, DraftStatus, OrderDraft, PRESERVE, Source, ZONE};
+use super::draft::{AIM, DraftStatus, LAST_ADDRESS, OrderDraft, PRESERVE, Source, ZONE};
 use super::lists::asks_for_numbers_only;
 use super::{preservation, until};
 use crate::capitalised;
@@ -136,7 +136,7 @@ pub(super) fn local(instant: &str) -> String {
 }
 
 /// The fields of an order, in the sequence in which the form shows them.
-const ASKED: [&str; 25] = [
+const ASKED: [&str; 26] = [
     "authority",
     "priority",
     "forum",
@@ -152,6 +152,7 @@ const ASKED: [&str; 25] = [
     "subject_role",
     "scope.kinds",
     "scope.purpose",
+    LAST_ADDRESS,
     "scope.from",
     "scope.to",
     "offence.label",
@@ -340,6 +341,11 @@ impl OrderForm<'_> {
                 order.value("offence.code").is_some() && order.value(key).is_none()
             }
             "scope.purpose" => !asks_for_numbers_only(order),
+            LAST_ADDRESS => {
+                !asks_for_numbers_only(order)
+                    && !self.draft.is_preservation()
+                    && order.value(until::PERIOD_START).is_none()
+            }
             "terms_violation" => lists
                 .law()
                 .is_none_or(|law| law.safeguards.require_terms_violation),
@@ -428,6 +434,7 @@ impl OrderForm<'_> {
             "legal_basis" => language.of(arrival::LEGAL_BASIS_HINT),
             "offence.code" => language.of(arrival::OFFENCE_HINT),
             "scope.subjects" => language.of(arrival::TARGETS_HINT),
+            LAST_ADDRESS => language.of(arrival::LAST_ADDRESS_HINT),
             "scope.from" | "scope.to" => language.of(arrival::PERIOD_HINT),
             "validator.authority" | "valid_until" | GAG => language.of(arrival::OPTIONAL),
             _ => "",

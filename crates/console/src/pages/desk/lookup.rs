@@ -5,7 +5,7 @@ use bailiwick_api::desk::{AskedHoldings, OfficeDetail, RecordPlaces};
 use bailiwick_casework::lookup::{AccountRecords, LookupReply};
 use bailiwick_casework::plan::Holdings;
 use bailiwick_types::account::number_or_address;
-use bailiwick_types::{Digest, Jurisdiction};
+use bailiwick_types::{Digest, Jurisdiction, Minute};
 use futures::future::join_all;
 
 use super::draft::OrderDraft;
@@ -22,17 +22,19 @@ pub(super) struct Lookup {
 }
 
 impl Lookup {
-    /// Looks up accounts in each of the clerk's jurisdictions.
+    /// Looks up accounts in each of the clerk's jurisdictions. With `last_address`, only each account's
+    /// newest address before that minute counts.
     pub(super) async fn everywhere(
         visit: &Visit,
         office: &OfficeDetail,
         ask: &AskedHoldings,
+        last_address: Option<Minute>,
     ) -> Self {
         let looks = office
             .jurisdictions
             .iter()
             .copied()
-            .map(|jurisdiction| look(visit, jurisdiction, ask));
+            .map(|jurisdiction| look(visit, jurisdiction, ask, last_address));
         Self {
             replies: join_all(looks).await,
             hints: Vec::new(),
@@ -46,7 +48,7 @@ impl Lookup {
         office: &OfficeDetail,
         id: Digest,
         draft: &OrderDraft,
-        mut ask: AskedHoldings,
+        (mut ask, last_address): (AskedHoldings, Option<Minute>),
     ) -> Self {
         if let Some(known) = &draft.lookup {
             return known.clone();
@@ -55,8 +57,8 @@ impl Lookup {
         if ask.accounts.is_empty() {
             return Self::default();
         }
-        let mut lookup = Self::everywhere(visit, office, &ask).await;
-        lookup.hints = lower_case::hints(visit, office, ask, &lookup).await;
+        let mut lookup = Self::everywhere(visit, office, &ask, last_address).await;
+        lookup.hints = lower_case::hints(visit, office, (ask, last_address), &lookup).await;
         let known = OrderDraft {
             lookup: Some(lookup.clone()),
             ..draft.clone()
@@ -197,9 +199,12 @@ async fn look(
     visit: &Visit,
     jurisdiction: Jurisdiction,
     ask: &AskedHoldings,
+    last_address: Option<Minute>,
 ) -> (Jurisdiction, LookupReply) {
+    let query = last_address.map(|end| format!("?last_address_before={end}"));
+    let query = query.unwrap_or_default();
     let reply = visit
-        .post(&format!("/v1/holdings/{jurisdiction}"), ask)
+        .post(&format!("/v1/holdings/{jurisdiction}{query}"), ask)
         .await
         .unwrap_or_else(|_| LookupReply::unknown(jurisdiction));
     (jurisdiction, reply)

@@ -2,7 +2,7 @@
 //! `Alice` at login and store `alice`. Those may also be two people, so the clerk only gets a hint.
 
 use bailiwick_api::desk::{AskedHoldings, OfficeDetail};
-use bailiwick_types::Jurisdiction;
+use bailiwick_types::{Jurisdiction, Minute};
 
 use super::lookup::Lookup;
 use crate::visit::Visit;
@@ -19,7 +19,7 @@ pub(super) struct LowerCaseHint {
 pub(super) async fn hints(
     visit: &Visit,
     office: &OfficeDetail,
-    mut ask: AskedHoldings,
+    (mut ask, last_address): (AskedHoldings, Option<Minute>),
     lookup: &Lookup,
 ) -> Vec<LowerCaseHint> {
     let named = std::mem::take(&mut ask.accounts);
@@ -32,7 +32,7 @@ pub(super) async fn hints(
         return Vec::new();
     }
     ask.accounts = forms.iter().map(|(_, lower)| lower.clone()).collect();
-    let found = Lookup::everywhere(visit, office, &ask).await;
+    let found = Lookup::everywhere(visit, office, &ask, last_address).await;
     forms
         .into_iter()
         .map(|(account, lower_case)| LowerCaseHint {

@@ -65,7 +65,8 @@ pub(super) async fn disclosure(
         to: to.into(),
         reference: order.reference.clone(),
     };
-    let lookup = Lookup::for_order(visit, &office, id, draft, ask)
+    let last_address = scope.last_address.map(|cutoff| cutoff.end(clock::now()));
+    let lookup = Lookup::for_order(visit, &office, id, draft, (ask, last_address))
         .await
         .without_replaced();
     let mut demand = Demand::disclosure(order.forum, &scope.subjects);

@@ -82,7 +82,7 @@ impl Preservation {
             to: clock::now().into(),
             reference: order.value("reference").unwrap_or_default().to_owned(),
         };
-        let lookup = Lookup::for_order(visit, &office, id, draft, ask).await;
+        let lookup = Lookup::for_order(visit, &office, id, draft, (ask, None)).await;
         let lookups = Lookups {
             holdings: Some(lookup.holdings(&demand.accounts)),
             searchable: searchable.to_vec(),

@@ -71,6 +71,7 @@ pub(super) struct Filing {
     pub(super) accounts: Vec<u8>,
     pub(super) attachments: Vec<Digest>,
     pub(super) is_signed: bool,
+    pub(super) signed_at: Timestamp,
     pub(super) arrived_at: Option<Timestamp>,
     pub(super) request: DisclosureRequest,
 }
@@ -100,6 +101,7 @@ impl Story {
             accounts: vec![1],
             attachments: vec![Digest([7; 32])],
             is_signed: true,
+            signed_at: NOON.minus(3 * HOUR),
             arrived_at: None,
             request,
         }
@@ -142,7 +144,7 @@ impl Story {
             signature: None,
         };
         let ticket = if filing.is_signed {
-            ticket.sign(&filing.key, NOON.minus(3 * HOUR))
+            ticket.sign(&filing.key, filing.signed_at)
         } else {
             ticket
         };
@@ -175,7 +177,15 @@ impl Story {
     }
 
     pub(super) fn submit(&mut self, request: DisclosureRequest, ticket: OrderTicket) -> Case {
-        let case = self.world.submit(&request);
+        let case = self.world.find(&request);
+        self.submit_selection(&case, ticket);
+        case
+    }
+
+    /// Logs a request with its ticket, and with the selection that `case` has.
+    pub(super) fn submit_selection(&mut self, case: &Case, ticket: OrderTicket) {
+        let request = &case.request;
+        self.world.submit_case(case);
         self.world
             .log_leaf(LeafContent::Order(Box::new(LoggedOrder {
                 request: request.id(),
@@ -184,9 +194,8 @@ impl Story {
             })));
         self.world
             .earlier
-            .add_fetched(request.id(), &request)
+            .add_fetched(request.id(), request)
             .unwrap();
-        case
     }
 
     pub(super) fn log_statement(&mut self, case: &Case, person: &str, stated: Stated) {

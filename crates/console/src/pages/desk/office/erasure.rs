@@ -103,7 +103,9 @@ pub(super) async fn review(
         to: now.into(),
         reference: CASE.to_owned(),
     };
-    let looked = Lookup::everywhere(&visit, &office, &ask).await.places();
+    let looked = Lookup::everywhere(&visit, &office, &ask, None)
+        .await
+        .places();
     // Erasing a phone number as if it were an account would erase nothing, and yet yield a letter.
     if looked.found.is_empty() && account::number_or_address(&id).is_some() {
         typed.reject("account", w::IS_NUMBER);

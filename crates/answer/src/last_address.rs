@@ -1,0 +1,69 @@
+//! Tells an authority what was searched for an order for the last IP address.
+
+use std::time::Duration;
+
+use bailiwick_types::{Jurisdiction, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use crate::language::Language;
+use crate::readable::format_minute;
+use crate::texts::last_address as text;
+
+/// When and where the last addresses of a request's accounts were looked for.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LastAddressSearch {
+    /// When the records were selected.
+    pub searched_at: Timestamp,
+    /// The jurisdictions that were not asked.
+    pub unasked: Unasked,
+}
+
+/// The jurisdictions that may have a later address than an answer gives.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Unasked {
+    /// Those that could not be asked about the accounts that the order names.
+    pub named: Vec<Jurisdiction>,
+    /// Those that could not be asked about the accounts that a search has found.
+    pub found: Vec<Jurisdiction>,
+}
+
+impl Unasked {
+    /// Returns whether every jurisdiction was asked.
+    pub fn is_empty(&self) -> bool {
+        self.named.is_empty() && self.found.is_empty()
+    }
+
+    /// Returns the reservation about an account, if it needs one.
+    pub(crate) fn reservation(&self, is_found: bool, language: Language) -> Option<String> {
+        let places = if is_found { &self.found } else { &self.named };
+        let places: Vec<&str> = places.iter().map(Jurisdiction::as_str).collect();
+        (!places.is_empty()).then(|| text::unasked(language, &places.join(", ")))
+    }
+}
+
+impl LastAddressSearch {
+    /// Introduces the addresses of an account whose lookup ended at `end`.
+    pub(crate) fn describe(&self, end: Timestamp, language: Language) -> String {
+        let searched = format_minute(self.searched_at.minute().start());
+        text::last_use(language, &searched, &format_cutoff(end))
+    }
+}
+
+/// Says that `search` has found no last address of an account in `place`.
+///
+/// # Security
+/// The sentence is the same if another jurisdiction has that address. If that jurisdiction refuses the
+/// order, the letter must not show that it has records.
+pub(crate) fn describe_none(
+    search: &str,
+    place: &str,
+    end: Timestamp,
+    language: Language,
+) -> String {
+    text::none(language, search, place, &format_cutoff(end))
+}
+
+/// Formats the last minute of a lookup that ends at `end`.
+pub(crate) fn format_cutoff(end: Timestamp) -> String {
+    format_minute(end.minus(Duration::from_secs(60)))
+}

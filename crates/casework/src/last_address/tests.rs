@@ -1,0 +1,99 @@
+//! Tests the choice of the jurisdiction and the minute. A story runs the look-ups against a cluster.
+
+use bailiwick_envelope::case::Awaited;
+use bailiwick_envelope::extensions::RequestProperties;
+use bailiwick_policy::Order;
+use bailiwick_testkit::requests::{in_review, request};
+use bailiwick_types::Timestamp;
+
+use super::*;
+use crate::entry::tests::ORDER;
+
+const END: Minute = Minute(100);
+
+fn places() -> [Jurisdiction; 3] {
+    ["DE", "FR", "US"].map(|code| code.parse().expect("a state"))
+}
+
+/// Ada has moved to France, Bob has the same minute in both states, and the US do not answer.
+fn replies() -> LastAddresses {
+    let [de, fr, us] = places();
+    let reply = |ada, bob| {
+        [
+            ("ada".to_owned(), Minute(ada)),
+            ("bob".to_owned(), Minute(bob)),
+        ]
+        .into()
+    };
+    LastAddresses {
+        minutes: [(de, reply(10, 30)), (fr, reply(20, 30))].into(),
+        unasked: [(us, "it did not answer".to_owned())].into(),
+    }
+}
+
+#[test]
+fn only_the_jurisdiction_with_the_newest_address_opens_one() {
+    let ([de, fr, us], found) = (places(), replies());
+    let starts = |account| [de, fr].map(|place| found.start(place, account, END).0);
+    assert_eq!(starts("ada"), [99, 20], "Germany learns no minute");
+    assert_eq!(starts("bob"), [30, 30]);
+    assert_eq!(starts("eve"), [0, 0]);
+
+    let mut holdings = Holdings {
+        looked: [(de, [2].into()), (fr, [].into()), (us, [].into())].into(),
+        ..Holdings::default()
+    };
+    found.add_to(&mut holdings, &["ada", "bob", "eve"].map(str::to_owned));
+    assert_eq!(
+        holdings.looked,
+        [(de, [1, 2].into()), (fr, [0, 1].into())].into()
+    );
+    assert!(holdings.unknown.contains_key(&us));
+}
+
+#[test]
+fn a_minute_that_was_opened_in_one_jurisdiction_excludes_another_elsewhere() {
+    let subject = SubjectPseudonym([1; 16]);
+    let accounts = [("ada".to_owned(), [subject].into())].into();
+    for (place, from, is_other) in [
+        ("DE", 10, true),
+        ("FR", 20, false),
+        ("DE", 99, false),
+        ("DE", 0, false),
+    ] {
+        let mut earlier = request(place);
+        earlier.scope = vec![ScopeLine {
+            from: Minute(from),
+            ..whole_window(subject, END)
+        }];
+        let mut properties = RequestProperties::under_keys(1);
+        properties.is_for_last_address = true;
+        properties.bind(&mut earlier, [1; 32]);
+        assert_eq!(
+            replies().has_other_minute(&earlier, &accounts),
+            is_other,
+            "{place} {from}"
+        );
+    }
+}
+
+#[test]
+fn an_order_with_only_a_date_keeps_the_cutoff_of_its_first_entry() {
+    let (head, _) = ORDER.split_once("\"scope\"").expect("a scope");
+    let scope = r#"{"subjects": ["ada"], "kinds": ["ip"], "purpose": "identify",
+        "last_address": true, "day_end": "2026-11-24T00:00:00Z"}"#;
+    let order = Order::parse(&format!("{head}\"scope\": {scope}}}")).expect("an order");
+    let cutoff = order.scope.last_address.expect("a cut-off");
+    let at = |time| Timestamp::parse_rfc3339(&format!("2026-11-23T{time}:00Z")).expect("a time");
+    for (place, first, expected) in [
+        ("DE", "10:00", ["10:01", "10:01"]),
+        ("FR", "14:55", ["14:56", "14:56"]),
+        ("FR", "10:00", ["10:01", "15:01"]),
+    ] {
+        let mut earlier = in_review(request(place), Awaited::Recipient);
+        earlier.logged_at = at(first);
+        let own = (places()[0], cutoff.end(at("15:00")));
+        let found = ends(cutoff, own, [&earlier].into_iter());
+        assert_eq!([found.0, found.1], expected.map(|time| at(time).minute()));
+    }
+}
