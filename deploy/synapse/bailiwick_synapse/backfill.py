@@ -1,0 +1,109 @@
+"""Sends the numbers and addresses that Synapse already has. It sends no deletion, and is safe to repeat."""
+
+import argparse
+import sqlite3
+import sys
+import time
+from collections import Counter
+from collections.abc import Callable, Iterator
+from contextlib import closing
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from .config import Config
+from .edge import BATCH_SIZE, SHORT_WAIT_SECONDS, Edge, EdgeError, Postponed, Refused
+from .events import Event, number_confirmed
+from .numbers import SELECT_CONFIRMATIONS
+from .sessions import SELECT_SESSIONS, session_event
+
+MODULE = "bailiwick_synapse.Bailiwick"
+ATTEMPTS = 6
+
+SOURCES: dict[str, tuple[str, Callable[..., Event]]] = {
+    "numbers": (SELECT_CONFIRMATIONS, number_confirmed),
+    "addresses": (SELECT_SESSIONS, session_event),
+}
+
+
+class SetupError(Exception):
+    """Synapse's configuration or database cannot be used."""
+
+
+def main() -> int:
+    """Returns the exit codes of `bailiwick record import`."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("paths", nargs="+", type=Path, metavar="CONFIG", help="Synapse's configuration file or folder")
+    paths = parser.parse_args().paths
+    has_refusals = False
+    try:
+        config, database = read_configuration(paths)
+        for name, (query, to_event) in SOURCES.items():
+            totals = Counter(accepted=0)
+            for rows in read_batches(database, query):
+                totals.update(deliver(Edge(config), [to_event(*row) for row in rows]))
+            print(f"{name}:", ", ".join(f"{count} {result}" for result, count in totals.items()), flush=True)
+            has_refusals |= len(totals) > 1
+    except SetupError as error:
+        print(f"error: {error}", file=sys.stderr)
+        return 2
+    except EdgeError as error:
+        print(f"error: {error}. Run the same command again: nothing is stored twice.", file=sys.stderr)
+        return 4
+    return 1 if has_refusals else 0
+
+
+def read_configuration(paths: list[Path]) -> tuple[Config, dict[str, Any]]:
+    """Returns the module's settings and the section `database`. As in Synapse, a later file replaces whole sections."""
+    sections: dict[str, Any] = {}
+    try:
+        for path in paths:
+            for file in sorted(path.glob("*.yaml")) if path.is_dir() else [path]:
+                sections.update(yaml.safe_load(file.read_text()) or {})
+        modules = [entry for entry in sections.get("modules") or [] if entry.get("module") == MODULE]
+        if not modules or "database" not in sections:
+            raise ValueError(f"it needs the section `database`, and {MODULE} in `modules`")
+        return Config.parse(modules[0].get("config") or {}), sections["database"]
+    except (OSError, TypeError, ValueError, yaml.YAMLError) as error:
+        raise SetupError(f"cannot use the configuration: {error}") from error
+
+
+def read_batches(database: dict[str, Any], query: str) -> Iterator[list[Any]]:
+    """Runs a query, and keeps only one batch of its rows in memory."""
+    # Arguments that begin with `cp_` are for Synapse's pool of connections.
+    arguments = {name: value for name, value in database.get("args", {}).items() if not name.startswith("cp_")}
+    try:
+        if database.get("name") == "psycopg2":
+            import psycopg2
+
+            connection = psycopg2.connect(**arguments)
+            # Without a name, the cursor would fetch all rows at once.
+            cursor = connection.cursor(name="bailiwick_backfill")
+        else:
+            connection = sqlite3.connect(Path(arguments["database"]).resolve().as_uri() + "?mode=ro", uri=True)
+            cursor = connection.cursor()
+        with closing(connection):
+            cursor.execute(query)
+            while rows := cursor.fetchmany(BATCH_SIZE):
+                yield rows
+    except Exception as error:
+        hint = " (start Synapse with the module first)" if "bailiwick_numbers" in str(error) else ""
+        raise SetupError(f"cannot read Synapse's database{hint}: {error}") from error
+
+
+def deliver(edge: Edge, events: list[Event]) -> Iterator[str]:
+    """Sends events until each has a final result, and yields those results."""
+    for attempt in range(ATTEMPTS):
+        time.sleep(SHORT_WAIT_SECONDS if attempt else 0)
+        postponed = []
+        for event, outcome in zip(events, edge.send(events), strict=True):
+            if isinstance(outcome, Postponed):
+                postponed.append(event)
+                code = outcome.code
+            else:
+                yield f"refused ({outcome.code})" if isinstance(outcome, Refused) else "accepted"
+        if not postponed:
+            return
+        events = postponed
+    raise EdgeError(f"the edge keeps postponing records with the code {code}")

@@ -1,0 +1,55 @@
+"""Follows the addresses from which sessions are used.
+
+Synapse has no callback for them. Its table `user_ips` has a row for each access token and address, whose time it
+renews every two minutes while they are in use.
+"""
+
+import hmac
+from uuid import UUID
+
+from synapse.module_api import LoggingTransaction
+
+from .events import Event, address_used, now
+from .queue import Queue
+
+# A row without a device belongs to an administrator who acts as the user, and `dummy-device` is a bridge.
+# Their addresses are not the user's.
+SELECT_SESSIONS = """
+    SELECT user_id, access_token, ip, last_seen FROM user_ips
+    WHERE device_id IS NOT NULL AND device_id <> 'dummy-device'
+"""
+
+# Synapse writes its rows every five seconds, or later if it is busy. Each reading therefore begins this much earlier.
+OVERLAP_MS = 60_000
+# The longest period of one reading, which bounds the memory after a long pause.
+STEP_MS = 600_000
+
+
+def session_event(user_id: str, access_token: str, address: str, last_seen: int) -> Event:
+    """Converts a row. The module and every back-fill give it the same id, so it is stored once.
+
+    The token is a secret, so the id reveals neither the account nor the time. The price of leaving the address out is
+    that only one is stored if a session uses two in the same millisecond.
+    """
+    digest = hmac.digest(access_token.encode(), f"bailiwick session {user_id} {last_seen}".encode(), "sha256")
+    return address_used(user_id, address, last_seen, "session", UUID(bytes=digest[:16], version=4))
+
+
+class Sessions:
+    def __init__(self, queue: Queue) -> None:
+        self._queue = queue
+        # Rows from before the first start are left to the back-fill.
+        self._read_until = queue.bookmark("sessions") or now()
+        self._previous_ids: set[str] = set()
+
+    def queue_new_rows(self, txn: LoggingTransaction) -> bool:
+        """Reads the next period, and returns whether there is a further one."""
+        present = now()
+        until = min(self._read_until + STEP_MS, present)
+        txn.execute(SELECT_SESSIONS + "AND last_seen BETWEEN ? AND ?", (self._read_until - OVERLAP_MS, until))
+        events = [session_event(*row) for row in txn]
+        self._queue.put(event for event in events if event.fields["id"] not in self._previous_ids)
+        self._queue.set_bookmark("sessions", until)
+        self._read_until = until
+        self._previous_ids = {event.fields["id"] for event in events}
+        return until < present
