@@ -1,0 +1,296 @@
+"""Tests the module's parts with a mock edge, for the cases that story.py cannot arrange in a real cluster."""
+
+import asyncio
+import io
+import json
+import sqlite3
+import tempfile
+import unittest
+from contextlib import redirect_stderr, redirect_stdout
+from pathlib import Path
+from typing import Any
+from unittest import mock
+from uuid import uuid4
+
+from prometheus_client import REGISTRY
+from synapse.api.auth.internal import InternalAuth
+from synapse.module_api.errors import ConfigError
+
+from bailiwick_synapse import Bailiwick, backfill, numbers
+from bailiwick_synapse.config import Config
+from bailiwick_synapse.edge import Accepted, Edge, EdgeError, Postponed, Refused
+from bailiwick_synapse.events import Event, Kind, account_deleted, address_used, now, number_confirmed, number_ended
+from bailiwick_synapse.queue import Queue
+from bailiwick_synapse.sender import Sender
+from bailiwick_synapse.sessions import Sessions, session_event
+from mock_edge import Json, MockEdge, store_all
+
+ADDRESS, DIGITS, OTHER_DIGITS = "203.0.113.7", "4915112345678", "4915187654321"
+
+
+def login(account: str = "@a:x", address: str = ADDRESS) -> Event:
+    return address_used(account, address, 1_700_000_000_001, "login", uuid4())
+
+
+def result(status: str, code: str) -> Json:
+    return {"status": status, "error": {"code": code, "message": f"{ADDRESS} {DIGITS}"}}
+
+
+def metric(name: str, **labels: str) -> float:
+    return REGISTRY.get_sample_value(f"bailiwick_synapse_{name}", labels) or 0
+
+
+def later(seconds: int) -> Any:
+    return mock.patch("time.time_ns", return_value=(now() + seconds * 1000) * 1_000_000)
+
+
+class Case(unittest.TestCase):
+    def setUp(self) -> None:
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.edge = MockEdge(self.folder)
+        self.addCleanup(self.edge.stop)
+        self.config = Config.parse(self.edge.settings)
+        self.file = self.folder / "queue/master.sqlite3"
+        self.queue = Queue(self.file, 3)
+        self.database = sqlite3.connect(self.folder / "homeserver.db", isolation_level=None)
+        self.addCleanup(self.database.close)
+        self.txn: Any = self.database.cursor()
+        self.txn.execute("CREATE TABLE user_ips (user_id, access_token, device_id, ip, last_seen)")
+        self.txn.execute("CREATE TABLE user_threepids (user_id, medium, address UNIQUE, added_at)")
+
+    def send(self, *kinds: Kind) -> None:
+        for kind in kinds or Kind:
+            Sender(kind, self.queue, Edge(self.config)).send_due()
+
+    def bind(self, account: str, digits: str, at: int) -> None:
+        self.txn.execute("REPLACE INTO user_threepids VALUES (?, 'msisdn', ?, ?)", (account, digits, at))
+
+    def use(self, address: str, at: int, device: str | None = "PHONE") -> None:
+        self.txn.execute("INSERT INTO user_ips VALUES ('@a:x', 'secret', ?, ?, ?)", (device, address, at))
+
+
+class Delivery(Case):
+    def test_events_outlast_a_restart_and_then_leave_no_trace(self) -> None:
+        self.queue.put([login(), number_confirmed("@a:x", DIGITS, 1_700_000_000_001)])
+        self.assertEqual((self.file.stat().st_mode & 0o777, self.file.parent.stat().st_mode & 0o777), (0o600, 0o700))
+        self.queue = Queue(self.file, 3)
+        self.assertEqual(self.queue.length(Kind.NUMBER), 1)
+        self.send()
+        address, number = self.edge.records()
+        self.assertEqual(
+            address["ip"], {"address": ADDRESS, "event": "login", "seen_at": "2023-11-14T22:13:20.001+00:00"}
+        )
+        self.assertEqual((number["residence"], number["phone"]["number"]), ("DE", "+" + DIGITS))
+        self.assertNotRegex(b"".join(map(Path.read_bytes, self.file.parent.iterdir())), b"203.0.113|49151|@a:x")
+
+    def test_a_full_queue_drops_only_addresses(self) -> None:
+        dropped = metric("dropped_total")
+        with self.assertLogs(level="ERROR"):
+            self.queue.put([login() for _ in range(5)])
+        for _ in range(4):
+            self.queue.put([number_confirmed("@a:x", DIGITS, 1), number_ended("@a:x", DIGITS, 2)])
+            self.queue.put([account_deleted("@a:x", 3)])
+        self.assertEqual([self.queue.length(kind) for kind in Kind], [3, 4, 4, 4])
+        self.assertEqual(metric("dropped_total") - dropped, 2)
+
+    def test_a_refusal_is_erased_counted_and_logged_without_its_value(self) -> None:
+        refused = metric("refused_total", kind="address", code="private")
+        self.edge.answer = lambda *_: (200, {"results": [result("refused", "private"), result("unknown", "frozen")]})
+        self.queue.put([login(), login()])
+        with self.assertLogs() as logs:
+            self.send()
+        self.assertEqual(metric("refused_total", kind="address", code="private") - refused, 1)
+        self.assertEqual(metric("queue_length", kind="address"), 1)
+        self.assertRegex(logs.output[0], r"refused 1 with the code private \(1 in the queue\)")
+        self.assertNotRegex("".join(logs.output), "203.0.113|49151|@a:x")
+
+    def test_an_event_that_must_wait_holds_no_other_back(self) -> None:
+        def answer(path: str, body: Json) -> tuple[int, Json]:
+            return (429, {}) if body.get("account") == "@waits:x" else store_all(path, body)
+
+        self.edge.answer = answer
+        self.queue.put([account_deleted("@waits:x", 1), account_deleted("@b:x", 1), login()])
+        with self.assertLogs():
+            self.send()
+            self.send()
+        self.assertEqual([self.queue.length(kind) for kind in Kind], [0, 0, 0, 1])
+        self.edge.answer = store_all
+        with later(601):
+            self.send()
+        self.assertEqual(self.queue.length(Kind.DELETION), 0)
+
+    def test_a_deletion_lets_its_accounts_records_go_first(self) -> None:
+        self.queue.put([login(), account_deleted("@a:x", 1), account_deleted("@b:x", 1)])
+        self.send(Kind.DELETION, Kind.ADDRESS, Kind.DELETION)
+        self.assertEqual([body.get("account") for _, body in self.edge.calls], ["@b:x", None, "@a:x"])
+
+    def test_only_a_final_reply_finishes_an_event(self) -> None:
+        ending, deletion = number_ended("@a:x", DIGITS, 1), account_deleted("@a:x", 1)
+        for event, status, reply, outcome in [
+            (login(), 200, {"results": [{"status": "duplicate"}]}, Accepted()),
+            (login(), 200, {"results": [{"status": "unknown", "error": None}]}, Postponed("unknown", 5)),
+            (login(), 200, {"results": [result("refused", "unserved")]}, Postponed("unserved", 600)),
+            (login(), 200, {"results": [result("refused", "future")]}, Refused("future")),
+            (ending, 200, {"results": [result("refused", "future")]}, Postponed("future", 600)),
+            (ending, 200, {"results": [result("refused", "over_budget")]}, Postponed("over_budget", 600)),
+            (deletion, 400, result("", "too_long"), Refused("too_long")),
+            (deletion, 409, {}, Postponed("unserved", 600)),
+            (deletion, 503, result("", "not_reached"), Postponed("not_reached", 5)),
+        ]:
+            self.edge.answer = mock.Mock(return_value=(status, reply))
+            self.assertEqual(Edge(self.config).send([event]), [outcome])
+        for event in (login(), ending, deletion):
+            for status in (200, 400, 403, 404, 500):
+                self.edge.answer = mock.Mock(return_value=(status, {}))
+                self.assertRaisesRegex(EdgeError, str(status), Edge(self.config).send, [event])
+
+    def test_the_edges_name_is_checked(self) -> None:
+        config = Config.parse({**self.edge.settings, "edge": f"https://localhost:{self.edge.server_port}"})
+        self.assertRaisesRegex(EdgeError, "not valid for 'localhost'", Edge(config).send, [login()])
+
+    def test_a_forged_header_cannot_make_a_call_too_large(self) -> None:
+        self.assertLess(len(json.dumps(login(address="\x01" * 16_000).fields)), 1000)
+
+
+class Numbers(Case):
+    def changes(self) -> list[tuple[str, str, str]]:
+        """Returns the events since the last call. Each starts with `+` for a confirmation, or `-` for an ending."""
+        self.edge.calls.clear()
+        self.send(Kind.ENDING, Kind.NUMBER)
+        self.times = [record.get("ended_at") or record["phone"]["confirmed_at"] for record in self.edge.records()]
+        return [
+            ("+" if "phone" in record else "-", record["account"], record.get("phone", record)["number"][1:])
+            for record in self.edge.records()
+        ]
+
+    def test_a_number_that_is_given_away_ends_and_the_other_one_returns(self) -> None:
+        self.bind("@a:x", OTHER_DIGITS, 1)
+        self.bind("@a:x", DIGITS, 2)
+        numbers.create_table(self.txn)
+        self.bind("@b:x", DIGITS, 3)
+        numbers.report_change(self.txn, self.queue, "@b:x", DIGITS)
+        self.assertEqual(self.changes(), [("-", "@a:x", DIGITS), ("+", "@a:x", OTHER_DIGITS), ("+", "@b:x", DIGITS)])
+        self.assertEqual(len(set(self.times)), 1)
+
+    def test_removing_a_strangers_number_reports_nothing(self) -> None:
+        self.bind("@a:x", DIGITS, 1)
+        numbers.create_table(self.txn)
+        numbers.report_change(self.txn, self.queue, "@b:x", DIGITS)
+        self.assertEqual(self.changes(), [])
+
+    def test_changes_in_one_millisecond_keep_their_order(self) -> None:
+        numbers.create_table(self.txn)
+        with later(0):
+            self.bind("@a:x", DIGITS, 1)
+            numbers.report_change(self.txn, self.queue, "@a:x", DIGITS)
+            self.txn.execute("DELETE FROM user_threepids")
+            numbers.report_change(self.txn, self.queue, "@a:x", DIGITS)
+        self.assertEqual(self.changes(), [("-", "@a:x", DIGITS), ("+", "@a:x", DIGITS)])
+        self.assertGreater(*self.times)
+        self.assertEqual(self.txn.execute("SELECT * FROM bailiwick_numbers").fetchall(), [])
+
+    def test_a_change_without_a_callback_is_reported_once(self) -> None:
+        self.bind("@a:x", DIGITS, 1)
+        numbers.create_table(self.txn)
+        self.bind("@b:x", DIGITS, 2)
+        with self.assertLogs():
+            for _ in range(2):
+                numbers.create_table(self.txn)
+                numbers.report_missed_changes(self.txn, self.queue)
+        self.assertEqual(self.changes(), [("-", "@a:x", DIGITS), ("+", "@b:x", DIGITS)])
+
+
+class Addresses(Case):
+    def test_an_id_depends_on_the_session_and_the_time_but_not_on_the_address(self) -> None:
+        rows = [("t", ADDRESS, 1), ("t", "2001:db8::1", 1), ("u", ADDRESS, 1), ("t", ADDRESS, 2)]
+        first, *others = [session_event("@a:x", *row).fields["id"] for row in rows]
+        self.assertEqual([other == first for other in others], [True, False, False])
+
+    def test_late_rows_and_rows_from_a_long_pause_are_queued_once(self) -> None:
+        sessions = Sessions(self.queue)
+        self.use("192.0.2.1", now())
+        self.use("192.0.2.8", now(), device=None)
+        self.use("192.0.2.9", now(), device="dummy-device")
+        sessions.queue_new_rows(self.txn)
+        self.use("192.0.2.2", now() - 30_000)
+        sessions.queue_new_rows(self.txn)
+        self.send()
+        self.assertEqual([record["ip"]["address"] for record in self.edge.records()], ["192.0.2.1", "192.0.2.2"])
+        self.use("192.0.2.3", now() + 1_000_000)
+        with later(3600):
+            sessions = Sessions(Queue(self.file, 3))
+            while sessions.queue_new_rows(self.txn):
+                pass
+            self.send()
+        self.assertEqual(self.edge.records()[-1]["ip"]["address"], "192.0.2.3")
+
+
+class Backfill(Case):
+    def run_backfill(self) -> tuple[int, str]:
+        database = {"name": "sqlite3", "args": {"database": str(self.folder / "homeserver.db")}}
+        modules = [{"module": "bailiwick_synapse.Bailiwick", "config": self.edge.settings}]
+        (self.folder / "a.yaml").write_text(json.dumps({"database": database, "modules": []}))
+        (self.folder / "b.yaml").write_text(json.dumps({"modules": modules}))
+        output = io.StringIO()
+        with mock.patch("sys.argv", ["backfill", str(self.folder)]), mock.patch("time.sleep"):  # noqa: SIM117
+            with redirect_stdout(output), redirect_stderr(output):
+                return backfill.main(), output.getvalue()
+
+    def test_a_repetition_sends_the_same_records(self) -> None:
+        self.bind("@a:x", DIGITS, 1)
+        for at in range(501):
+            self.use(ADDRESS, at)
+        code, output = self.run_backfill()
+        self.assertEqual((code, "start Synapse with the module first" in output), (2, True))
+        numbers.create_table(self.txn)
+        for _ in range(2):
+            self.assertEqual(self.run_backfill(), (0, "numbers: 1 accepted\naddresses: 501 accepted\n"))
+        self.assertEqual(self.edge.calls[:3], self.edge.calls[3:])
+        self.assertEqual({path for path, _ in self.edge.calls}, {"/v1/records"})
+
+    def test_the_exit_code_tells_refusals_from_unknown_outcomes(self) -> None:
+        numbers.create_table(self.txn)
+        self.use(ADDRESS, 1)
+        self.edge.answer = lambda *_: (200, {"results": [result("refused", "private")]})
+        self.assertEqual(self.run_backfill(), (1, "numbers: 0 accepted\naddresses: 0 accepted, 1 refused (private)\n"))
+        self.edge.answer = lambda *_: (200, {"results": [result("unknown", "no_session")]})
+        code, output = self.run_backfill()
+        self.assertEqual((code, "no_session" in output), (4, True))
+
+
+class Callbacks(Case):
+    def load(self, auth: object) -> dict[str, Any]:
+        """Loads the module without its senders, and returns the callbacks that it registers."""
+        api = mock.Mock(worker_name=None, defer_to_thread=asyncio.to_thread)
+        api._hs.get_auth.return_value = auth
+        with mock.patch.object(Sender, "start"):
+            Bailiwick(self.config, api)
+        return {name: value for call in api.method_calls for name, value in call.kwargs.items()}
+
+    def test_matrix_authentication_service_is_refused(self) -> None:
+        self.assertRaisesRegex(ConfigError, "reports a ban as the user's own", self.load, object())
+
+    def test_only_a_users_own_deactivation_is_a_deletion(self) -> None:
+        changed = self.load(mock.Mock(InternalAuth))["on_user_deactivation_status_changed"]
+        for arguments in [("@banned:x", True, True), ("@back:x", False, False), ("@left:x", True, False)]:
+            asyncio.run(changed(*arguments))
+        self.assertEqual(self.queue.due(Kind.DELETION, 9), {})
+        with later(21):
+            [deletion] = self.queue.due(Kind.DELETION, 9).values()
+        self.assertEqual((deletion.account, list(deletion.fields)), ("@left:x", ["deleted_at"]))
+
+    def test_a_login_succeeds_although_the_disk_is_full(self) -> None:
+        check = self.load(mock.Mock(InternalAuth))["check_login_for_spam"]
+        full = sqlite3.OperationalError("database or disk is full")
+        with mock.patch.object(Queue, "put", side_effect=full), self.assertLogs(level="ERROR"):
+            self.assertEqual(asyncio.run(check("@a:x", None, None, [(None, ADDRESS)])), "NOT_SPAM")
+
+    def test_a_wrong_setting_is_named(self) -> None:
+        self.assertRaisesRegex(ConfigError, "edge: this setting is missing", Bailiwick.parse_config, {})
+        wrong = [("edge", "http://e"), ("residence", False), ("residence", "de"), ("queue_limit", 0), ("port", 1)]
+        for name, value in [*wrong, ("authority", str(self.folder / "none")), ("key", str(self.folder / "none"))]:
+            self.assertRaisesRegex(ConfigError, f"{name}: ", Bailiwick.parse_config, self.edge.settings | {name: value})
+
+    def test_a_newer_queue_is_refused(self) -> None:
+        sqlite3.connect(self.file).execute("PRAGMA user_version = 2").connection.close()
+        self.assertRaisesRegex(ConfigError, "has format version 2", self.load, mock.Mock(InternalAuth))
