@@ -47,6 +47,7 @@ def measure_backfill(folder: Path, edge: MockEdge, database: Json, rows: int) ->
     with closing(driver.connect(**database["args"])) as connection:
         cursor = connection.cursor()
         cursor.execute("CREATE TABLE bailiwick_numbers (user_id text, address text, confirmed_at bigint)")
+        cursor.execute("CREATE TABLE devices (user_id text, device_id text)")
         cursor.execute(f"""
             CREATE TABLE user_ips AS
             WITH RECURSIVE series(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM series WHERE n < {rows})
@@ -59,6 +60,7 @@ def measure_backfill(folder: Path, edge: MockEdge, database: Json, rows: int) ->
         child = subprocess.Popen([Path(sys.executable).with_name("bailiwick-synapse-backfill"), folder])
         _, status, usage = os.wait4(child.pid, 0)
         cursor.execute("DROP TABLE user_ips")
+        cursor.execute("DROP TABLE devices")
         cursor.execute("DROP TABLE bailiwick_numbers")
         connection.commit()
     assert status == 0

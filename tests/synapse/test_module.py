@@ -56,6 +56,7 @@ class Case(unittest.TestCase):
         self.addCleanup(self.database.close)
         self.txn: Any = self.database.cursor()
         self.txn.execute("CREATE TABLE user_ips (user_id, access_token, device_id, ip, last_seen)")
+        self.txn.execute("CREATE TABLE devices (user_id, device_id)")
         self.txn.execute("CREATE TABLE user_threepids (user_id, medium, address UNIQUE, added_at)")
 
     def send(self, *kinds: Kind) -> None:
@@ -207,7 +208,7 @@ class Addresses(Case):
         self.assertEqual([other == first for other in others], [True, False, False])
 
     def test_late_rows_and_rows_from_a_long_pause_are_queued_once(self) -> None:
-        sessions = Sessions(self.queue)
+        sessions = Sessions(self.queue, self.config.is_wanted)
         self.use("192.0.2.1", now())
         self.use("192.0.2.8", now(), device=None)
         self.use("192.0.2.9", now(), device="dummy-device")
@@ -218,11 +219,21 @@ class Addresses(Case):
         self.assertEqual([record["ip"]["address"] for record in self.edge.records()], ["192.0.2.1", "192.0.2.2"])
         self.use("192.0.2.3", now() + 1_000_000)
         with later(3600):
-            sessions = Sessions(Queue(self.file, 3))
+            sessions = Sessions(Queue(self.file, 3), self.config.is_wanted)
             while sessions.queue_new_rows(self.txn):
                 pass
             self.send()
         self.assertEqual(self.edge.records()[-1]["ip"]["address"], "192.0.2.3")
+
+    def test_a_device_with_the_name_of_a_bridge_hides_nothing_but_a_bridges_address_is_left_out(self) -> None:
+        config = Config.parse({**self.edge.settings, "bridges": "192.0.2.8 2001:db8::8"})
+        sessions = Sessions(self.queue, config.is_wanted)
+        self.txn.execute("INSERT INTO devices VALUES ('@a:x', 'dummy-device')")
+        self.use("192.0.2.1", now() - 1, device="dummy-device")
+        self.use("192.0.2.8", now() - 2)
+        sessions.queue_new_rows(self.txn)
+        self.send()
+        self.assertEqual([record["ip"]["address"] for record in self.edge.records()], ["192.0.2.1"])
 
 
 class Backfill(Case):
@@ -269,6 +280,15 @@ class Callbacks(Case):
 
     def test_matrix_authentication_service_is_refused(self) -> None:
         self.assertRaisesRegex(ConfigError, "reports a ban as the user's own", self.load, object())
+
+    def test_a_bridges_login_is_not_the_users(self) -> None:
+        self.config = Config.parse({**self.edge.settings, "bridges": "192.0.2.8"})
+        self.queue = Queue(Path(self.config.queue, "master.sqlite3"), 3)
+        on_login = self.load(mock.Mock(InternalAuth))["check_login_for_spam"]
+        for address in "192.0.2.8", "192.0.2.1":
+            asyncio.run(on_login("@a:x", None, None, [(None, address)]))
+        self.send()
+        self.assertEqual([record["ip"]["address"] for record in self.edge.records()], ["192.0.2.1"])
 
     def test_only_a_users_own_deactivation_is_a_deletion(self) -> None:
         changed = self.load(mock.Mock(InternalAuth))["on_user_deactivation_status_changed"]

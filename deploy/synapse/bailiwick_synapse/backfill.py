@@ -42,7 +42,8 @@ def main() -> int:
         for name, (query, to_event) in SOURCES.items():
             totals = Counter(accepted=0)
             for rows in read_batches(database, query):
-                totals.update(deliver(Edge(config), [to_event(*row) for row in rows]))
+                if events := [event for row in rows if config.is_wanted(event := to_event(*row))]:
+                    totals.update(deliver(Edge(config), events))
             print(f"{name}:", ", ".join(f"{count} {result}" for result, count in totals.items()), flush=True)
             has_refusals |= len(totals) > 1
     except SetupError as error:

@@ -5,6 +5,8 @@ import ssl
 from dataclasses import MISSING, dataclass, fields
 from typing import Any
 
+from .events import Event
+
 
 @dataclass(frozen=True)
 class Config:
@@ -15,6 +17,7 @@ class Config:
     residence: str  # The country of all users. Synapse knows none, and without one a user's records could be split.
     queue: str  # The folder for the events that wait for the edge.
     queue_limit: int = 1_000_000  # The most addresses that wait in one process. Each takes about 250 bytes.
+    bridges: str = ""  # The addresses from which bridges log in as users, separated by spaces.
 
     @classmethod
     def parse(cls, settings: dict[str, Any]) -> "Config":
@@ -39,7 +42,13 @@ class Config:
             raise ValueError("residence: expected a country code of two capital letters, such as DE")
         if self.queue_limit < 1:
             raise ValueError("queue_limit: must be at least 1")
+        if not re.fullmatch(r"[\da-f.: ]*", self.bridges):
+            raise ValueError("bridges: expected IP addresses in lower case, separated by spaces")
         self.load_tls()
+
+    def is_wanted(self, event: Event) -> bool:
+        """A bridge's login looks like the user's own, but its address must never be given to a court as the user's."""
+        return event.fields.get("ip", {}).get("address") not in self.bridges.split()
 
     def load_tls(self) -> ssl.SSLContext:
         """Reads the three files. The context accepts only a certificate with the edge's host name."""

@@ -43,8 +43,9 @@ class Bailiwick:
                 "user's own deactivation, so a ban would erase the user's records. Synapse would also see no logins."
             )
         self._api = api
+        self._is_wanted = config.is_wanted
         self._queue = _open_queue(config, api.worker_name or "master")
-        self._sessions = Sessions(self._queue)
+        self._sessions = Sessions(self._queue, config.is_wanted)
 
         api.register_spam_checker_callbacks(check_login_for_spam=self._on_login)
         api.register_third_party_rules_callbacks(
@@ -70,7 +71,7 @@ class Bailiwick:
         """Synapse calls this once the credentials are accepted. No other callback has the address of a login."""
         logins = [address_used(user_id, address, now(), "login", uuid4()) for _, address in request_info]
         try:
-            await self._api.defer_to_thread(self._queue.put, logins)
+            await self._api.defer_to_thread(self._queue.put, filter(self._is_wanted, logins))
         except sqlite3.Error as error:
             # A full disk must not lock users out.
             metrics.DROPPED.inc(len(logins))

@@ -5,6 +5,7 @@ renews every two minutes while they are in use.
 """
 
 import hmac
+from collections.abc import Callable
 from uuid import UUID
 
 from synapse.module_api import LoggingTransaction
@@ -13,10 +14,11 @@ from .events import Event, address_used, now
 from .queue import Queue
 
 # A row without a device belongs to an administrator who acts as the user, and `dummy-device` is a bridge.
-# Their addresses are not the user's.
+# Their addresses are not the user's. A user can choose that name too, but then has such a device.
 SELECT_SESSIONS = """
     SELECT user_id, access_token, ip, last_seen FROM user_ips
-    WHERE device_id IS NOT NULL AND device_id <> 'dummy-device'
+    WHERE device_id IS NOT NULL AND (device_id <> 'dummy-device' OR EXISTS (
+        SELECT 1 FROM devices WHERE devices.user_id = user_ips.user_id AND devices.device_id = 'dummy-device'))
 """
 
 # Synapse writes its rows every five seconds, or later if it is busy. Each reading therefore begins this much earlier.
@@ -36,8 +38,9 @@ def session_event(user_id: str, access_token: str, address: str, last_seen: int)
 
 
 class Sessions:
-    def __init__(self, queue: Queue) -> None:
+    def __init__(self, queue: Queue, is_wanted: Callable[[Event], bool]) -> None:
         self._queue = queue
+        self._is_wanted = is_wanted
         # Rows from before the first start are left to the back-fill.
         self._read_until = queue.bookmark("sessions") or now()
         self._previous_ids: set[str] = set()
@@ -47,7 +50,7 @@ class Sessions:
         present = now()
         until = min(self._read_until + STEP_MS, present)
         txn.execute(SELECT_SESSIONS + "AND last_seen BETWEEN ? AND ?", (self._read_until - OVERLAP_MS, until))
-        events = [session_event(*row) for row in txn]
+        events = list(filter(self._is_wanted, (session_event(*row) for row in txn)))
         self._queue.put(event for event in events if event.fields["id"] not in self._previous_ids)
         self._queue.set_bookmark("sessions", until)
         self._read_until = until
