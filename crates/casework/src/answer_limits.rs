@@ -5,7 +5,7 @@ use bailiwick_answer::last_address::Unasked;
 use bailiwick_answer::retention::RetentionLimit;
 use bailiwick_api::order::ReadOrder;
 use bailiwick_client::{Cluster, calls};
-use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
+use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_policy::Policy;
 use bailiwick_policy::order::OrderScope;
@@ -55,16 +55,6 @@ impl AnswerLimits {
             retention: affecting(custody, starts.collect(), now),
             ..Self::default()
         }
-    }
-
-    /// Notes the result of looking up the last addresses. Their retention matters only if a window of
-    /// `scope` still reaches back to it.
-    pub(crate) fn note_last_addresses(&mut self, scope: &[ScopeLine], unasked: Unasked) {
-        self.retention.retain(|limit| {
-            let reaches = |line: &ScopeLine| line.from.start() < limit.kept_from;
-            limit.kind != Category::Ip || scope.iter().any(reaches)
-        });
-        self.unasked = unasked;
     }
 
     /// Notes a search that the request follows.
@@ -125,6 +115,8 @@ fn starts(
         line.categories.iter().map(move |kind| match kind {
             // The window of a search for a phone number is a time of storage, and not of use.
             Category::Phone if request.purpose == Purpose::Search => (*kind, ordered_from),
+            // The start of this window depends on where the account has records.
+            Category::Ip if request.asks_for_last_address() => (*kind, Timestamp(0)),
             _ => (*kind, line.from.start()),
         })
     })

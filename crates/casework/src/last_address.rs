@@ -186,7 +186,7 @@ pub(crate) async fn fit_request(
     let mut earlier = earlier.await.map_err(SubmissionError::Lookup)?;
     earlier.extend(entries_elsewhere(lookup, &others, entered, cutoff).await);
     let entries = earlier.iter().map(|(view, _)| view);
-    let (end, window_end) = ends(cutoff, (here, own_end), entries);
+    let end = end_of_order(cutoff, (here, own_end), entries);
 
     let own = match ask(lookup, (here, key), &accounts, end).await {
         Err(SendError::TooOld(_)) => return Err(SubmissionError::LastAddressTooOld),
@@ -202,7 +202,10 @@ pub(crate) async fn fit_request(
     found.minutes.insert(here, own);
     unasked.named.extend(found.unasked.keys());
     for (view, accounts) in &earlier {
-        if !view.releases.is_empty() && found.has_other_minute(&view.request, accounts) {
+        let is_superseded =
+            view.request.jurisdiction == here && view.request.generation < request.generation;
+        let may_open = !view.releases.is_empty() || (view.state.is_open() && !is_superseded);
+        if may_open && found.has_other_minute(&view.request, accounts) {
             return Err(SubmissionError::SecondMinute);
         }
     }
@@ -214,7 +217,7 @@ pub(crate) async fn fit_request(
     {
         for (account, pseudonyms) in &accounts {
             if pseudonyms.contains(&line.subject) {
-                (line.from, line.to) = (found.start(here, account, end), window_end);
+                (line.from, line.to) = (found.start(here, account, end), end);
             }
         }
     }
@@ -223,7 +226,7 @@ pub(crate) async fn fit_request(
     scope.retain(|line| !aliases.contains_key(&line.subject));
     entered.request.salt = sha256(&entered.request.salt).0;
     key.cover(scope, &mut entered.request.salt);
-    entered.limits.note_last_addresses(scope, unasked);
+    entered.limits.unasked = unasked;
     Ok(())
 }
 
@@ -243,13 +246,13 @@ fn with_found_people(mut accounts: Accounts, scope: &[ScopeLine], key: &Pseudony
     accounts
 }
 
-/// Returns the first minute after the order's cut-off, and the end that the approvers of `here` demand
-/// of a window. They know only the entries in their own log, of which this one would have `own_end`.
-fn ends<'a>(
+/// Returns the first minute after the order's cut-off. This entry alone would have `own_end`. The
+/// approvers of `here` know only their own log, so a much earlier entry elsewhere cannot count.
+fn end_of_order<'a>(
     cutoff: LastAddress,
     (here, own_end): (Jurisdiction, Minute),
     earlier: impl Iterator<Item = &'a RequestView>,
-) -> (Minute, Minute) {
+) -> Minute {
     let (mut end, mut local_end) = (own_end, own_end);
     for view in earlier.filter(|view| cutoff.issued_at() <= view.logged_at) {
         end = end.min(cutoff.end(view.logged_at));
@@ -258,7 +261,7 @@ fn ends<'a>(
         }
     }
     let is_same_entry = local_end.start().since(end.start()) <= SAME_ENTRY;
-    (end, if is_same_entry { end } else { local_end })
+    if is_same_entry { end } else { local_end }
 }
 
 /// Finds the requests for the same order in those of `places` that answer.

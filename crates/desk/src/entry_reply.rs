@@ -151,7 +151,7 @@ pub(super) fn submission_problem(error: SubmissionError) -> Problem {
             )
         }
         SubmissionError::SecondMinute => {
-            let reason = "this order has already opened another minute of an account: ask the authority for a new order";
+            let reason = "this order was entered for another minute of an account: withdraw that request if nothing has been released for it, or ask the authority for a new order";
             Problem::input("order.scope.last_address", "second_minute", reason)
         }
         SubmissionError::Seal(error) => {

@@ -86,14 +86,14 @@ fn an_order_with_only_a_date_keeps_the_cutoff_of_its_first_entry() {
     let cutoff = order.scope.last_address.expect("a cut-off");
     let at = |time| Timestamp::parse_rfc3339(&format!("2026-11-23T{time}:00Z")).expect("a time");
     for (place, first, expected) in [
-        ("DE", "10:00", ["10:01", "10:01"]),
-        ("FR", "14:55", ["14:56", "14:56"]),
-        ("FR", "10:00", ["10:01", "15:01"]),
+        ("DE", "10:00", "10:01"),
+        ("FR", "14:55", "14:56"),
+        ("FR", "10:00", "15:01"),
     ] {
         let mut earlier = in_review(request(place), Awaited::Recipient);
         earlier.logged_at = at(first);
         let own = (places()[0], cutoff.end(at("15:00")));
-        let found = ends(cutoff, own, [&earlier].into_iter());
-        assert_eq!([found.0, found.1], expected.map(|time| at(time).minute()));
+        let found = end_of_order(cutoff, own, [&earlier].into_iter());
+        assert_eq!(found, at(expected).minute());
     }
 }

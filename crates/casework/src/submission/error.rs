@@ -23,7 +23,7 @@ pub enum SubmissionError {
     Unverifiable,
     /// The order asks for the last address, and a vault is too old for that.
     LastAddressTooOld,
-    /// The order asks for the last address, and has already opened another minute of an account.
+    /// The order asks for the last address, and has opened another minute of an account, or still may.
     SecondMinute,
     /// The order could not be encrypted to the approvers.
     Seal(SealOrderError),
@@ -81,8 +81,8 @@ impl From<SubmissionError> for Failure {
             ),
             SubmissionError::SecondMinute => Self::refused(
                 "nothing was entered",
-                "this order has already opened an account's last address, and would now open another minute",
-                "ask the authority for a new order",
+                "this order was already entered for an account's last address, and would now open another minute",
+                "withdraw the earlier request if nothing has been released for it; otherwise ask the authority for a new order",
             ),
             SubmissionError::Seal(SealOrderError::Certificate(error)) => {
                 error.to_failure(not_sealed)
