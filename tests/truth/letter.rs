@@ -62,11 +62,15 @@ pub(crate) fn check(
     enclosed: &[Record],
     kind: Kind,
 ) -> Result<()> {
+    let results = Results::covering(match &kind {
+        Kind::Package(place) => std::slice::from_ref(place),
+        _ => judge.order.places,
+    });
     let mut reader = Reader {
         judge,
         enclosed,
         kind,
-        results: Results::default(),
+        results,
         place: None,
         prose: String::new(),
         heading: String::new(),
@@ -114,11 +118,7 @@ pub(crate) fn check(
     let text = format!("the letter and records.json differ in {differing:?}");
     judge.require(differing.is_empty(), Class::Contradiction, &[], &text);
     if !judge.order.is_refused {
-        let places = match &kind {
-            Kind::Package(place) => std::slice::from_ref(place),
-            _ => judge.order.places,
-        };
-        judge.check_records(&records, &results.links, places);
+        judge.check_records(&records, &results.links, &results.places);
     }
     results.require_reservations(judge, enclosed)?;
     if !matches!(kind, Kind::Package(_)) {

@@ -56,7 +56,7 @@ use crate::tally::{Class, Tally, count};
 use crate::timeline::Stage;
 
 /// How many statements the two seeds of a default run must have.
-const STATEMENTS: usize = 2_000;
+const STATEMENTS: usize = 2_500;
 /// How many orders are worked on at the same time.
 const CLERKS: usize = 6;
 /// How many faults of each class are described for one seed.

@@ -18,6 +18,8 @@ use crate::world::{Account, End, Holding, KEPT_IN_DE, Place};
 /// What has been read of the table so far.
 #[derive(Default)]
 pub(crate) struct Results {
+    /// The jurisdictions that the letter covers.
+    pub(crate) places: Vec<Place>,
     notes: Notes,
     /// The results of each target.
     labels: BTreeMap<String, Vec<String>>,
@@ -42,6 +44,13 @@ struct Row<'a, 'b> {
 }
 
 impl Results {
+    pub(crate) fn covering(places: &[Place]) -> Self {
+        Self {
+            places: places.to_vec(),
+            ..Self::default()
+        }
+    }
+
     /// Checks a row. `is_early` says that the reviewers had not yet decided.
     pub(crate) fn check_row(
         &mut self,
@@ -375,7 +384,8 @@ impl<'a, 'b> Row<'a, 'b> {
                 (is_true && is_searched(at)?, Class::NoData)
             }
             (Claim::Users, [count]) => {
-                let users = order
+                let users = self
+                    .results
                     .places
                     .iter()
                     .map(|place| order.users(world, target, place));
@@ -412,7 +422,7 @@ impl<'a, 'b> Row<'a, 'b> {
                         .accounts
                         .iter()
                         .flat_map(|account| order.links(world, account, target, used));
-                    links.any(|link| link.is_certain)
+                    links.any(|link| link.is_certain && self.results.places.contains(&link.place))
                 });
                 (!is_used, Class::NoData)
             }
