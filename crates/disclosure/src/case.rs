@@ -360,7 +360,13 @@ fn check_scope(
     };
     let is_outside = |line: &ScopeLine| {
         let covers = |(from, to): (Minute, Minute)| from <= line.from && line.to <= to;
-        if !is_search && !subjects.is_matched_logins(line) {
+        if is_search {
+            let address = subjects.address_of(line);
+            return !address
+                .and_then(|address| order_scope.address_minutes(address))
+                .is_some_and(covers);
+        }
+        if !subjects.is_matched_logins(line) {
             return !covers((from, to));
         }
         !order_scope

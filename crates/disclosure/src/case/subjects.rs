@@ -10,6 +10,7 @@
 //! them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::found::{FOUND_FILE, FoundAccounts};
@@ -55,6 +56,8 @@ pub struct SubjectsConfirmed {
     linked_at: Option<Timestamp>,
     /// The windows of the request, if it asks for the last address.
     last_addresses: LastAddresses,
+    /// The document's IP addresses, by the pseudonyms under which a search asks for them.
+    addresses: BTreeMap<SubjectPseudonym, IpAddr>,
 }
 
 /// The reason that an approver cannot match a request's subjects to the accounts in its order. No
@@ -276,7 +279,16 @@ impl<'a> OpenedOrder<'a> {
         };
         check_keys(self.request, pseudonyms, &named_subjects)?;
         let names = (&self.document.accounts[..], &named_subjects);
+        let mut addresses = BTreeMap::new();
+        for account in &self.document.accounts {
+            if let Some(Identifier::Ip(address)) = Identifier::parse(account) {
+                let first = Identifier::Ip(address).pseudonym(pseudonyms);
+                let subjects = pseudonyms.all_pseudonyms(first);
+                addresses.extend(subjects.map(|subject| (subject, address)));
+            }
+        }
         Ok(SubjectsConfirmed {
+            addresses,
             last_addresses: LastAddresses::verify(self.request, names, pseudonyms)?,
             request: self.request.id(),
             seat: self.seat,
@@ -468,6 +480,11 @@ impl SubjectsConfirmed {
         line.categories == [Category::Ip]
             && is_proven(line.from)
             && is_proven(Minute(line.to.0.saturating_sub(1)))
+    }
+
+    /// Returns the IP address that a line of a search asks for.
+    pub(crate) fn address_of(&self, line: &ScopeLine) -> Option<IpAddr> {
+        self.addresses.get(&line.subject).copied()
     }
 
     /// Returns the window in which the request asks for each account's last address.

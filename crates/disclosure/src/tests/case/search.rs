@@ -49,7 +49,11 @@ fn enter_search(story: &mut Story, mut filing: Filing) -> Case {
     // The number may have been confirmed at any time.
     filing.request.scope[0].from = Minute(0);
     let (request, ticket) = seal(story, filing);
-    let case = story.world.select_sessions(&request);
+    submit_search(story, &request, ticket)
+}
+
+fn submit_search(story: &mut Story, request: &DisclosureRequest, ticket: OrderTicket) -> Case {
+    let case = story.world.select_sessions(request);
     story.world.submit_case(&case);
     story
         .world
@@ -61,7 +65,7 @@ fn enter_search(story: &mut Story, mut filing: Filing) -> Case {
     story
         .world
         .earlier
-        .add_fetched(request.id(), &request)
+        .add_fetched(request.id(), request)
         .unwrap();
     case
 }
@@ -167,6 +171,39 @@ fn a_search_for_more_than_the_order_names_is_refused() {
 }
 
 /// Attack: a clerk presents the user of another port, or opens more logins than the search matched.
+/// Attack: one address is searched at the time that the order gives for another.
+#[test]
+fn each_address_is_searched_at_its_own_time() {
+    const ADDRESS: &str = "203.0.113.7";
+    let scope = r#""scope": {"subjects": ["203.0.113.7", "203.0.113.8"], "kinds": ["phone"],
+        "purpose": "identify", "connections": [
+        {"address": "203.0.113.7", "at": "2026-11-24T11:00:10Z"},
+        {"address": "203.0.113.8", "at": "2026-11-24T10:00:10Z"}]}}"#;
+    let beyond = ReleaseRefusal::from(CaseRefusal::Beyond("scope.window"));
+    for (minutes_ago, refusal) in [(60, None), (120, Some(beyond))] {
+        let mut story = Story {
+            world: World::with_searches_allowed(),
+        };
+        let mut filing = story.filing(2);
+        let (head, _) = filing.order.split_once("\"scope\"").unwrap();
+        filing.order = format!("{head}{scope}");
+        filing.request.purpose = Purpose::Search;
+        filing.request.scope = story.world.search_request(&[ADDRESS]).scope;
+        let minute = NOON.minute().0 - minutes_ago;
+        let line = &mut filing.request.scope[0];
+        (line.from, line.to) = (Minute(minute), Minute(minute + 1));
+        let (mut request, ticket) = story.seal(filing);
+        let mut document = story.world.documents[&request.documents].clone();
+        document.accounts = vec![ADDRESS.to_owned()];
+        request.documents = document.digest();
+        story.world.documents.insert(request.documents, document);
+        let case = submit_search(&mut story, &request, ticket);
+        story.world.sync();
+        let assembled = story.world.assemble_case(&case, seat(Role::Workflow, 1));
+        assert_eq!(assembled.err(), refusal, "{minutes_ago}");
+    }
+}
+
 #[test]
 fn an_order_by_address_opens_only_the_login_with_its_port() {
     const ADDRESS: &str = "203.0.113.7";
