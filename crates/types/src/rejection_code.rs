@@ -77,7 +77,6 @@ crate::word_codes! {
     RequestAnswers = "request-answers",
     RequestFiles = "request-files",
     RequestTooManyWithReference = "request-too-many-with-reference",
-    RequestLaterAddress = "request-later-address",
     DecisionUnknownRequest = "decision-unknown-request",
     DecisionNotInReview = "decision-not-in-review",
     DecisionSelection = "decision-selection",

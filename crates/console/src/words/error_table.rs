@@ -65,7 +65,6 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
         ("request-recipient" | "request-not-recipient" | "not_for_searches", _) => {
             CODE_REQUEST_RECIPIENT
         }
-        ("request-later-address", _) => CODE_REQUEST_LATER_ADDRESS,
         ("second_minute", _) => CODE_SECOND_MINUTE,
         ("upgrade_first", "order.scope.last_address") => CODE_LAST_ADDRESS_TOO_OLD,
         ("request-policy" | "request-no-policy", _) => CODE_REQUEST_POLICY,

@@ -455,7 +455,7 @@ reasons! {
         TooManyWithReference { limit: usize } => RequestTooManyWithReference,
         /// A request for the last address would select a second minute.
         #[error("scope: an account has a later address than the request begins with: enter the order again")]
-        LaterAddress => RequestLaterAddress,
+        LaterAddress => RequestState,
     }
 }
 

@@ -154,7 +154,7 @@ fn requests() {
         R::Answers { limit: 1 } => "request-answers",
         R::Files => "request-files",
         R::TooManyWithReference { limit: 1 } => "request-too-many-with-reference",
-        R::LaterAddress => "request-later-address",
+        R::LaterAddress => "request-state",
     }
 }
 

@@ -1836,7 +1836,6 @@ service_error-code-request-over-cap = Die Höchstzahl der Datensätze reicht fü
 service_error-code-request-lapsed = Die Anordnung ist abgelaufen oder gilt länger, als ein Ersuchen gelten kann.
 service_error-code-request-recipient = Dieser Empfänger darf das Ergebnis dieses Ersuchens nicht erhalten. Wählen Sie einen anderen.
 service_error-code-request-policy = Die Stelle hat nicht die geltenden Regeln. Informieren Sie ihren Betreiber.
-service_error-code-request-later-address = Ein Konto hat inzwischen eine spätere Adresse benutzt. Erfassen Sie die Anordnung noch einmal.
 service_error-code-second-minute = Diese Anordnung wurde schon für eine andere letzte Adresse eines Kontos erfasst. Wurde für dieses Ersuchen noch nichts freigegeben, ziehen Sie es zurück und erfassen Sie die Anordnung erneut. Andernfalls muss die Behörde eine neue Anordnung erlassen.
 service_error-code-last-address-too-old = Die Server können erst nach ihrer Aktualisierung nach der letzten Adresse suchen. Fragen Sie den Betrieb.
 service_error-code-request-too-many-open = Die Höchstzahl solcher Vorgänge ist erreicht. Erledigen Sie offene Vorgänge, oder versuchen Sie es morgen wieder.

@@ -2172,7 +2172,6 @@ service_error-code-request-over-cap = The maximum number of records is too small
 service_error-code-request-lapsed = The order has expired, or is valid for longer than a request can be.
 service_error-code-request-recipient = This recipient may not receive the result of this request. Choose another one.
 service_error-code-request-policy = The desk does not have the policy that is in force. Tell its operator.
-service_error-code-request-later-address = An account has used a later address in the meantime. Enter the order again.
 service_error-code-second-minute = This order was already entered for another last address of an account. If nothing has been released for that request, withdraw it and enter the order again. Otherwise the authority must issue a new order.
 service_error-code-last-address-too-old = The servers cannot look for the last address until their upgrade is finished. Ask the operators.
 service_error-code-request-too-many-open = A limit on the number of such actions has been reached. Finish some open cases, or try again tomorrow.

@@ -1832,7 +1832,6 @@ service_error-code-request-over-cap = Le nombre maximal d'enregistrements est in
 service_error-code-request-lapsed = L'injonction a expiré, ou sa validité dépasse celle que peut avoir une demande.
 service_error-code-request-recipient = Ce destinataire ne peut pas recevoir le résultat de cette demande. Choisissez-en un autre.
 service_error-code-request-policy = Le bureau n'a pas les règles en vigueur. Prévenez son exploitant.
-service_error-code-request-later-address = Un compte a utilisé entre-temps une adresse plus récente. Saisissez de nouveau l'injonction.
 service_error-code-second-minute = Cette injonction a déjà été saisie pour une autre dernière adresse d'un compte. Si rien n'a été libéré pour cette demande, retirez-la et saisissez de nouveau l'injonction. Sinon, l'autorité doit émettre une nouvelle injonction.
 service_error-code-last-address-too-old = Les serveurs ne pourront rechercher la dernière adresse qu'après leur mise à niveau. Adressez-vous aux opérateurs.
 service_error-code-request-too-many-open = Le nombre maximal de ces opérations est atteint. Terminez des dossiers ouverts, ou réessayez demain.
