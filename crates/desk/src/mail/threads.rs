@@ -106,7 +106,8 @@ impl Mailroom {
     }
 
     /// Returns whether an unread e-mail keeps `dispatch` from being sent. One that confirms the receipt
-    /// of an answer does not hold up a copy of that answer.
+    /// of an answer does not hold up a copy of that answer. After that confirmation, neither does an
+    /// e-mail that does not match the case, because the authority already has the records.
     pub(super) fn is_held_back(&self, case: Digest, dispatch: &Dispatch) -> bool {
         let is_copy = dispatch.completes.is_empty();
         let (unread, _) = self.inbox.measure(|reply| {
@@ -115,6 +116,17 @@ impl Mailroom {
         dispatch.has_records()
             && (unread > 0
                 || self.inbox.has_damaged_message(case)
-                || self.inbox.waits_for_later_mail(case))
+                || (self.inbox.waits_for_later_mail(case)
+                    && !(is_copy && self.is_last_answer_confirmed(case))))
+    }
+
+    fn is_last_answer_confirmed(&self, case: Digest) -> bool {
+        self.inbox.get(case).is_some_and(|case| {
+            case.mail
+                .dispatches
+                .iter()
+                .rfind(|sent| sent.has_records() && sent.mail.delivery != Delivery::Waiting)
+                .is_some_and(|answer| answer.mail.delivery == Delivery::Confirmed)
+        })
     }
 }

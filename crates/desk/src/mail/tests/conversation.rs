@@ -171,6 +171,30 @@ fn records_wait_until_a_clerk_has_said_what_a_later_e_mail_is() -> io::Result<()
 }
 
 #[test]
+fn later_mail_holds_a_copy_of_an_answer_only_until_its_receipt_is_confirmed() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let case = entered_case(&room);
+    assert!(post_answer(&room, case, 1)?);
+    send_all(&room);
+    deliver(&room, &from(COURT));
+    let (_, mut copy) = room
+        .find_dispatch(Dispatch::has_records)
+        .expect("an answer");
+    copy.mail.id = Digest([2; 32]);
+    copy.mail.delivery = Delivery::Waiting;
+    copy.completes.clear();
+    assert!(room.post(case, copy.clone(), b"PK")?.is_err());
+
+    room.advance(case, Digest([1; 32]), Delivery::Confirmed, MONDAY)?;
+    assert!(!post_answer(&room, case, 3)?, "a new answer still waits");
+    assert!(room.post(case, copy, b"PK")?.is_ok());
+    send_all(&room);
+    assert_eq!(delivery(&room, 2), Delivery::Sent);
+    Ok(())
+}
+
+#[test]
 fn an_emergency_shows_later_mail_and_waits_only_for_mail_that_matches_it() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);
