@@ -48,7 +48,7 @@ fn main() -> ExitCode {
     match measure() {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            bailiwick_cli::output::note(&format!("{error:#}"));
+            bailiwick_daemon::terminal::note(&format!("{error:#}"));
             ExitCode::FAILURE
         }
     }

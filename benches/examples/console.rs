@@ -14,10 +14,10 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use bailiwick_benches::measured::measured_with;
-use bailiwick_cli::dev::ceremony::wait_ready;
-use bailiwick_cli::dev::console::{self, clerk, example};
-use bailiwick_cli::dev::layout::{CLERK, Layout};
-use bailiwick_cli::dev::supervise::Fleet;
+use bailiwick_devcluster::ceremony::wait_ready;
+use bailiwick_devcluster::console::{self, clerk, example};
+use bailiwick_devcluster::layout::{CLERK, Layout};
+use bailiwick_devcluster::supervise::Fleet;
 use bailiwick_tests::queue::open_requests;
 use bailiwick_tests::{cluster, failed};
 use serde_json::Value;

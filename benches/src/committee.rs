@@ -2,21 +2,22 @@
 //! sessions in any number of jurisdictions. Real approver processes would dominate the measurement.
 
 use anyhow::Context;
-use bailiwick_api::cluster::{Accepted, Enrolment};
+use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::{
     AcknowledgeSession, AppendBlock, OfferKeys, OpenSession, SignCertificate,
 };
-use bailiwick_cli::commands::key::certify::plan;
-use bailiwick_cli::commands::operator::command_key;
-use bailiwick_cli::connect;
-use bailiwick_cli::dev::layout::{EDGE, JURISDICTIONS, Layout, REVIEWERS, approver, name};
-use bailiwick_cli::profile::Profile;
+use bailiwick_casework::profile::Profile;
 use bailiwick_client::operator::Operator;
 use bailiwick_client::{Cluster, now};
+use bailiwick_commands::connect;
+use bailiwick_commands::key::certify::plan;
+use bailiwick_commands::setup::command_key;
+use bailiwick_daemon::files::read_signing_key;
+use bailiwick_devcluster::layout::{EDGE, JURISDICTIONS, Layout, REVIEWERS, approver, name};
 use bailiwick_disclosure::{DraftKeys, JurisdictionTrust, MemberKeys, TrustFile};
 use bailiwick_envelope::certificate::VerifiedCertificate;
+use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::{IdentityKey, SigningKey};
-use bailiwick_service::files::read_signing_key;
 use bailiwick_threshold::{Sealer, SessionParameters, open_session};
 use bailiwick_transport::Operation;
 use bailiwick_types::limits::{SESSION_BLOCKS, SESSION_LIFETIME};

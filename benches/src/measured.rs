@@ -33,7 +33,7 @@ pub fn measured(measurement: impl Future<Output = anyhow::Result<()>>) -> ExitCo
     match measured {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            bailiwick_cli::output::note(&format!("{error:#}"));
+            bailiwick_daemon::terminal::note(&format!("{error:#}"));
             ExitCode::FAILURE
         }
     }

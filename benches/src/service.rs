@@ -10,12 +10,12 @@
 use std::path::Path;
 use std::process::ExitCode;
 
-use bailiwick_approver::ApproverOptions;
-use bailiwick_approver::config::ApproverConfig;
-use bailiwick_cli::commands::service::check_exit;
-use bailiwick_cli::failure::Failure;
-use bailiwick_cli::runtime::{block_on, shutdown_token};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::runtime::{block_on, shutdown_token};
 use bailiwick_edge::config::EdgeConfig;
+use bailiwick_keyholder::ApproverOptions;
+use bailiwick_keyholder::config::ApproverConfig;
+use bailiwick_keyholder::program::check_exit;
 use bailiwick_service::config::VaultConfig;
 use bailiwick_vault::VaultOptions;
 
@@ -36,7 +36,7 @@ pub fn serve_if_asked() -> Option<ExitCode> {
     Some(match serve(&verb, Path::new(&path)) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
-            bailiwick_cli::output::print_failure(&failure);
+            bailiwick_commands::output::print_failure(&failure);
             ExitCode::FAILURE
         }
     })

@@ -2,8 +2,8 @@
 //! takes effect at once before the first key certificate, and after a day otherwise.
 
 use anyhow::Context;
-use bailiwick_cli::dev::layout::{OPERATOR, SECOND_OPERATOR, name};
 use bailiwick_client::keeping;
+use bailiwick_devcluster::layout::{OPERATOR, SECOND_OPERATOR, name};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::proposal::{AuthorityStatement, CallBack, Change};
 use bailiwick_policy::Register;

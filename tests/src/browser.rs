@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, bail};
-use bailiwick_cli::dev::passkeys::DevelopmentPasskey;
+use bailiwick_devcluster::passkeys::DevelopmentPasskey;
 use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD, Engine as _};
 use bytes::Bytes;
 use http_body_util::{BodyExt as _, Full};

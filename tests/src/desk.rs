@@ -2,8 +2,8 @@
 
 use std::process::{Child, Command, Stdio};
 
-use bailiwick_cli::dev::ceremony::wait_ready;
-use bailiwick_cli::dev::layout::INTAKE;
+use bailiwick_devcluster::ceremony::wait_ready;
+use bailiwick_devcluster::layout::INTAKE;
 
 use crate::{Running, failed};
 

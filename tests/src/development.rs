@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use anyhow::Context;
-use bailiwick_cli::dev::layout::Layout;
-use bailiwick_cli::dev::people::NEW_COURTS_ENTRY;
+use bailiwick_devcluster::layout::Layout;
+use bailiwick_devcluster::people::NEW_COURTS_ENTRY;
 use tempfile::TempDir;
 
 use crate::{Group, KEEP, ending, eventually, free_ports};
@@ -83,7 +83,7 @@ impl Development {
             .filter(|file| file.exists());
         for file in own_copies.chain([self.layout.root().join("register.toml")]) {
             let text = std::fs::read_to_string(&file)? + NEW_COURTS_ENTRY;
-            bailiwick_service::files::replace(&file, text.as_bytes())?;
+            bailiwick_daemon::files::replace(&file, text.as_bytes())?;
         }
         Ok(())
     }

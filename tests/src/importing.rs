@@ -6,7 +6,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
-use bailiwick_cli::dev::layout::BACKEND;
+use bailiwick_devcluster::layout::BACKEND;
 
 use crate::{Running, inside, window};
 

@@ -6,9 +6,10 @@ use std::process::{Child, Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::ceremony::wait_ready;
-use bailiwick_cli::dev::layout::{OPERATOR, TRUST_DOMAIN};
-use bailiwick_service::config::{LogFormat, LogSection, RaftSection, Seed, VaultConfig};
+use bailiwick_daemon::config::{LogFormat, LogSection};
+use bailiwick_devcluster::ceremony::wait_ready;
+use bailiwick_devcluster::layout::{OPERATOR, TRUST_DOMAIN};
+use bailiwick_service::config::{RaftSection, Seed, VaultConfig};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{NodeId, PeerRole};
 

@@ -36,22 +36,24 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use bailiwick_api::edge::{IpInput, PhoneInput, RecordInput};
-use bailiwick_api::evidence::{Ciphertexts, ReadCiphertext};
-use bailiwick_api::request::RequestView;
-use bailiwick_cli::commands::disclose::disclosed;
-use bailiwick_cli::commands::operator::{NodesFile, read_new_policy};
-use bailiwick_cli::commands::request::{pseudonym_key, read};
-use bailiwick_cli::dev::ceremony::wait_ready;
-use bailiwick_cli::dev::certificates::Authority;
-use bailiwick_cli::dev::layout::{
-    INTAKE, JURISDICTIONS, OPERATOR, TRUST_DOMAIN, VAULTS, usual_committee,
-};
-use bailiwick_cli::dev::ports::Ports;
-use bailiwick_cli::dev::stage::{Stage, Window, home};
-use bailiwick_cli::failure::Failure;
+use bailiwick_api::evidence::ReadCiphertext;
+use bailiwick_casework::disclose::opened::disclosed;
+use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::intake::Intake;
 use bailiwick_client::recipient::DiscloseError;
 use bailiwick_client::{CallFailure, Cluster, ClusterOptions, TrustFile};
+use bailiwick_commands::request::read;
+use bailiwick_commands::setup::{NodesFile, read_new_policy};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_devcluster::ceremony::wait_ready;
+use bailiwick_devcluster::certificates::Authority;
+use bailiwick_devcluster::layout::{
+    INTAKE, JURISDICTIONS, OPERATOR, TRUST_DOMAIN, VAULTS, usual_committee,
+};
+use bailiwick_devcluster::ports::Ports;
+use bailiwick_devcluster::stage::{Stage, Window, home};
+use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::evidence::Ciphertexts;
 use bailiwick_envelope::order::{OrderDocument, SealedDocument};
 use bailiwick_envelope::record::{IpEvent, TransportProtocol};
 use bailiwick_envelope::request::DisclosureRequest;
@@ -359,9 +361,9 @@ impl Running {
     pub fn edge_client(&self) -> anyhow::Result<bailiwick_client::edge_http::EdgeClient> {
         let profile = self
             .stage
-            .profile(bailiwick_cli::dev::layout::BACKEND)
+            .profile(bailiwick_devcluster::layout::BACKEND)
             .map_err(failed)?;
-        bailiwick_cli::connect::edge(&profile).map_err(failed)
+        bailiwick_commands::connect::edge(&profile).map_err(failed)
     }
 
     /// Stores records through the edge.

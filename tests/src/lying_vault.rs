@@ -13,18 +13,18 @@ use anyhow::Context;
 use bailiwick_api::approver::{Answer, Event};
 use bailiwick_api::cluster::ClusterDescription;
 use bailiwick_api::evidence::{AppendRelease, MemberAnswer, MemberAnswered};
-use bailiwick_api::request::RequestView;
-use bailiwick_cli::dev::stage::home;
+use bailiwick_daemon::files::read_signing_key;
+use bailiwick_devcluster::stage::home;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::{SigningKey, sha256};
-use bailiwick_service::files::read_signing_key;
+use bailiwick_service::config::vault::NOTE_KEY;
 use bailiwick_tlog::{Hash, MerkleTree, SignedCheckpoint, leaf_hash, sign_checkpoint};
 use bailiwick_transport::{
     CallError, ConnectOptions, Connection, ExpectedPeer, Handler, Operation, Refusal, Server,
     ServerHandle, ServerOptions, StreamReceiver, StreamSender, TlsIdentity,
 };
 use bailiwick_types::{Identity, Name, RejectionCode, Role, ShardId, codec};
-use bailiwick_vault::NOTE_KEY;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use tokio::net::TcpListener;

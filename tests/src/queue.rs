@@ -1,9 +1,9 @@
 //! Fills the review queue with many requests that wait for their reviewers.
 
-use bailiwick_cli::commands::request::pseudonym_key;
-use bailiwick_cli::dev::layout::INTAKE;
-use bailiwick_cli::dev::stage::home;
+use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::intake::Intake;
+use bailiwick_devcluster::layout::INTAKE;
+use bailiwick_devcluster::stage::home;
 use bailiwick_threshold::pseudonym;
 
 use crate::{Running, failed, inside, ip, window};

@@ -4,9 +4,9 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::Context;
-use bailiwick_cli::commands::report::BuildOptions;
-use bailiwick_cli::commands::report::{build, checked, open, read_openings};
-use bailiwick_cli::dev::layout::AUDITOR;
+use bailiwick_casework::report::open;
+use bailiwick_commands::report::{BuildOptions, build, checked, read_openings};
+use bailiwick_devcluster::layout::AUDITOR;
 use bailiwick_report::{Cell, Checked, Tables};
 use bailiwick_types::{Jurisdiction, Quarter};
 

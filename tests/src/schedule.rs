@@ -10,11 +10,11 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::commands::operator::NodesFile;
-use bailiwick_cli::dev::ceremony::{create, settle};
-use bailiwick_cli::dev::layout::{EDGE, OPERATOR, REVIEWERS, VAULTS, approver};
 use bailiwick_client::certificates::read_certificates;
 use bailiwick_client::{Cluster, TrustFile, now};
+use bailiwick_commands::setup::NodesFile;
+use bailiwick_devcluster::ceremony::{create, settle};
+use bailiwick_devcluster::layout::{EDGE, OPERATOR, REVIEWERS, VAULTS, approver};
 use bailiwick_envelope::certificate::{Period, VerifiedCertificate};
 use bailiwick_envelope::schedule::DAY;
 use bailiwick_policy::Policy;

@@ -10,9 +10,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::{Context, ensure};
-use bailiwick_approver::wrapping::{KeyFolder, MasterSource, Wrapping};
-use bailiwick_cli::commands::disclose::disclosed;
-use bailiwick_cli::dev::layout::{EDGE, name};
+use bailiwick_casework::disclose::opened::disclosed;
+use bailiwick_devcluster::layout::{EDGE, name};
 use bailiwick_disclosure::{JurisdictionTrust, TrustFile};
 use bailiwick_envelope::block::SealedRecord;
 use bailiwick_envelope::certificate::{
@@ -23,6 +22,7 @@ use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::release::{PartialBody, PartialPlace, RecordValues};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::{Canonical, IdentityKey, SigningKey};
+use bailiwick_keyholder::wrapping::{KeyFolder, MasterSource, Wrapping};
 use bailiwick_shard::query;
 use bailiwick_storage::{Disk, OsDisk, RecordStore, RecordStoreOptions, StoreView};
 use bailiwick_threshold::{

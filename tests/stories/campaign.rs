@@ -30,8 +30,8 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::JURISDICTIONS;
-use bailiwick_cli::dev::stage::{Stage, home};
+use bailiwick_devcluster::layout::JURISDICTIONS;
+use bailiwick_devcluster::stage::{Stage, home};
 use bailiwick_tests::eventually;
 use bailiwick_tests::namespace::{is_isolated, run_isolated};
 use rand::rngs::StdRng;

@@ -2,7 +2,7 @@
 //! with a model after every step. `courts/play.py` does the work, and CONTRIBUTING.md describes it.
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::mailbox;
+use bailiwick_devcluster::mailbox;
 use bailiwick_tests::development::Development;
 use bailiwick_tests::pages::repository;
 use bailiwick_tests::{PATIENCE, ending, eventually, process_with_argument, signal};

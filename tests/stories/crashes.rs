@@ -10,17 +10,19 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use bailiwick_api::Refusal;
 use bailiwick_api::log::{LogPage, ReadLog};
-use bailiwick_api::request::{LabelList, ListLabels, ReadRequest, RequestState, RequestView};
-use bailiwick_cli::dev::layout::{AUDITOR, INTAKE};
-use bailiwick_cli::dev::stage::home;
+use bailiwick_api::request::{ListLabels, ReadRequest};
 use bailiwick_client::auditor::read_log;
 use bailiwick_client::intake::Intake;
+use bailiwick_devcluster::layout::{AUDITOR, INTAKE};
+use bailiwick_devcluster::stage::home;
+use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::evidence::LabelList;
 use bailiwick_envelope::leaf::LeafKind;
 use bailiwick_tests::importing::Import;
 use bailiwick_tests::shared::Shared;
 use bailiwick_tests::{PATIENCE, Running, eventually, failed, inside, ip, window};
 use bailiwick_transport::{CallError, ConnectOptions, Connection, ExpectedPeer, Operation};
-use bailiwick_types::{Minute, RequestId, ShardId, SubjectPseudonym, codec};
+use bailiwick_types::{Minute, RequestId, RequestState, ShardId, SubjectPseudonym, codec};
 
 static CLUSTER: Shared = Shared::new();
 /// The number of records in one import.

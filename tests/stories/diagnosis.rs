@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::OPERATOR;
+use bailiwick_devcluster::layout::OPERATOR;
 use bailiwick_envelope::SigningKey;
 use bailiwick_tests::shared::Shared;
 use bailiwick_tests::{Running, failed, inside, ip, phone, window};

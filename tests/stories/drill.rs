@@ -7,10 +7,10 @@ use std::path::Path;
 use std::process::{Command, Output, Stdio};
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{AUDITOR, BACKEND, INTAKE, RECIPIENT};
-use bailiwick_cli::dev::people::officer;
-use bailiwick_cli::dev::policies::DRILLED;
 use bailiwick_client::auditor::read_log;
+use bailiwick_devcluster::layout::{AUDITOR, BACKEND, INTAKE, RECIPIENT};
+use bailiwick_devcluster::people::officer;
+use bailiwick_devcluster::policies::DRILLED;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::ticket::DRILL;
 use bailiwick_tests::{Running, cluster, failed};

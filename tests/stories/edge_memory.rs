@@ -8,11 +8,11 @@ use std::os::unix::fs::FileExt;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{EDGE, VAULTS, approver};
+use bailiwick_daemon::files::read_signing_key;
+use bailiwick_devcluster::layout::{EDGE, VAULTS, approver};
 use bailiwick_edge::config::EdgeConfig;
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::{Decoder, HashTag, HpkeTag, MacTag, hash};
-use bailiwick_service::files::read_signing_key;
 use bailiwick_tests::thieves::{private_keys, steal};
 use bailiwick_tests::{cluster, failed, inside, ip, rewrite, window};
 use bailiwick_threshold::{DecapsulationKey, Prf, hpke};

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::BACKEND;
+use bailiwick_devcluster::layout::BACKEND;
 use bailiwick_tests::{Running, cluster};
 
 /// Returns the folder of a tool that `.ci/tools` has installed.

@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_api::edge::RecordInput;
-use bailiwick_cli::dev::layout::{AUDITOR, INTAKE, OPERATOR, SECOND_OPERATOR};
-use bailiwick_cli::dev::stage::home;
 use bailiwick_client::intake::Intake;
+use bailiwick_devcluster::layout::{AUDITOR, INTAKE, OPERATOR, SECOND_OPERATOR};
+use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::partition::partition_of;
 use bailiwick_policy::Policy;
 use bailiwick_tests::{

@@ -25,12 +25,12 @@ use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::commands::operator::NodesFile;
-use bailiwick_cli::commands::review::checklist::QUESTIONS;
-use bailiwick_cli::dev::ceremony::{create, enrol};
-use bailiwick_cli::dev::layout::{BACKEND, INTAKE, JURISDICTIONS, Layout, OPERATOR};
-use bailiwick_cli::dev::renewal::Renewal;
-use bailiwick_cli::dev::stage::home;
+use bailiwick_commands::setup::NodesFile;
+use bailiwick_devcluster::ceremony::{create, enrol};
+use bailiwick_devcluster::layout::{BACKEND, INTAKE, JURISDICTIONS, Layout, OPERATOR};
+use bailiwick_devcluster::renewal::Renewal;
+use bailiwick_devcluster::stage::home;
+use bailiwick_policy::checklist::QUESTIONS;
 use bailiwick_tests::clocks::Clocks;
 use bailiwick_tests::{PATIENCE, Running, eventually, failed, files, prepared_blank_cluster};
 use bailiwick_types::Timestamp;

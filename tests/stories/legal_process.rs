@@ -18,14 +18,13 @@ use bailiwick_api::desk::OrderPackage;
 use bailiwick_api::edge::RecordInput;
 use bailiwick_api::hold::HoldStep;
 use bailiwick_api::moment::Moment;
-use bailiwick_api::request::RequestState;
-use bailiwick_cli::dev::layout::INTAKE;
-use bailiwick_cli::dev::stage::Window;
 use bailiwick_client::keeping;
+use bailiwick_devcluster::layout::INTAKE;
+use bailiwick_devcluster::stage::Window;
 use bailiwick_envelope::approval::{Decision, RefusalCode};
 use bailiwick_envelope::change::PreservationPhase;
 use bailiwick_tests::{failed, inside, ip, phone, window};
-use bailiwick_types::{HoldId, RequestId};
+use bailiwick_types::{HoldId, RequestId, RequestState};
 
 mod countries;
 mod people;

@@ -5,16 +5,16 @@
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_api::order::{Assess, OrderForMember, ReadOrder};
-use bailiwick_api::request::{RequestState, RequestView};
-use bailiwick_cli::dev::layout::{AUDITOR, INTAKE};
-use bailiwick_cli::dev::stage::home;
+use bailiwick_api::order::{Assess, ReadOrder};
 use bailiwick_client::auditor::read_log;
 use bailiwick_client::case::Speaker;
 use bailiwick_client::intake::Intake;
 use bailiwick_client::reviewer::{ReviewError, Reviewer};
+use bailiwick_devcluster::layout::{AUDITOR, INTAKE};
+use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment, CaseTerms, ReviewQuorum};
+use bailiwick_envelope::case::{OrderForMember, RequestView};
 use bailiwick_envelope::leaf::{LeafContent, LeafKind};
 use bailiwick_envelope::notice::NoticeTerms;
 use bailiwick_envelope::statement::Stated;
@@ -23,7 +23,7 @@ use bailiwick_envelope::{Signature, SigningKey};
 use bailiwick_tests::shared::Shared;
 use bailiwick_tests::{PATIENCE, Pause, Running, eventually, failed, inside, ip, phone, window};
 use bailiwick_transport::Operation;
-use bailiwick_types::{Digest, PeerRole, RequestId, Role, ShardId, Slot};
+use bailiwick_types::{Digest, PeerRole, RequestId, RequestState, Role, ShardId, Slot};
 
 mod access;
 mod answers;
@@ -296,7 +296,7 @@ async fn requester_cannot_approve_end_to_end() -> anyhow::Result<()> {
         let (tls, _) = cluster.stranger(PeerRole::Intake, "anna")?;
         let name = "anna".parse()?;
         let operator = cluster.stage.operator().map_err(failed)?;
-        let enrolment = bailiwick_api::cluster::Enrolment::Intake { name };
+        let enrolment = bailiwick_envelope::enrolment::Enrolment::Intake { name };
         operator.enrol(home(), enrolment).await?;
         let mut request = view.request.clone();
         request.entered_by = "anna".parse()?;
@@ -364,7 +364,7 @@ async fn assess(cluster: &Running, who: &str, id: RequestId) -> anyhow::Result<R
     let shard = ShardId::home(home());
     let read = ReadOrder { shard, request: id };
     let order: OrderForMember = reach.call(Some(shard), Operation::ReadOrder, &read).await?;
-    let key = bailiwick_service::files::read_signing_key(&cluster.stage.layout.key(who))?;
+    let key = bailiwick_daemon::files::read_signing_key(&cluster.stage.layout.key(who))?;
     let unsigned = Assessment {
         request: order.request.id(),
         role: order.sealed.role,
@@ -409,8 +409,7 @@ async fn an_order_is_assessed_before_it_is_reviewed() -> anyhow::Result<()> {
 
         // Only a person whom the trust files list as a caseworker can end the case.
         let withdraw = async |person: &str| -> anyhow::Result<_> {
-            let key =
-                bailiwick_service::files::read_signing_key(&cluster.stage.layout.key(person))?;
+            let key = bailiwick_daemon::files::read_signing_key(&cluster.stage.layout.key(person))?;
             let reach = cluster.stage.cluster(person).map_err(failed)?;
             let speaker = Speaker::new(reach, person.parse()?, key);
             Ok(speaker.state(home(), id, Stated::Withdrawn).await)

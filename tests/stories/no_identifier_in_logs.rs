@@ -10,9 +10,9 @@ use std::sync::Arc;
 
 use anyhow::{Context, ensure};
 use bailiwick_api::edge::PutRecords;
-use bailiwick_cli::commands::disclose::disclosed;
-use bailiwick_cli::connect::edge;
-use bailiwick_cli::dev::layout::BACKEND;
+use bailiwick_casework::disclose::opened::disclosed;
+use bailiwick_commands::connect::edge;
+use bailiwick_devcluster::layout::BACKEND;
 use bailiwick_envelope::sha256;
 use bailiwick_tests::{
     PATIENCE, Running, failed, files, inside, ip, phone, prepared_cluster, window,
@@ -285,7 +285,7 @@ async fn disclose(cluster: &Running, needles: &Needles) -> anyhow::Result<()> {
 
 /// Sets every process to debug logging, which is more verbose than production.
 fn talkative(root: &Path) -> anyhow::Result<()> {
-    let layout = bailiwick_cli::dev::layout::Layout::open(root)?
+    let layout = bailiwick_devcluster::layout::Layout::open(root)?
         .context("the layout")?
         .services();
     for service in layout {

@@ -10,8 +10,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::stage::home;
-use bailiwick_service::health::{HealthReport, HealthState, ServiceKind};
+use bailiwick_daemon::health::{HealthReport, HealthState, ServiceKind};
+use bailiwick_devcluster::stage::home;
 use bailiwick_tests::desk::start_desk;
 use bailiwick_tests::http::{ask, get};
 use bailiwick_tests::joiner::operated;

@@ -7,12 +7,12 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_api::partition::PartPage;
-use bailiwick_cli::dev::layout::{AUDITOR, EDGE, INTAKE, RECIPIENT};
-use bailiwick_cli::dev::stage::home;
 use bailiwick_client::auditor::read_log;
 use bailiwick_client::erasure::erase_subject;
 use bailiwick_client::intake::Intake;
+use bailiwick_devcluster::layout::{AUDITOR, EDGE, INTAKE, RECIPIENT};
+use bailiwick_devcluster::stage::home;
+use bailiwick_envelope::evidence::PartPage;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::partition::partition_of;
 use bailiwick_tests::joiner::{operate, operated, refused};

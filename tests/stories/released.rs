@@ -17,7 +17,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{AUDITOR, BACKEND, INTAKE, OPERATOR, RECIPIENT};
+use bailiwick_devcluster::layout::{AUDITOR, BACKEND, INTAKE, OPERATOR, RECIPIENT};
 use bailiwick_tests::clocks::Clocks;
 use bailiwick_tests::eventually;
 use bailiwick_tests::namespace::Namespace;

@@ -9,9 +9,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{INTAKE, OPERATOR};
-use bailiwick_cli::dev::stage::home;
 use bailiwick_client::intake::Intake;
+use bailiwick_devcluster::layout::{INTAKE, OPERATOR};
+use bailiwick_devcluster::stage::home;
 use bailiwick_storage::{Disk, OsDisk, RecordStore, RecordStoreOptions};
 use bailiwick_tests::importing::{Import, import_file};
 use bailiwick_tests::joiner::operated;

@@ -12,7 +12,7 @@ use std::process::Command;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{BACKEND, INTAKE, OPERATOR, SECOND_OPERATOR};
+use bailiwick_devcluster::layout::{BACKEND, INTAKE, OPERATOR, SECOND_OPERATOR};
 use bailiwick_tests::https::HttpsClient;
 use bailiwick_tests::joiner::done_as;
 use bailiwick_tests::pages::{commands, page};

@@ -7,10 +7,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use anyhow::{Context, ensure};
-use bailiwick_api::evidence::{Ciphertexts, ReadCiphertext};
-use bailiwick_cli::commands::request::new::enter;
-use bailiwick_cli::dev::layout::{INTAKE, JURISDICTIONS, OPERATOR, VAULTS, approver};
+use bailiwick_api::evidence::ReadCiphertext;
 use bailiwick_client::CallFailure;
+use bailiwick_commands::request::new::enter;
+use bailiwick_devcluster::layout::{INTAKE, JURISDICTIONS, OPERATOR, VAULTS, approver};
+use bailiwick_envelope::evidence::Ciphertexts;
 use bailiwick_tests::thieves::{Keys, Loot, StolenShard, private_keys, steal};
 use bailiwick_tests::{Running, cluster, failed, inside, ip, phone, window};
 use bailiwick_transport::Operation;

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 use anyhow::{Context, ensure};
-use bailiwick_approver::config::ApproverConfig;
+use bailiwick_keyholder::config::ApproverConfig;
 use bailiwick_tests::{Running, cluster, failed, inside, phone, window};
 
 /// The approver with the token. `OFF` is stopped, so that this one's shares are needed.

@@ -7,8 +7,8 @@
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{AUDITOR, INTAKE, JURISDICTIONS, OPERATOR, VAULTS};
 use bailiwick_client::now;
+use bailiwick_devcluster::layout::{AUDITOR, INTAKE, JURISDICTIONS, OPERATOR, VAULTS};
 use bailiwick_tests::clocks::Clocks;
 use bailiwick_tests::joiner::done_as;
 use bailiwick_tests::sealing::ActingEdge;

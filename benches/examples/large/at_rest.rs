@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_benches::processor::Reading;
-use bailiwick_cli::dev::layout::INTAKE;
+use bailiwick_devcluster::layout::INTAKE;
 use bailiwick_tests::joiner::{done_as, operated};
 use bailiwick_tests::{Running, files};
 

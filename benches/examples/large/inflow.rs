@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bailiwick_api::edge::{PutRecords, RecordStatus};
-use bailiwick_cli::connect::edge;
-use bailiwick_cli::dev::layout::BACKEND;
 use bailiwick_client::edge_http::EdgeClient;
 use bailiwick_client::now;
+use bailiwick_commands::connect::edge;
+use bailiwick_devcluster::layout::BACKEND;
 use bailiwick_tests::{Running, eventually, failed, ip};
 use bailiwick_types::Timestamp;
 use tokio::sync::watch;

@@ -6,20 +6,19 @@ use std::time::Duration;
 
 use anyhow::ensure;
 use bailiwick_api::desk::{EnterRequest, OrderPackage};
-use bailiwick_api::request::RequestState;
 use bailiwick_casework::entry::sign_order;
-use bailiwick_cli::commands::order::submit;
-use bailiwick_cli::dev::layout::{INTAKE, JURISDICTIONS};
-use bailiwick_cli::dev::people::officer;
-use bailiwick_cli::dev::stage::home;
-use bailiwick_cli::keys::RecipientCard;
+use bailiwick_casework::keys::RecipientCard;
 use bailiwick_client::now;
+use bailiwick_commands::order::submit;
+use bailiwick_daemon::files::read_signing_key;
+use bailiwick_devcluster::layout::{INTAKE, JURISDICTIONS};
+use bailiwick_devcluster::people::officer;
+use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_policy::Policy;
-use bailiwick_service::files::read_signing_key;
 use bailiwick_tests::{Running, eventually, failed, files, rewrite};
 use bailiwick_types::limits::SELECTION_RECORDS;
-use bailiwick_types::{Minute, RequestId};
+use bailiwick_types::{Minute, RequestId, RequestState};
 use serde_json::json;
 
 use crate::DAY;

@@ -8,16 +8,16 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::JURISDICTIONS;
-use bailiwick_cli::keys::generate_signing_key;
+use bailiwick_casework::keys::generate_signing_key;
 use bailiwick_client::now;
-use bailiwick_service::disk_space::disk_space;
-use bailiwick_service::files::create_private_folder;
+use bailiwick_daemon::disk_space::disk_space;
+use bailiwick_daemon::files::create_private_folder;
+use bailiwick_devcluster::layout::JURISDICTIONS;
+use bailiwick_service::config::vault::NOTE_KEY;
 use bailiwick_tests::joiner::{Joiner, operated};
 use bailiwick_tests::sealing::ActingEdge;
 use bailiwick_tests::{Running, eventually, failed, files, prepared_cluster, rewrite};
 use bailiwick_types::SubjectPseudonym;
-use bailiwick_vault::NOTE_KEY;
 use toml::Table;
 
 use crate::at_rest::{self, folder_bytes};

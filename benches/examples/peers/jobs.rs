@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_benches::processor::{own_seconds, seconds_with_descendants};
-use bailiwick_cli::dev::layout::JURISDICTIONS;
-use bailiwick_cli::output::note;
 use bailiwick_client::now;
+use bailiwick_daemon::terminal::note;
+use bailiwick_devcluster::layout::JURISDICTIONS;
 use clap::ValueEnum;
 
 use crate::events::COUNTRIES;

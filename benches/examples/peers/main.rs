@@ -23,8 +23,8 @@ use std::process::ExitCode;
 
 use anyhow::Context;
 use bailiwick_benches::service::serve_if_asked;
-use bailiwick_cli::output::note;
-use bailiwick_cli::runtime::shutdown_signal;
+use bailiwick_daemon::runtime::shutdown_signal;
+use bailiwick_daemon::terminal::note;
 use clap::{Parser, ValueEnum};
 
 use crate::bailiwick::Bailiwick;

@@ -14,9 +14,9 @@ mod orders;
 use std::io;
 use std::sync::Arc;
 
+use bailiwick_daemon::config::ConsoleSection;
 use bailiwick_keyholder::config::ApproverConfig;
 use bailiwick_keyholder::reviewers::Questions;
-use bailiwick_service::config::ConsoleSection;
 use bailiwick_service::http::local::{LocalCaller, serve_local};
 use bailiwick_types::{Name, PeerRole};
 use futures::future::BoxFuture;

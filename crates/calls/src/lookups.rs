@@ -3,7 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use bailiwick_api::request::{LabelList, ListLabels, LookUp, LookUpAccounts};
+use bailiwick_api::request::{ListLabels, LookUp, LookUpAccounts};
+use bailiwick_envelope::evidence::LabelList;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::{Category, Jurisdiction, Minute, ShardId, SubjectPseudonym};

@@ -2,7 +2,8 @@
 
 use bailiwick_api::objection::OfObjection;
 use bailiwick_api::order::{ReadFilePart, ReadFiles, ReadOrder};
-use bailiwick_api::request::{ReadRequest, RequestView};
+use bailiwick_api::request::ReadRequest;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::{FILE_PART_BYTES, FILE_PARTS_BYTES, SealedFile};
 use bailiwick_transport::Operation;
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};

@@ -3,9 +3,8 @@
 //!
 //! This only guides the caller. Approvers still demand a signed statement for each request.
 
-use bailiwick_api::request::RequestView;
 use bailiwick_api::schema::{Described, Object, Schemas};
-use bailiwick_envelope::case::{Correction, PendingStep};
+use bailiwick_envelope::case::{Correction, PendingStep, RequestView};
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_policy::register::{contact_digest, typed_contact_digest};
 use bailiwick_types::{Jurisdiction, Name, RequestId, Timestamp};

@@ -2,9 +2,9 @@
 //!
 //! A misspelt account has no records either. So a second person must have compared the targets with the original.
 
-use bailiwick_api::request::{RequestState, RequestView};
-use bailiwick_envelope::case::PendingStep;
+use bailiwick_envelope::case::{PendingStep, RequestView};
 use bailiwick_envelope::statement::Stated;
+use bailiwick_types::RequestState;
 
 use crate::target::{Reading, read_target};
 
@@ -42,8 +42,8 @@ pub fn awaits_comparison(view: &RequestView, targets: &[String]) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_api::order::CaseView;
     use bailiwick_envelope::SigningKey;
+    use bailiwick_envelope::case::CaseView;
     use bailiwick_envelope::statement::CaseStatement;
     use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
     use bailiwick_testkit::views::view_about;

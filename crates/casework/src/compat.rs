@@ -3,10 +3,9 @@
 
 use bailiwick_api::cluster::VersionsInForce;
 use bailiwick_api::order::ReadOrder;
-use bailiwick_api::request::RequestView;
 use bailiwick_client::large_files::submit_large_file;
 use bailiwick_client::{CallFailure, Cluster, SendError, calls};
-use bailiwick_envelope::case::PendingStep;
+use bailiwick_envelope::case::{PendingStep, RequestView};
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_types::{Category, Jurisdiction, Name, ShardId};

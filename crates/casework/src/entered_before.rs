@@ -5,11 +5,11 @@
 //! This check only saves work, and is not a safeguard. Each approver detects duplicate requests by
 //! itself (R20).
 
-use bailiwick_api::request::{RequestSummary, RequestView};
+use bailiwick_api::request::RequestSummary;
 use bailiwick_client::intake::{Intake, find_requests, read_request};
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::Canonical;
-use bailiwick_envelope::case::Awaited;
+use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_policy::next_step::missing_finding;
 use bailiwick_policy::revision::{check_correction, contains};

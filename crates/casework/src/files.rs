@@ -8,7 +8,7 @@ use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
-use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_daemon::failure::{Failure, ForFile};
 
 /// Reads a text file and parses it with `parse`.
 ///

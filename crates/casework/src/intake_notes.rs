@@ -1,7 +1,7 @@
 //! Sends intake's [notes](bailiwick_policy::intake_note) about requests to the vaults.
 
-use bailiwick_api::request::RequestView;
 use bailiwick_client::{CallFailure, Cluster, SendError};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_service::calls::NOTE_REQUEST;
 use bailiwick_types::ShardId;

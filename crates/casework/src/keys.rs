@@ -9,10 +9,10 @@
 
 use std::path::{Path, PathBuf};
 
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::{read_recipient, write_secret};
 use bailiwick_envelope::request::Recipient;
 use bailiwick_envelope::{EncapsulationKey, IdentityKey, SigningKey};
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files::{read_recipient, write_secret};
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::{Digest, Name};
 use serde::Serialize;
@@ -92,7 +92,7 @@ pub fn generate_panel_key(path: &Path) -> anyhow::Result<String> {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
-    use bailiwick_service::files::read_secret;
+    use bailiwick_daemon::files::read_secret;
 
     use super::*;
 

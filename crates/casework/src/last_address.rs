@@ -12,11 +12,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bailiwick_answer::last_address::Unasked;
-use bailiwick_api::request::{LookUpAccounts, RequestView};
+use bailiwick_api::request::LookUpAccounts;
 use bailiwick_client::case_hash::logged_case;
 use bailiwick_client::holdings::Holdings;
 use bailiwick_client::intake::{find_requests, read_request};
 use bailiwick_client::{CallFailure, SendError, calls, partitions, pseudonym_keys};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::letter_case::canonical_spelling;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::sha256;

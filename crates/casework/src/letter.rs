@@ -11,14 +11,14 @@ use bailiwick_answer::attribution::{nobody_named, none_fits};
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_answer::reply::is_wrongly_entered;
 use bailiwick_answer::{Language, Reply};
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::related::was_answered;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_policy::Policy;
-use bailiwick_service::failure::Failure;
-use bailiwick_types::{Name, Timestamp};
+use bailiwick_types::{Name, RequestState, Timestamp};
 
 use crate::correspondence::OrderSaid;
 use crate::correspondence::coverage::Coverage;

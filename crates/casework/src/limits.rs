@@ -2,7 +2,7 @@
 //! exceeds. Approvers report only the number of a failed rule.
 
 use bailiwick_answer::limits::Limits;
-use bailiwick_api::request::RequestView;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_policy::Policy;
 use bailiwick_policy::vocabulary::DataCategory;

@@ -8,12 +8,12 @@ use std::time::Duration;
 
 use bailiwick_answer::cover::Period;
 use bailiwick_answer::reply::is_unsearchable;
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::{CallFailure, Cluster, SendError, calls, partitions};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::loss::Loss;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_types::account::number_or_address;
-use bailiwick_types::{Category, Jurisdiction, ShardId, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Jurisdiction, RequestState, ShardId, SubjectPseudonym, Timestamp};
 use futures::future::{join_all, try_join_all};
 
 use crate::connections::address_span;

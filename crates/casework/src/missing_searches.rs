@@ -3,14 +3,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bailiwick_api::request::{RequestState, RequestSummary};
+use bailiwick_api::request::RequestSummary;
 use bailiwick_client::Cluster;
 use bailiwick_client::intake::{find_requests, read_request};
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_policy::vocabulary::Priority;
 use bailiwick_policy::{Order, is_same_reference};
 use bailiwick_threshold::{Identifier, PseudonymKey};
-use bailiwick_types::{Jurisdiction, Minute, Timestamp};
+use bailiwick_types::{Jurisdiction, Minute, RequestState, Timestamp};
 use futures::future::BoxFuture;
 
 use crate::found::FoundFile;

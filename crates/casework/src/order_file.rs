@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use bailiwick_api::desk::OrderPackage;
+use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_envelope::{Canonical, sha256};
 use bailiwick_intake::ReadError;
 use bailiwick_policy::{Order, OrderRefusal};
-use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_types::Digest;
 
 use crate::entry::read_package;

@@ -8,12 +8,12 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_answer::authenticity::CertificateText;
 use bailiwick_client::{JurisdictionTrust, TrustFile};
+use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy, chain};
+use bailiwick_daemon::files::{read_pseudonym_key, read_secret};
+use bailiwick_daemon::joined::{MemberFolder, complete};
 use bailiwick_envelope::SigningKey;
 use bailiwick_policy::vocabulary::EncryptionForm;
 use bailiwick_policy::{Policy, Register};
-use bailiwick_service::failure::{Failure, ForFile, WithRemedy, chain};
-use bailiwick_service::files::{read_pseudonym_key, read_secret};
-use bailiwick_service::joined::{MemberFolder, complete};
 use bailiwick_threshold::{DecapsulationKey, PseudonymKey};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Jurisdiction, Name, Role, Slot};
@@ -126,7 +126,7 @@ impl Profile {
         if let Ok(Some(joined)) = MemberFolder::from_config(path)
             && let Err(error) = joined.refresh()
         {
-            bailiwick_service::terminal::note(&format!("warning: {error:#}"));
+            bailiwick_daemon::terminal::note(&format!("warning: {error:#}"));
         }
         Self::parse(&text, base).or_usage(
             format!("{} is not a valid profile", path.display()),
@@ -274,8 +274,7 @@ impl Profile {
             .reviewer
             .as_ref()
             .ok_or_else(|| missing("reviewer", "a reviewer"))?;
-        let key =
-            bailiwick_service::files::read_signing_key(&section.key).for_file(&section.key)?;
+        let key = bailiwick_daemon::files::read_signing_key(&section.key).for_file(&section.key)?;
         Ok((section, key))
     }
 
@@ -286,8 +285,7 @@ impl Profile {
     pub fn panel(&self) -> Result<(Slot, SigningKey), Failure> {
         let what = "a person of the rights panel";
         let section = self.panel.as_ref().ok_or_else(|| missing("panel", what))?;
-        let key =
-            bailiwick_service::files::read_signing_key(&section.key).for_file(&section.key)?;
+        let key = bailiwick_daemon::files::read_signing_key(&section.key).for_file(&section.key)?;
         Ok((section.seat, key))
     }
 
@@ -298,7 +296,7 @@ impl Profile {
     pub fn signing_key(&self) -> Result<Option<SigningKey>, Failure> {
         self.signing_key
             .as_ref()
-            .map(|path| bailiwick_service::files::read_signing_key(path).for_file(path))
+            .map(|path| bailiwick_daemon::files::read_signing_key(path).for_file(path))
             .transpose()
     }
 
@@ -316,7 +314,7 @@ impl Profile {
             .or(reviewer)
             .or(panel)
             .ok_or_else(|| missing("caseworker_key", "a caseworker's private key"))?;
-        bailiwick_service::files::read_signing_key(path).for_file(path)
+        bailiwick_daemon::files::read_signing_key(path).for_file(path)
     }
 }
 

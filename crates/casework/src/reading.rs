@@ -6,12 +6,12 @@
 use std::time::Duration;
 
 use bailiwick_answer::reply::{common_refusal, refusal_by_rule};
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::intake::read_request;
 use bailiwick_client::{Cluster, now};
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
-use bailiwick_types::{Role, Timestamp};
+use bailiwick_types::{RequestState, Role, Timestamp};
 use futures::future::BoxFuture;
 
 use crate::compat::reads_ended_orders;

@@ -4,12 +4,13 @@
 use bailiwick_client::auditor::read_log;
 use bailiwick_client::checkpoint::VerifiedCheckpoint;
 use bailiwick_client::{Cluster, TrustFile};
+use bailiwick_daemon::failure::{Failure, WithRemedy};
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_policy::Policy;
 use bailiwick_report::tables::{Rules, hidden};
 use bailiwick_report::{DisplayRule, Openings, OpeningsError, Part, Tables};
+use bailiwick_service::failure::OrFail;
 use bailiwick_service::failure::calls::verification_failure;
-use bailiwick_service::failure::{Failure, OrFail, WithRemedy};
 use bailiwick_types::{Jurisdiction, Quarter};
 use futures::future::BoxFuture;
 

@@ -1,8 +1,9 @@
 //! Finds the requests that share an authority and a file number, without telling that number to a
 //! jurisdiction that may not have it.
 
-use bailiwick_api::request::{FindNamed, ListRequests, RequestList, RequestSummary, RequestView};
+use bailiwick_api::request::{FindNamed, ListRequests, RequestList, RequestSummary};
 use bailiwick_client::{Cluster, SendError, calls};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_policy::is_same_reference;
 use bailiwick_types::{Jurisdiction, ShardId};
 

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use bailiwick_approver::read_followed;
-use bailiwick_approver::wrapping::KeystoreError;
 use bailiwick_disclosure::LogFollower;
+use bailiwick_keyholder::read_followed;
+use bailiwick_keyholder::wrapping::KeystoreError;
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::Jurisdiction;
 use bailiwick_vault::backup::checkpoint::CheckpointsError;

@@ -16,7 +16,7 @@ mod reference;
 use std::ffi::OsString;
 use std::process::ExitCode;
 
-use bailiwick_service::failure::FailureKind;
+use bailiwick_daemon::failure::FailureKind;
 use clap::FromArgMatches;
 
 use commands::Arguments;

@@ -15,10 +15,11 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bailiwick_api::cluster::Accepted;
-use bailiwick_api::session::{RecordsStored, SessionState};
+use bailiwick_api::session::RecordsStored;
 use bailiwick_client::sealing::{MemoryHighWater, Sealing, SealingIdentity};
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::record::{PhoneRecord, Plaintext};
+use bailiwick_envelope::session_state::SessionState;
 use bailiwick_threshold::RecordToSeal;
 use bailiwick_transport::Operation;
 use bailiwick_types::{RecordId, SubjectPseudonym};

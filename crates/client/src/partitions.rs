@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
-use bailiwick_api::request::RequestView;
 use bailiwick_calls::compat::read_layout;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::layout::{Layout, LayoutHistory};
 use bailiwick_envelope::partition::PARTITIONS;
 use bailiwick_types::{Category, Jurisdiction, Minute, ShardId, SubjectPseudonym, Timestamp};

@@ -9,16 +9,19 @@ use std::path::Path;
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
-use bailiwick_api::cluster::{Enrolment, EnrolmentKind, VersionsInForce};
+use bailiwick_api::cluster::{EnrolmentKind, VersionsInForce};
 use bailiwick_ceremony::{Bundle, Kind, Member, Roster, ServedJurisdiction};
 use bailiwick_client::operator::Operator;
 use bailiwick_client::signing::read_root;
 use bailiwick_client::{CallFailure, Cluster, calls};
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::joined::{MemberFolder, POLL_INTERVAL};
+use bailiwick_daemon::reporting::trust_digest;
+use bailiwick_daemon::terminal::note;
+use bailiwick_daemon::{files, runtime};
+use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::sha256;
-use bailiwick_service::failure::{Failure, ForFile, OrFail, ToFailure};
-use bailiwick_service::files;
-use bailiwick_service::joined::{MemberFolder, POLL_INTERVAL};
-use bailiwick_service::reporting::trust_digest;
+use bailiwick_service::failure::{OrFail, ToFailure};
 use bailiwick_types::{Jurisdiction, Name, PeerRole, RejectionCode, ShardId, VaultNode};
 use clap::Args;
 use tokio::time::{Instant, sleep};
@@ -27,9 +30,8 @@ use crate::caller::Caller;
 use crate::key::rotation::{RotateOptions, rotate};
 use crate::options::GlobalOptions;
 use crate::org::folder::refusal;
-use crate::output::{listed, note, print_failure};
+use crate::output::{listed, print_failure};
 use crate::published_bundle::Subscription;
-use crate::runtime;
 
 /// The command version from which a jurisdiction has a root, the list of keys that may sign
 /// commands.

@@ -8,7 +8,7 @@ use bailiwick_client::Cluster;
 use bailiwick_client::operator::Operator;
 use bailiwick_client::recipient::Recipient;
 use bailiwick_client::reviewer::Reviewer;
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
 
 use crate::connect;
 use crate::output::Output;

@@ -1,9 +1,10 @@
 //! Describes the effect of an irreversible action, and asks the user to confirm it.
 
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal::note;
 use clap::Args;
 
-use crate::output::{Output, confirm, note};
+use crate::output::{Output, confirm};
 
 /// Options of commands that ask for confirmation.
 #[derive(Clone, Copy, Debug, Args)]

@@ -5,8 +5,8 @@ use std::time::Duration;
 use bailiwick_casework::profile::{Profile, missing};
 use bailiwick_client::edge_http::EdgeClient;
 use bailiwick_client::{Cluster, ClusterOptions};
-use bailiwick_service::failure::{Failure, WithRemedy};
-use bailiwick_service::revocations;
+use bailiwick_daemon::failure::{Failure, WithRemedy};
+use bailiwick_daemon::revocations;
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::PeerRole;
 

@@ -6,26 +6,25 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_approver::config::ApproverConfig;
-use bailiwick_approver::{read_disputed_header, reveal_disputed_key};
 use bailiwick_casework::files::{self, write_new};
 use bailiwick_casework::keys::RecipientCard;
 use bailiwick_client::{Cluster, ClusterOptions};
+use bailiwick_daemon::data_folder::keeping_owner;
+use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy};
+use bailiwick_daemon::files::read_secret;
+use bailiwick_daemon::{revocations, runtime};
 use bailiwick_disclosure::TrustFile;
 use bailiwick_disclosure::release::dispute::{Dispute, Revelation};
 use bailiwick_envelope::Canonical;
-use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
-use bailiwick_service::files::read_secret;
-use bailiwick_service::revocations;
+use bailiwick_keyholder::config::ApproverConfig;
+use bailiwick_keyholder::{read_disputed_header, reveal_disputed_key};
 use bailiwick_threshold::DecapsulationKey;
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
 use crate::connect::DEADLINE;
-use crate::data_folder::keeping_owner;
 use crate::options::GlobalOptions;
 use crate::output::{self, Output};
-use crate::runtime;
 
 /// `bailiwick dispute`.
 #[derive(Debug, Subcommand)]

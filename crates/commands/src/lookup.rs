@@ -1,13 +1,14 @@
 //! Resolves a request's name on the command line (its id, an id prefix or a case reference), and
 //! reads the request.
 
-use bailiwick_api::request::RequestView;
 use bailiwick_client::Cluster;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::named::{RequestName, find_request};
 use bailiwick_client::reviewer::ReviewError;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_envelope::case::RequestView;
+use bailiwick_service::failure::OrFail;
 use bailiwick_service::failure::calls::review_failure;
-use bailiwick_service::failure::{Failure, OrFail};
 use bailiwick_types::{Jurisdiction, RequestId};
 use futures::future::LocalBoxFuture;
 

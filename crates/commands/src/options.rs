@@ -4,13 +4,13 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_casework::profile::{Profile, read_trust};
 use bailiwick_client::TrustFile;
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::runtime;
 use bailiwick_types::{ParseTimeError, Timestamp};
 use clap::Args;
 
 use crate::caller::Caller;
 use crate::output::{Output, OutputForm};
-use crate::runtime;
 
 /// Options of all commands.
 #[derive(Clone, Debug, Args)]

@@ -4,17 +4,17 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_api::request::RequestState;
 use bailiwick_casework::letter::refusal_code;
-use bailiwick_casework::review::objection::read_objections;
 use bailiwick_client::case::PanelPerson;
 use bailiwick_client::named::RequestName;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::read_secret;
+use bailiwick_daemon::review::objection::read_objections;
 use bailiwick_envelope::approval::Decision;
+use bailiwick_service::failure::OrFail;
 use bailiwick_service::failure::calls::review_failure;
-use bailiwick_service::failure::{Failure, ForFile, OrFail};
-use bailiwick_service::files::read_secret;
 use bailiwick_threshold::DecapsulationKey;
-use bailiwick_types::Jurisdiction;
+use bailiwick_types::{Jurisdiction, RequestState};
 use clap::Subcommand;
 
 use crate::caller::Caller;

@@ -3,8 +3,9 @@
 
 use bailiwick_api::register::{ChangeConfirmed, ChangeProposed};
 use bailiwick_client::register;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::proposal::Change;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Digest, Jurisdiction};
 use futures::future::LocalBoxFuture;
 

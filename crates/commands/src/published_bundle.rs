@@ -5,13 +5,13 @@ use std::time::{Duration, Instant, SystemTime};
 
 use bailiwick_casework::profile::Profile;
 use bailiwick_ceremony::Bundle;
-use bailiwick_service::failure::Failure;
-use bailiwick_service::joined::MemberFolder;
-use bailiwick_service::publishing::fetching::{FETCH_PERIOD, Fetcher, is_subscribed};
-use bailiwick_service::publishing::vault_addresses;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::joined::MemberFolder;
+use bailiwick_daemon::publishing::fetching::{FETCH_PERIOD, Fetcher, is_subscribed};
+use bailiwick_daemon::publishing::vault_addresses;
+use bailiwick_daemon::terminal::note;
 
 use crate::connect;
-use crate::output::note;
 
 /// How long a command waits for a bundle. At 2 Mbit/s, this is enough for the largest one.
 const PATIENCE: Duration = Duration::from_secs(90);

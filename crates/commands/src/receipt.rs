@@ -9,8 +9,9 @@ use bailiwick_client::named::RequestName;
 use bailiwick_client::receipt::{
     Proven, Receipt, ReceiptError, ReceiptForm, Step, WrongReceipt, make_receipt,
 };
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_service::failure::ToFailure;
 use bailiwick_service::failure::calls::verification_failure;
-use bailiwick_service::failure::{Failure, ForFile, ToFailure};
 use bailiwick_types::Jurisdiction;
 use clap::{Args, Subcommand, ValueEnum};
 use futures::future::LocalBoxFuture;

@@ -18,6 +18,8 @@ use bailiwick_client::certificates::{needed, read_certificates};
 use bailiwick_client::intake::find_request;
 use bailiwick_client::mirror::LogFolder;
 use bailiwick_client::{Cluster, TrustFile};
+use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy};
+use bailiwick_daemon::terminal::note;
 use bailiwick_disclosure::accounting;
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::release::ReleaseIntent;
@@ -28,8 +30,8 @@ use bailiwick_report::{
     Cell, Checked, DisplayRule, Openings, OpeningsError, Tables, check, check_all_disclosures,
     check_totals,
 };
+use bailiwick_service::failure::OrFail;
 use bailiwick_service::failure::calls::verification_failure;
-use bailiwick_service::failure::{Failure, ForFile, OrFail, WithRemedy};
 use bailiwick_tlog::tiles::TILE_WIDTH;
 use bailiwick_tlog::{Hash, Tile, TileKind, leaf_hash};
 use bailiwick_types::{CertificateId, Jurisdiction, Quarter, RequestId, Role};
@@ -38,7 +40,7 @@ use futures::future::LocalBoxFuture;
 
 use crate::caller::Caller;
 use crate::options::GlobalOptions;
-use crate::output::{Output, listed, note};
+use crate::output::{Output, listed};
 
 pub use bailiwick_casework::report::open;
 

@@ -2,13 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_service::config::ConfigError;
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::config::ConfigError;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::runtime::{load_config, run_service, shutdown_token};
 use clap::Args;
 use futures::future::BoxFuture;
 use tokio_util::sync::CancellationToken;
-
-use crate::runtime::{load_config, run_service, shutdown_token};
 
 pub use bailiwick_approver::program::check_exit;
 

@@ -3,12 +3,12 @@
 
 use std::path::Path;
 
-use bailiwick_api::cluster::Enrolment;
 use bailiwick_casework::keys::{RecipientCard, draw};
 use bailiwick_casework::profile::read_policy;
+use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy, chain};
+use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::schedule::Retention;
 use bailiwick_policy::Policy;
-use bailiwick_service::failure::{Failure, ForFile, WithRemedy, chain};
 use bailiwick_types::{CommandKey, Jurisdiction, Slot, VaultNode};
 use serde::Deserialize;
 

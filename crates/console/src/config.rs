@@ -4,8 +4,8 @@
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
+use bailiwick_daemon::config::{ConfigError, LogSection, parse, refuse};
 use bailiwick_envelope::passkey::{Credential, PasskeyKey};
-use bailiwick_service::config::{ConfigError, LogSection, parse, refuse};
 use bailiwick_types::Name;
 use serde::{Deserialize, Serialize};
 

@@ -50,7 +50,7 @@ use anyhow::Context;
 use axum::Router;
 use axum::middleware::from_fn_with_state;
 use axum::routing::{get, post};
-use bailiwick_service::{CancellationToken, files, service};
+use bailiwick_daemon::{CancellationToken, files, service};
 use futures::future::BoxFuture;
 use tokio::net::TcpListener;
 use tokio::task::JoinSet;

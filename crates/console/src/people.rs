@@ -18,9 +18,9 @@ use std::time::{Duration, SystemTime};
 
 use anyhow::Context;
 use bailiwick_api::moment::Moment;
+use bailiwick_daemon::{clock, files};
 use bailiwick_envelope::passkey::Credential;
 use bailiwick_envelope::sha256;
-use bailiwick_service::{clock, files};
 use bailiwick_types::{Name, Timestamp};
 use serde::{Deserialize, Serialize};
 

@@ -7,9 +7,10 @@ use std::time::{Duration, SystemTime};
 
 use anyhow::Context;
 use axum::Router;
-use bailiwick_service::CancellationToken;
-use bailiwick_service::http::{accept_connections, serve_router};
-use bailiwick_service::lifecycle::Hangups;
+use bailiwick_daemon::CancellationToken;
+use bailiwick_daemon::http::accept_connections;
+use bailiwick_daemon::lifecycle::Hangups;
+use bailiwick_service::http::serve_router;
 use rustls::ServerConfig;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};

@@ -5,16 +5,17 @@ use std::collections::BTreeSet;
 
 use axum::http::StatusCode;
 use bailiwick_api::desk::OrderPackage;
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::intake::read_request;
 use bailiwick_client::register::read_register_from;
+use bailiwick_daemon::access::{AccessLog, Post};
 use bailiwick_envelope::Canonical;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::ticket::OrderTicket;
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_policy::{AttributedText, AuthorityEntry, ErrorCause, Register};
-use bailiwick_service::access::{AccessLog, AccessRole, Post, Service, Table, forbidden, table};
+use bailiwick_service::access::{AccessRole, Service, Table, forbidden, table};
 use bailiwick_service::http::{Problem, canonical};
-use bailiwick_types::{Identity, Jurisdiction, Name, PeerRole, RequestId};
+use bailiwick_types::{Identity, Jurisdiction, Name, PeerRole, RequestId, RequestState};
 
 use super::Desk;
 

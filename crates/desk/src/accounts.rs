@@ -11,19 +11,19 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use axum::http::StatusCode;
 use bailiwick_api::desk::{AccountList, NamedAccounts, OfRequest};
-use bailiwick_api::request::RequestView;
 use bailiwick_casework::correspondence::accounts::{
     People, Person, copy_to_aliases, seal, subjects,
 };
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::intake::read_request;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::approval::Decision;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::request::{Purpose, Recipient};
 use bailiwick_import::account_list::look_in;
 use bailiwick_import::fault::{FaultKind, FileFault};
 use bailiwick_policy::{ErrorCause, Order};
-use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::{PseudonymKey, named_pseudonym};
 use bailiwick_types::{Name, RequestId, Role, Timestamp, account};
@@ -169,15 +169,14 @@ fn find(
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
-    use bailiwick_api::request::RequestState;
     use bailiwick_casework::correspondence::accounts::open;
+    use bailiwick_daemon::service::check_trust;
     use bailiwick_envelope::approval::{Approval, ApprovalStatement, RefusalCode};
     use bailiwick_envelope::{IdentityKey, SigningKey};
-    use bailiwick_service::service::check_trust;
     use bailiwick_testkit::parties::slot;
     use bailiwick_testkit::views::{recipient, view_about};
     use bailiwick_threshold::pseudonym;
-    use bailiwick_types::Digest;
+    use bailiwick_types::{Digest, RequestState};
 
     use super::*;
 

@@ -11,9 +11,9 @@ use bailiwick_casework::mail::service::Outgoing;
 use bailiwick_casework::tasks::{Actor, CaseTask, CaseTasks, Duty, Urgency};
 use bailiwick_client::CallFailure;
 use bailiwick_client::queue::{QueueAsk, review_queue};
+use bailiwick_daemon::clock;
+use bailiwick_daemon::current::Current;
 use bailiwick_envelope::sha256;
-use bailiwick_service::clock;
-use bailiwick_service::current::Current;
 use bailiwick_types::{Digest, Role, Timestamp};
 use serde::Serialize;
 

@@ -10,12 +10,12 @@ use bailiwick_api::desk::{
     ArrivalDetail, ArrivalList, ArrivalNotes, ArrivalTime, KeptOrder, NewArrival, Nothing,
     OfArrival, OfArrivalFile, OfOrderFile, OfRequest, OrderFile, RequestDetail,
 };
+use bailiwick_daemon::clock;
 use bailiwick_envelope::order::{ATTACHMENTS, ORIGINALS_BYTES};
 use bailiwick_envelope::sha256;
 use bailiwick_envelope::ticket::{DRILL, TicketPriority};
 use bailiwick_policy::vocabulary::DataCategory;
 use bailiwick_policy::{Order, Policy};
-use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::limits::{ORDER_BYTES, TEXT_BYTES};
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
@@ -418,9 +418,9 @@ mod tests {
     #[test]
     fn a_request_without_agreed_terms_is_due_within_the_policys_time() {
         use bailiwick_api::desk::CaseDetail;
-        use bailiwick_api::request::RequestState;
         use bailiwick_casework::review::views;
         use bailiwick_testkit::views::view_about;
+        use bailiwick_types::RequestState;
 
         let policy = Policy::parse(include_str!("../../../config/policies/EU.toml"));
         let policy = policy.expect("a policy");

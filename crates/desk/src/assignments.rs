@@ -8,7 +8,8 @@ use std::collections::BTreeSet;
 use axum::http::StatusCode;
 use bailiwick_api::cases::AssignedRequest;
 use bailiwick_api::desk::{Assignment, Handover, OfArrival, RequestDetail};
-use bailiwick_service::access::{Post, forbidden};
+use bailiwick_daemon::access::Post;
+use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Name, RequestId};
 

@@ -2,13 +2,13 @@
 
 use bailiwick_api::desk::OfRequest;
 use bailiwick_api::queue::Urgency;
-use bailiwick_api::request::RequestView;
 use bailiwick_casework::call_back::{CallPlan, WaitingCall, earlier_call, needs_call_by};
 use bailiwick_client::intake::read_request;
+use bailiwick_daemon::access::Post;
 use bailiwick_envelope::assessment::AssessedDisposition;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_policy::RuleId;
-use bailiwick_service::access::Post;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Jurisdiction, RequestId};
 use futures::future::try_join_all;

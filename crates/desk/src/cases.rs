@@ -9,7 +9,7 @@ use bailiwick_casework::review::cases::Search;
 use bailiwick_casework::review::history::{self, Signers};
 use bailiwick_casework::review::views;
 use bailiwick_client::intake::read_request;
-use bailiwick_service::access::Post;
+use bailiwick_daemon::access::Post;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Jurisdiction};
 use futures::future::join_all;

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bailiwick_casework::mail::is_address;
+use bailiwick_daemon::config::{ConfigError, ConsoleSection, LogSection, parse, rebase, refuse};
 use bailiwick_envelope::IdentityKey;
-use bailiwick_service::config::{ConfigError, ConsoleSection, LogSection, parse, rebase, refuse};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Jurisdiction, Name};
 use serde::{Deserialize, Serialize};

@@ -4,7 +4,7 @@ use axum::http::StatusCode;
 use bailiwick_api::desk::RequestDetail;
 use bailiwick_api::schema::{Described, Object, Schemas};
 use bailiwick_casework::submission::{MissingFilesCause, SubmissionError, Warning};
-use bailiwick_service::failure::FailureKind;
+use bailiwick_daemon::failure::FailureKind;
 use bailiwick_service::http::Problem;
 use bailiwick_types::RequestId;
 use serde::Serialize;

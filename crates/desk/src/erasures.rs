@@ -3,8 +3,8 @@
 
 use bailiwick_api::desk::{ErasureReceipts, OfJurisdiction, SignedErasure};
 use bailiwick_casework::erasure;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::Canonical;
-use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::account;
 

@@ -9,7 +9,7 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use bailiwick_service::files;
+use bailiwick_daemon::files;
 use bailiwick_threshold::{DecapsulationKey, hpke};
 use hkdf::Hkdf;
 use sha2::Sha256;

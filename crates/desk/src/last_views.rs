@@ -4,9 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::Cluster;
 use bailiwick_client::intake::find_request;
+use bailiwick_envelope::case::RequestView;
+use bailiwick_types::RequestState;
 use futures::future::join_all;
 
 use super::case::RequestKey;

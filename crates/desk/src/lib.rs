@@ -58,16 +58,17 @@ use arc_swap::ArcSwap;
 use bailiwick_api::services::JurisdictionReport;
 use bailiwick_client::leaders::LeaderWatch;
 use bailiwick_client::{Cluster, ClusterOptions, TrustFile};
+use bailiwick_daemon::access::{ACCESS_LOG, AccessLog, TrustedPeople};
+use bailiwick_daemon::current::Current;
+use bailiwick_daemon::data_lock::DataLock;
+use bailiwick_daemon::health::{self, Health, ServiceKind};
+use bailiwick_daemon::reporting::{Reporting, TrustComparison};
+use bailiwick_daemon::trust_source::TrustSource;
+use bailiwick_daemon::{files, process, reporting, revocations, service};
 use bailiwick_envelope::request::Recipient;
 use bailiwick_policy::Policy;
-use bailiwick_service::access::{ACCESS_LOG, AccessLog, TrustedPeople};
-use bailiwick_service::current::Current;
-use bailiwick_service::data_lock::DataLock;
-use bailiwick_service::health::{self, Health, ServiceKind};
+use bailiwick_service::http;
 use bailiwick_service::http::local::{LocalCaller, serve_local};
-use bailiwick_service::reporting::{self, Reporting, TrustComparison};
-use bailiwick_service::trust_source::TrustSource;
-use bailiwick_service::{files, http, process, revocations, service};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_transport::{Operation, TlsIdentity};
 use bailiwick_types::{Jurisdiction, Name, PeerRole};
@@ -211,7 +212,7 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         service::prepare_data(&config.data)?;
         let _lock = DataLock::take(&config.data)?;
         let desk = Arc::new(Desk::start(config.clone(), &tls)?);
-        bailiwick_service::watcher::start(&tls, Some(&desk.source));
+        bailiwick_daemon::watcher::start(&tls, Some(&desk.source));
         revocations::follow_cluster(&desk.cluster, stop.clone());
         let mut registry = Registry::default();
         let metrics = reminders::ReminderMetrics::register(&mut registry);
@@ -270,7 +271,7 @@ impl Desk {
             deadline: DEADLINE,
         });
         if let Some(path) = &config.signing_key {
-            let key = bailiwick_service::files::read_signing_key(path)
+            let key = bailiwick_daemon::files::read_signing_key(path)
                 .with_context(|| format!("cannot read {}", path.display()))?;
             cluster = cluster.with_signing_key(key);
         }

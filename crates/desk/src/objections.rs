@@ -2,10 +2,10 @@
 
 use bailiwick_api::desk::OfRequest;
 use bailiwick_api::objection::ObjectionList;
-use bailiwick_casework::review::objection::read_objections;
 use bailiwick_client::intake::read_request;
+use bailiwick_daemon::files::read_secret;
+use bailiwick_daemon::review::objection::read_objections;
 use bailiwick_service::access::forbidden;
-use bailiwick_service::files::read_secret;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::DecapsulationKey;
 

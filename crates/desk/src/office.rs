@@ -14,7 +14,6 @@ use bailiwick_api::desk::{
     AskedHoldings, LetterKind, LetterPart, LetterText, Nothing, OfRequest, OfficeDetail, OfficePart,
 };
 use bailiwick_api::moment::Moment;
-use bailiwick_api::request::RequestView;
 use bailiwick_api::schema::{Described, Object, Schemas};
 use bailiwick_casework::comparison::{NOT_COMPARED, awaits_comparison};
 use bailiwick_casework::confirmations::ConfirmationLookup;
@@ -33,10 +32,11 @@ use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::holds::read_holds;
 use bailiwick_client::intake::{Intake, read_request, scope_line};
 use bailiwick_client::search::search_gaps;
+use bailiwick_daemon::access::Post;
+use bailiwick_daemon::clock;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_policy::{ErrorCause, Policy, Register};
-use bailiwick_service::access::Post;
-use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::named_pseudonym;
 use bailiwick_types::limits::{SCOPE_LINES, TEXT_BYTES};

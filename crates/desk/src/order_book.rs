@@ -5,11 +5,12 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bailiwick_api::request::{RequestSummary, RequestView};
+use bailiwick_api::request::RequestSummary;
 use bailiwick_client::intake::{find_request, list_requests};
+use bailiwick_daemon::clock;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_policy::Order;
 use bailiwick_report::yearly::RequestFacts;
-use bailiwick_service::clock;
 use bailiwick_service::http::Problem;
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 use futures::future::try_join_all;

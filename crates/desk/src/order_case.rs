@@ -13,8 +13,9 @@ use bailiwick_casework::review::views;
 use bailiwick_casework::whole_order::{DoubtfulEvents, OrderRequest, SearchSummary, WholeOrder};
 use bailiwick_client::intake::read_request;
 use bailiwick_client::search::search_gaps;
+use bailiwick_daemon::access::Post;
 use bailiwick_policy::{Order, Policy};
-use bailiwick_service::access::{Post, forbidden};
+use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, RequestId};
 

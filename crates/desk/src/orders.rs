@@ -9,7 +9,6 @@ use bailiwick_api::desk::{
     Elsewhere, EnterRequest, Nothing, OfJurisdiction, OrderPackage, OrderSummary, PolicyLine,
     PolicyList, PolicyText, RecordPlaces, RequestDetail,
 };
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_api::schema::{Described, Object, Schemas, words};
 use bailiwick_casework::entry::{Entered, Entry, read_package};
 use bailiwick_casework::losses::Inquiry;
@@ -22,12 +21,13 @@ use bailiwick_casework::submission::{
 };
 use bailiwick_client::holdings::{AskedAccounts, look_for_records};
 use bailiwick_client::intake::find_requests;
+use bailiwick_daemon::clock;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::{IntakeFindings, Order, OrderRefusal, Policy};
-use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::{PseudonymKey, named_pseudonym};
-use bailiwick_types::{Digest, Identity, Jurisdiction, Name};
+use bailiwick_types::{Digest, Identity, Jurisdiction, Name, RequestState};
 use hmac::{Hmac, KeyInit, Mac};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

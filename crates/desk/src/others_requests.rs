@@ -11,11 +11,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bailiwick_api::desk::EnteredRequest;
-use bailiwick_api::request::{RequestList, RequestState};
+use bailiwick_api::request::RequestList;
 use bailiwick_client::intake::{list_requests, read_request};
+use bailiwick_daemon::clock;
 use bailiwick_envelope::request::Purpose;
-use bailiwick_service::clock;
-use bailiwick_types::{Jurisdiction, RequestId, Timestamp};
+use bailiwick_types::{Jurisdiction, RequestId, RequestState, Timestamp};
 
 use super::Desk;
 use super::inbox::Inbox;

@@ -4,7 +4,7 @@ use bailiwick_api::desk::{Nothing, NoticeStage, NoticeTask, Pending, PendingChan
 use bailiwick_casework::holds::cases::{self, Listing};
 use bailiwick_casework::tasks::{CaseTasks, Duty};
 use bailiwick_client::register::read_register_page;
-use bailiwick_service::access::Post;
+use bailiwick_daemon::access::Post;
 use bailiwick_service::http::{Call, Problem};
 use futures::future::join_all;
 

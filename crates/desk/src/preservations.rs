@@ -8,9 +8,10 @@ use bailiwick_casework::holds::coverage::{AskedCoverage, HoldCoverage, cover, is
 use bailiwick_casework::mail::messages::EnteredHold;
 use bailiwick_casework::whole_order::SearchSummary;
 use bailiwick_client::holds::read_holds;
+use bailiwick_daemon::access::Post;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::preservation::HoldOrigin;
-use bailiwick_service::access::{Post, forbidden};
-use bailiwick_service::clock;
+use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::pseudonym;
 use bailiwick_types::Digest;

@@ -8,11 +8,11 @@ use std::sync::atomic::AtomicBool;
 
 use bailiwick_api::desk::{ARRIVAL_BODY_BYTES, DESK_BODY_BYTES};
 use bailiwick_client::leaders::LeaderWatch;
-use bailiwick_service::access::TrustedPeople;
-use bailiwick_service::current::Current;
+use bailiwick_daemon::access::TrustedPeople;
+use bailiwick_daemon::current::Current;
+use bailiwick_daemon::service;
+use bailiwick_daemon::trust_source::Version;
 use bailiwick_service::http::{self, Switch};
-use bailiwick_service::service;
-use bailiwick_service::trust_source::Version;
 use bailiwick_types::Jurisdiction;
 use tokio::task::spawn_blocking;
 

@@ -5,9 +5,8 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use bailiwick_api::queue::LegalCategory;
-use bailiwick_api::request::RequestState;
 use bailiwick_envelope::request::Purpose;
-use bailiwick_types::RequestId;
+use bailiwick_types::{RequestId, RequestState};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpListener;
 

@@ -3,8 +3,8 @@
 use axum::http::StatusCode;
 use bailiwick_api::desk::{OfQuarter, QuarterReport, ReportFile};
 use bailiwick_casework::report::{assemble, display_rule, name_provider, opened_in};
-use bailiwick_service::access::Post;
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::access::Post;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::Quarter;
 

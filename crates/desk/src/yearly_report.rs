@@ -2,9 +2,9 @@
 
 use bailiwick_api::desk::Nothing;
 use bailiwick_casework::yearly_report::{WantedYear, YearlyReport};
+use bailiwick_daemon::access::Post;
+use bailiwick_daemon::clock;
 use bailiwick_report::yearly::YearlySheet;
-use bailiwick_service::access::Post;
-use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Jurisdiction, Quarter, Timestamp};
 

@@ -6,7 +6,6 @@
 
 use std::time::Duration;
 
-use bailiwick_api::cluster::Enrolment;
 use bailiwick_casework::profile::Profile;
 use bailiwick_ceremony::ServedJurisdiction;
 use bailiwick_client::Cluster;
@@ -17,9 +16,11 @@ use bailiwick_commands::connect;
 use bailiwick_commands::key::certify::{certify, plan_for};
 use bailiwick_commands::key::{DAY, lasting};
 use bailiwick_commands::setup::{NodesFile, read_new_policy, recipient};
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::probe::get;
 use bailiwick_envelope::IdentityKey;
-use bailiwick_service::failure::{Failure, ForFile, OrFail};
-use bailiwick_service::probe::get;
+use bailiwick_envelope::enrolment::Enrolment;
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Jurisdiction, Timestamp};
 use futures::future::LocalBoxFuture;
 use tokio::time::Instant;
@@ -152,7 +153,7 @@ pub fn enrol<'a>(
     jurisdiction: Jurisdiction,
 ) -> LocalBoxFuture<'a, Result<(), Failure>> {
     Box::pin(async move {
-        let key = bailiwick_service::files::read_signing_key(&layout.key(EDGE))
+        let key = bailiwick_daemon::files::read_signing_key(&layout.key(EDGE))
             .for_file(layout.key(EDGE))?;
         let everybody = [
             Enrolment::Edge {
@@ -166,7 +167,7 @@ pub fn enrol<'a>(
         let mut panel = Vec::new();
         for (number, person) in PANEL {
             let path = layout.key(person);
-            let key = bailiwick_service::files::read_signing_key(&path).for_file(&path)?;
+            let key = bailiwick_daemon::files::read_signing_key(&path).for_file(&path)?;
             let passkey = layout.passkey(person)?.credential().identity();
             let name = name(person);
             let seat = slot(number);

@@ -147,6 +147,6 @@ impl Authority {
 
 /// Replaces a file atomically, because running services may read it at any time.
 fn replace(path: &Path, text: &[u8]) -> anyhow::Result<()> {
-    bailiwick_service::files::replace(path, text)
+    bailiwick_daemon::files::replace(path, text)
         .with_context(|| format!("cannot write {}", path.display()))
 }

@@ -5,13 +5,13 @@
 use std::path::Path;
 use std::time::Duration;
 
-use bailiwick_api::request::RequestView;
 use bailiwick_casework::keys::RecipientCard;
 use bailiwick_commands::caller::Caller;
 use bailiwick_commands::order::submit_synthetic;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::SigningKey;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::attachments_digest;
-use bailiwick_service::failure::Failure;
 use bailiwick_types::Jurisdiction;
 use futures::future::LocalBoxFuture;
 use serde_json::{Value, json};

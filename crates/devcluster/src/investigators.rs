@@ -4,8 +4,9 @@
 use bailiwick_casework::{files, profile::read_policy, register::change};
 use bailiwick_client::register::{confirm_change, propose_change, read_register};
 use bailiwick_commands::caller::Caller;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_policy::Register;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_service::failure::OrFail;
 
 use super::ceremony::initialise_cluster;
 use super::layout::{Layout, OPERATOR, SECOND_OPERATOR, name};

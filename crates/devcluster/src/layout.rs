@@ -23,7 +23,7 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_types::{ClusterId, Jurisdiction, Name, Role, Slot, Threshold, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -246,7 +246,7 @@ impl Layout {
             ..self.file.clone()
         };
         let text = toml::to_string(&file)?;
-        bailiwick_service::files::replace(&path, text.as_bytes())
+        bailiwick_daemon::files::replace(&path, text.as_bytes())
             .with_context(|| format!("cannot write {}", path.display()))?;
         self.file = file;
         Ok(())

@@ -12,8 +12,8 @@ use std::path::PathBuf;
 
 use anyhow::Context;
 use bailiwick_api::edge::PutRecords;
+use bailiwick_daemon::files;
 use bailiwick_desk::config::{MailSection, NoticesSection};
-use bailiwick_service::files;
 
 use super::console::clerk;
 use super::layout::Layout;

@@ -130,7 +130,7 @@ impl Authenticator for DevelopmentPasskey {
 fn make(path: &Path) -> anyhow::Result<String> {
     let key = EcdsaKeyPair::generate_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, &SystemRandom::new())?;
     let text = hex::encode(key.as_ref()) + "\n";
-    bailiwick_service::files::replace(path, text.as_bytes())?;
+    bailiwick_daemon::files::replace(path, text.as_bytes())?;
     Ok(text)
 }
 

@@ -18,7 +18,7 @@
 use std::io;
 use std::net::Ipv4Addr;
 
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_types::{Role, Slot};
 use tokio::net::TcpSocket;
 

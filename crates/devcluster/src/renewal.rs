@@ -12,7 +12,7 @@
 
 use std::time::Duration;
 
-use bailiwick_commands::output::note;
+use bailiwick_daemon::terminal::note;
 use bailiwick_types::{PeerRole, Timestamp};
 
 use super::certificates::{Authority, VALID_DAYS};

@@ -4,8 +4,9 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use bailiwick_commands::{output, runtime};
-use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_commands::output;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::runtime;
 use bailiwick_types::Threshold;
 use clap::Args;
 use futures::future::LocalBoxFuture;

@@ -133,7 +133,7 @@ impl Fleet {
                 std::env::var(WORKERS).unwrap_or_else(|_| workers()),
             )
             // A cluster for trying things out must also work where the kernel offers no seccomp.
-            .env(bailiwick_sandbox::UNCONFINED_VARIABLE, "allow")
+            .env(bailiwick_sandbox_client::UNCONFINED_VARIABLE, "allow")
             .args(arguments)
             .stdin(Stdio::piped())
             .stdout(open().with_context(|| format!("cannot open {}", log.display()))?)

@@ -11,8 +11,8 @@ use bailiwick_client::normalise::{
 };
 use bailiwick_client::retention::{check_retention, may_be_due, replaced_numbers};
 use bailiwick_client::sealing::random_record_id;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::proposal::RetentionTerms;
-use bailiwick_service::clock;
 use bailiwick_types::{Category, Jurisdiction, Name, RecordId, Timestamp};
 
 use super::Edge;

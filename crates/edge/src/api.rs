@@ -19,8 +19,8 @@ use bailiwick_api::edge::{
 };
 use bailiwick_client::normalise::parse_named_endings;
 use bailiwick_client::normalise::record_text::RecordText;
+use bailiwick_daemon::clock;
 use bailiwick_service::access::{AccessRole, Service, Table, forbidden, table};
-use bailiwick_service::clock;
 use bailiwick_service::http::{self, Problem, Route, refuse};
 use bailiwick_types::{Category, Identity, Jurisdiction, PeerRole};
 use tokio::task::JoinError;

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bailiwick_client::normalise::{Unplanned, Unserved};
+use bailiwick_daemon::config::{ConfigError, LogSection, parse, rebase, refuse};
 use bailiwick_envelope::IdentityKey;
-use bailiwick_service::config::{ConfigError, LogSection, parse, rebase, refuse};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Jurisdiction, Name};
 use serde::{Deserialize, Serialize};

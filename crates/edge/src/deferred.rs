@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::edge::BATCH_RECORDS;
-use bailiwick_service::current::Current;
+use bailiwick_daemon::current::Current;
 use bailiwick_types::Jurisdiction;
 use serde::de::DeserializeOwned;
 use tokio::task::spawn_blocking;

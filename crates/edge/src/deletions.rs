@@ -16,8 +16,8 @@ use bailiwick_api::account::{
 use bailiwick_api::edge::{ErrorBody, FieldError, FieldErrorCode};
 use bailiwick_client::normalise::{NormalisedDeletion, parse_deletion};
 use bailiwick_client::{SendError, calls};
+use bailiwick_daemon::clock;
 use bailiwick_envelope::authorisation::Action;
-use bailiwick_service::clock;
 use bailiwick_service::http::Route;
 use bailiwick_threshold::pseudonym;
 use bailiwick_types::{

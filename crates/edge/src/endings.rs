@@ -11,14 +11,14 @@ use bailiwick_api::edge::{
     BATCH_RECORDS, CheckedRecord, FieldError, FieldErrorCode, NamedEndingInput, RecordResult,
     RecordStatus,
 };
-use bailiwick_api::numbers::{
-    EndNumbers, Ending, EndingKind, EndingOutcome, EndingReceipt, ReportEndings, WaitingEnding,
-};
+use bailiwick_api::numbers::{EndNumbers, ReportEndings};
 use bailiwick_client::normalise::{NormalisedEnding, normalise_named_ending};
 use bailiwick_client::{SendError, calls};
+use bailiwick_daemon::clock;
 use bailiwick_envelope::authorisation::Action;
+use bailiwick_envelope::ending::{Ending, EndingKind, EndingReceipt, WaitingEnding};
 use bailiwick_envelope::letter_case::other_cases;
-use bailiwick_service::clock;
+use bailiwick_envelope::numbers::EndingOutcome;
 use bailiwick_threshold::pseudonym;
 use bailiwick_types::{Jurisdiction, Name, RejectionCode, ShardId, SubjectPseudonym, Timestamp};
 use zeroize::Zeroizing;

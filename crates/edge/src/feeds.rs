@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use bailiwick_daemon::exposition::{WordLabel, registered};
 use bailiwick_envelope::sha256;
-use bailiwick_service::exposition::{WordLabel, registered};
 use bailiwick_types::Name;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;

@@ -9,7 +9,7 @@ use std::sync::Mutex;
 
 use anyhow::Context;
 use bailiwick_client::sealing::HighWater;
-use bailiwick_service::files;
+use bailiwick_daemon::files;
 use bailiwick_types::{Jurisdiction, Timestamp};
 
 /// The file that stores, for each jurisdiction, the start of the newest key period that the edge

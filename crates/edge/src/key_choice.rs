@@ -10,9 +10,9 @@ use std::time::Duration;
 
 use bailiwick_api::edge::{FieldError, FieldErrorCode};
 use bailiwick_client::pseudonym_keys::read_schedule;
+use bailiwick_daemon::clock;
+use bailiwick_daemon::current::Current;
 use bailiwick_envelope::pseudonym_keys::{ScheduledKey, key_at};
-use bailiwick_service::clock;
-use bailiwick_service::current::Current;
 use bailiwick_threshold::pseudonym;
 use bailiwick_types::{Jurisdiction, Minute, Timestamp};
 use futures::future::join_all;

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use bailiwick_api::edge::{CustodyBasis, FieldError, FieldErrorCode, RecordResult, RecordStatus};
-use bailiwick_service::exposition::{OfJurisdiction, WordLabel, measured, registered};
+use bailiwick_daemon::exposition::{OfJurisdiction, WordLabel, measured, registered};
 use bailiwick_types::{Name, Timestamp};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;

@@ -15,8 +15,8 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use bailiwick_daemon::{clock, files};
 use bailiwick_envelope::sha256;
-use bailiwick_service::{clock, files};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 

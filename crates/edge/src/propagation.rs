@@ -21,10 +21,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::edge::{FieldErrorCode, RecordResult, RecordStatus};
-use bailiwick_api::numbers::{Ending, EndingKind, NumberTag, Successor};
 use bailiwick_client::SendError;
 use bailiwick_client::normalise::NormalisedRecord;
+use bailiwick_envelope::ending::{Ending, EndingKind, Successor};
 use bailiwick_envelope::letter_case::other_cases;
+use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::record::Plaintext;
 use bailiwick_threshold::pseudonym;
 use bailiwick_types::{Jurisdiction, Name, RecordId, ShardId, SubjectPseudonym, Timestamp};

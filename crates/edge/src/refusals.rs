@@ -9,7 +9,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use bailiwick_api::edge::{FieldError, FieldErrorCode, RecordResult, RecordStatus};
-use bailiwick_service::exposition::registered;
+use bailiwick_daemon::exposition::registered;
 use prometheus_client::encoding::{EncodeLabelValue, LabelValueEncoder};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;

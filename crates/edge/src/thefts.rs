@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use bailiwick_api::edge::{FieldError, FieldErrorCode};
 use bailiwick_client::{SendError, TrustFile, calls};
+use bailiwick_daemon::current::Current;
 use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft, TheftDeclaration};
-use bailiwick_service::current::Current;
 use bailiwick_types::{Jurisdiction, Name, ShardId, Timestamp};
 use futures::future::join_all;
 use tokio::sync::Notify;

@@ -1,7 +1,7 @@
 //! An event with the time at which the edge accepted it, which decides whether the theft of its backend
 //! takes it out of the outbox.
 
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_types::{Jurisdiction, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -99,8 +99,8 @@ impl BackendEvent for CopiedEnding {
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_api::numbers::{Ending, EndingKind, Rank};
-    use bailiwick_envelope::rank::EventTime;
+    use bailiwick_envelope::ending::{Ending, EndingKind};
+    use bailiwick_envelope::rank::{EventTime, Rank};
     use bailiwick_testkit::parties::{france, name};
     use bailiwick_types::{Minute, SubjectPseudonym};
     use serde::de::DeserializeOwned;

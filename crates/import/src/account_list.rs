@@ -12,7 +12,7 @@ use std::io::{Cursor, Read};
 use std::path::Path;
 use std::sync::Arc;
 
-use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_threshold::{PseudonymKey, pseudonym};
 use bailiwick_types::SubjectPseudonym;
 use bailiwick_types::account::{plain, spellings};

@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bailiwick_api::edge::{FieldError, FieldErrorCode, PhoneInput, RecordInput};
 use bailiwick_client::normalise::RecordRow;
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
 
 /// The column with the reason in a file of refused rows; an import ignores it.
 pub const REFUSED: &str = "refused";

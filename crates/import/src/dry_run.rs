@@ -8,7 +8,7 @@ use bailiwick_api::edge::{
     RecordInput,
 };
 use bailiwick_client::edge_http::EdgeClient;
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_service::failure::calls::edge_failure;
 use bailiwick_types::Jurisdiction;
 use serde::Serialize;

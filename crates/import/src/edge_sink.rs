@@ -6,7 +6,7 @@ use bailiwick_api::edge::{
     NamedEndingInput, PutNamedEndings, PutRecords, RecordInput, RecordResult,
 };
 use bailiwick_client::edge_http::EdgeClient;
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_service::failure::calls::edge_failure;
 
 use super::transfer::Sink;

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use bailiwick_api::edge::{FieldError, FieldErrorCode, RecordInput, RecordResult, RecordStatus};
 use bailiwick_client::normalise::{ContentTag, RangePolicy, RecordKey, Rules, Unserved, identify};
-use bailiwick_service::failure::{Failure, FailureKind};
+use bailiwick_daemon::failure::{Failure, FailureKind};
 use bailiwick_types::{RecordId, Timestamp};
 
 use super::columns::Mapping;

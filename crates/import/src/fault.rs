@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
 
 /// A problem that makes a file unusable, with its location. It may quote headings, but never the
 /// file's values.

@@ -11,8 +11,8 @@ use std::io::BufReader;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use bailiwick_service::failure::Failure;
-use bailiwick_service::files::replace;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::files::replace;
 use bailiwick_types::Digest;
 use serde::{Deserialize, Serialize};
 

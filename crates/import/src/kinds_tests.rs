@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use bailiwick_service::failure::{Failure, FailureKind};
+use bailiwick_daemon::failure::{Failure, FailureKind};
 
 use super::columns::Mapping;
 use super::fake_edge::{FakeEdge, import, import_as};

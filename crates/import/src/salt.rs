@@ -6,7 +6,7 @@
 use std::io::ErrorKind;
 use std::path::Path;
 
-use bailiwick_service::files::replace;
+use bailiwick_daemon::files::replace;
 use bailiwick_types::Digest;
 use serde::{Deserialize, Serialize};
 

@@ -8,7 +8,7 @@ use std::io::BufReader;
 use std::path::Path;
 
 use bailiwick_api::edge::{FieldError, RecordInput};
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_types::Digest;
 use csv::StringRecord;
 use encoding_rs::Encoding;

@@ -8,7 +8,7 @@ use std::path::Path;
 
 use bailiwick_api::edge::FieldErrorCode;
 use bailiwick_client::normalise::parse_record_id;
-use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_types::Digest;
 use bailiwick_types::account::{number_or_address, plain};
 use sha2::{Digest as _, Sha256};

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use bailiwick_service::failure::{Failure, FailureKind};
+use bailiwick_daemon::failure::{Failure, FailureKind};
 use bailiwick_types::Timestamp;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;

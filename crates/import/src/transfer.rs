@@ -18,8 +18,8 @@ use bailiwick_api::edge::{
     BATCH_RECORDS, CustodyBasis, FieldError, FieldErrorCode, RecordInput, RecordResult,
     RecordStatus,
 };
-use bailiwick_service::failure::{Failure, FailureKind};
-use bailiwick_service::terminal::note;
+use bailiwick_daemon::failure::{Failure, FailureKind};
+use bailiwick_daemon::terminal::note;
 use bailiwick_types::{Digest, Jurisdiction};
 use serde::Serialize;
 use tokio::task::JoinSet;

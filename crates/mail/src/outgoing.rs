@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, bail};
 use bailiwick_casework::mail::is_address;
 use bailiwick_casework::mail::service::{Outcome, Outgoing};
-use bailiwick_service::{clock, files};
+use bailiwick_daemon::{clock, files};
 
 use crate::MailOptions;
 

@@ -20,7 +20,8 @@ use std::time::Duration;
 
 use bailiwick_intake::{Attachment, Fax, Mail};
 use bailiwick_sandbox_client::{ARGUMENT, FIND_SEAL, Reader, SealAnswer, SealQuestion, set_reader};
-use bailiwick_signature::{Revocation, TrustedCertificates, VerifiedSignature, find_signed};
+use bailiwick_signature::{TrustedCertificates, find_signed};
+use bailiwick_types::seal::{Revocation, VerifiedSignature};
 use bailiwick_types::{Digest, Timestamp, codec};
 use bytes::Bytes;
 

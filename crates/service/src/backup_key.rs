@@ -22,12 +22,11 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
+use bailiwick_daemon::files;
 use bailiwick_envelope::{EncapsulationKey, Encoder, sha256};
 use bailiwick_threshold::{DecapsulationKey, hpke};
 use bailiwick_types::{Digest, Region};
 use zeroize::Zeroizing;
-
-use crate::files;
 
 /// The extension of the file with the writer key.
 const WRITER_EXTENSION: &str = "writer";

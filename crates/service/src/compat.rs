@@ -39,10 +39,10 @@ mod tests {
     use axum::response::IntoResponse;
     use bailiwick_api::edge::FieldError;
     use bailiwick_client::CallFailure;
+    use bailiwick_daemon::health::{HealthReport, HealthState};
     use serde_json::json;
 
     use super::*;
-    use crate::health::{HealthReport, HealthState};
     use crate::http::{ApiErrorBody, Problem};
 
     #[tokio::test]

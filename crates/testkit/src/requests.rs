@@ -1,11 +1,10 @@
 //! A sample request and a vault's view of it, for tests of code that processes requests.
 
-use bailiwick_api::order::Awaited;
-use bailiwick_api::request::{RequestState, RequestView};
+use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, Recipient};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_threshold::DecapsulationKey;
-use bailiwick_types::{Digest, Timestamp};
+use bailiwick_types::{Digest, RequestState, Timestamp};
 
 /// Builds a request from a court in this jurisdiction, with an empty scope.
 pub fn request(jurisdiction: &str) -> DisclosureRequest {

@@ -1,7 +1,6 @@
 //! A vault's view of a sample request, for tests of the documents that are written about requests.
 
-use bailiwick_api::order::Awaited;
-use bailiwick_api::request::RequestView;
+use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_envelope::request::{DisclosureRequest, ScopeLine};
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::{Category, Minute, SubjectPseudonym, Timestamp};

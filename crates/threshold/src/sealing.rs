@@ -18,7 +18,8 @@ use bailiwick_envelope::block::{BlockPlace, RowSuffix};
 use bailiwick_envelope::details::{AccountPadding, LOGIN_BYTES};
 use bailiwick_envelope::label::Label;
 use bailiwick_envelope::search::SearchToken;
-use bailiwick_envelope::{Canonical, HashTag, MacTag, SecretDigests, hash_each};
+use bailiwick_envelope::{Canonical, HashTag, MacTag, hash_each};
+use bailiwick_hashing::SecretDigests;
 use bailiwick_types::{Category, Digest, Minute, RecordId, SubjectPseudonym};
 use zeroize::Zeroizing;
 

@@ -12,7 +12,8 @@ use bailiwick_envelope::details::{LOGIN_BYTES, LoginDetails};
 use bailiwick_envelope::record::IpRecord;
 use bailiwick_envelope::search::{SearchToken, SearchValue, search_input};
 use bailiwick_envelope::selection::Selection;
-use bailiwick_envelope::{HashTag, MacTag, Message, SecretDigests, hash_each};
+use bailiwick_envelope::{HashTag, MacTag, hash_each};
+use bailiwick_hashing::{Message, SecretDigests};
 use bailiwick_types::{Category, KeyId, RequestId, Role, SessionId, SubjectPseudonym};
 
 use crate::opening::{OpeningError, UnfitPartial, collect_answers};

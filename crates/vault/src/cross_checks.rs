@@ -6,14 +6,16 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
-use bailiwick_api::erasure::{ClosedPeriod, ConfirmClosing};
+use bailiwick_api::erasure::ConfirmClosing;
 use bailiwick_api::evidence::{
-    CompareReplica, ConfirmSelection, Evidence, FrozenSelection, OwnReplica, ReadEvidence,
+    CompareReplica, ConfirmSelection, FrozenSelection, OwnReplica, ReadEvidence,
 };
 use bailiwick_api::session::{ConfirmSession, HeldSession};
 use bailiwick_client::{VaultRefusal, calls};
 use bailiwick_consensus::{GroupKind, GroupStatus};
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
+use bailiwick_envelope::closing::ClosedPeriod;
+use bailiwick_envelope::evidence::Evidence;
 use bailiwick_shard::query;
 use bailiwick_tlog::Checkpoint;
 use bailiwick_types::store::{ReadStore, StoreError};

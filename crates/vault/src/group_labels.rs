@@ -1,7 +1,7 @@
 //! The labels by which a vault's metrics name a group.
 
 use bailiwick_consensus::GroupKind;
-use bailiwick_service::exposition::JurisdictionLabel;
+use bailiwick_daemon::exposition::JurisdictionLabel;
 use prometheus_client::encoding::EncodeLabelSet;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]

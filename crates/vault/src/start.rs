@@ -8,13 +8,12 @@ use anyhow::Context;
 use arc_swap::ArcSwap;
 use bailiwick_client::{Cluster, ClusterOptions};
 use bailiwick_consensus::{GroupKind, GroupSpec, Host, HostOptions, RaftTimings, machines_up_to};
+use bailiwick_daemon::data_lock::DataLock;
+use bailiwick_daemon::publishing::shelf::Shelf;
+use bailiwick_daemon::{clock, files, health, lifecycle, process, service, watcher};
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_service::config::VaultConfig;
 use bailiwick_service::config::vault::NOTE_KEY;
-use bailiwick_service::data_lock::DataLock;
-use bailiwick_service::publishing::shelf::Shelf;
-use bailiwick_service::watcher;
-use bailiwick_service::{clock, files, health, lifecycle, process, service};
 use bailiwick_shard::CommandVersion;
 use bailiwick_transport::{Hello, Server, ServerOptions, TlsIdentity};
 use bailiwick_types::{GroupId, NodeId};
@@ -145,7 +144,7 @@ pub fn run(
             .into_iter()
             .filter(|seed| seed.id != vault.config.node)
             .map(|seed| seed.address);
-        bailiwick_service::revocations::follow(&tls, others.collect(), stop.clone());
+        bailiwick_daemon::revocations::follow(&tls, others.collect(), stop.clone());
         let mirror = vault.bundles.clone().mirror(vault.peers.clone());
         tokio::spawn(stop.clone().run_until_cancelled_owned(mirror));
         let listener = service::listen(&vault.config.listen).await?;

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use bailiwick_service::config::{ConfigError, LogSection, parse, rebase, refuse};
+use bailiwick_daemon::config::{ConfigError, LogSection, parse, rebase, refuse};
 use bailiwick_tlog::note::is_name_valid;
 use bailiwick_tlog::{NoteVerifier, NoteVerifierError};
 use serde::de::Error as _;

@@ -27,11 +27,12 @@ use axum::http::StatusCode;
 use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
+use bailiwick_daemon::data_lock::DataLock;
+use bailiwick_daemon::exposition::{WordLabel, registered};
+use bailiwick_daemon::health::{self, Health, ServiceKind};
+use bailiwick_daemon::{clock, files, service};
 use bailiwick_envelope::{SigningKey, sha256};
-use bailiwick_service::data_lock::DataLock;
-use bailiwick_service::exposition::{WordLabel, registered};
-use bailiwick_service::health::{self, Health, ServiceKind};
-use bailiwick_service::{clock, files, http, service};
+use bailiwick_service::http;
 use bailiwick_tlog::{
     MAX_SUBMISSION_BYTES, NotAdded, NoteVerifier, SignedCheckpoint, Submission, SubmissionError,
     WitnessState, cosign_note,

@@ -13,8 +13,8 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use bailiwick_cli::commands::service;
-use bailiwick_cli::commands::service::ServiceOptions;
-use bailiwick_cli::output::print_failure;
+use bailiwick_commands::output::print_failure;
+use bailiwick_commands::serving::ServiceOptions;
 use bailiwick_shard::CommandVersion;
 use bailiwick_transport::Hello;
 use bailiwick_vault::VaultOptions;
@@ -25,7 +25,7 @@ fn main() -> ExitCode {
     if has_key_holders && arguments.get(1).is_some_and(|verb| verb == "approver") {
         let sandbox = OsString::from("--sandbox=/proc/self/exe");
         let arguments = arguments.into_iter().skip(2).chain([sandbox]);
-        return bailiwick_approver::program::main_with(arguments);
+        return bailiwick_keyholder::program::main_with(arguments);
     }
     let Some((options, build)) = other_build(&arguments) else {
         return bailiwick_cli::main_with(arguments);

@@ -8,10 +8,10 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::{
     CallForKeys, Certificates, LoggedCertificate, OfferKeys, SignCertificate,
 };
-use bailiwick_cli::commands::key::certify::plan;
-use bailiwick_cli::dev::layout::OPERATOR;
-use bailiwick_cli::dev::stage::home;
 use bailiwick_client::certificates::{CertificatesError, live_certificate};
+use bailiwick_commands::key::certify::plan;
+use bailiwick_devcluster::layout::OPERATOR;
+use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::certificate::{
     CertificateBody, CertificateError, Committee, KeyCertificate, Member, MemberSignature, Period,
     TrustRoster, TrustedCommittee, TrustedMember, TrustedReviewer,

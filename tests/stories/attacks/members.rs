@@ -1,7 +1,7 @@
 //! Tests that a disclosure survives an approver that misbehaves.
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::commands::disclose::disclosed;
+use bailiwick_casework::disclose::opened::disclosed;
 use bailiwick_tests::joiner::{done_as, operated, refused};
 use bailiwick_tests::{PATIENCE, Running, eventually, failed, inside, ip, phone, window};
 use bailiwick_types::{RequestId, Role};

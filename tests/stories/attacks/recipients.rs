@@ -6,16 +6,16 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use anyhow::{Context, ensure};
 use bailiwick_api::Refusal;
-use bailiwick_api::cluster::Enrolment;
 use bailiwick_api::evidence::{Partials, ReadPartials};
-use bailiwick_api::order::OrderForMember;
-use bailiwick_cli::commands::disclose::recipient_key;
-use bailiwick_cli::dev::layout::{INTAKE, OPERATOR, RECIPIENT};
-use bailiwick_cli::dev::stage::home;
-use bailiwick_cli::keys::RecipientCard;
+use bailiwick_casework::keys::RecipientCard;
+use bailiwick_casework::profile::recipient_key;
 use bailiwick_client::certificates::read_certificates;
 use bailiwick_client::intake::Intake;
 use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_devcluster::layout::{INTAKE, OPERATOR, RECIPIENT};
+use bailiwick_devcluster::stage::home;
+use bailiwick_envelope::case::OrderForMember;
+use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::release::SealedPartial;
 use bailiwick_tests::lying_vault::{LyingVault, Tricks, releases_of};
 use bailiwick_tests::{

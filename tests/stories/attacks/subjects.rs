@@ -2,17 +2,17 @@
 //! vault's help, substitutes another subject. In the other, the ticket names a different officer.
 
 use anyhow::ensure;
-use bailiwick_api::request::{RequestState, RequestView};
-use bailiwick_cli::dev::layout::{INTAKE, JURISDICTIONS, name};
-use bailiwick_cli::dev::people;
 use bailiwick_client::intake::Intake;
+use bailiwick_devcluster::layout::{INTAKE, JURISDICTIONS, name};
+use bailiwick_devcluster::people;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::{CaseDocument, OrderDocument, attachments_digest};
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority, order_digest};
 use bailiwick_policy::IntakeFindings;
 use bailiwick_tests::{PATIENCE, Running, eventually, failed, inside, ip, window};
-use bailiwick_types::{RequestId, Role};
+use bailiwick_types::{RequestId, RequestState, Role};
 
 use super::{BOTH_QUORUMS, story};
 
@@ -101,7 +101,7 @@ async fn file(
         signature: None,
     };
     let key = cluster.root().join("keys").join(format!("{officer}.key"));
-    let key = bailiwick_service::files::read_signing_key(&key)?;
+    let key = bailiwick_daemon::files::read_signing_key(&key)?;
     let ticket = unsigned.sign(&key, bailiwick_client::now());
     let document = OrderDocument {
         reference: reference.to_owned(),

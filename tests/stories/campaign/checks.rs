@@ -7,16 +7,15 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_api::request::RequestState;
 use bailiwick_cli::commands::operator::snapshot::SaveOptions;
 use bailiwick_cli::commands::operator::snapshot::save;
-use bailiwick_cli::commands::request::read;
-use bailiwick_cli::dev::layout::{AUDITOR, INTAKE, OPERATOR};
-use bailiwick_cli::dev::stage::{Stage, home};
 use bailiwick_client::auditor::read_log;
+use bailiwick_commands::request::read;
+use bailiwick_devcluster::layout::{AUDITOR, INTAKE, OPERATOR};
+use bailiwick_devcluster::stage::{Stage, home};
 use bailiwick_storage::BackupFile;
 use bailiwick_tests::{eventually, failed};
-use bailiwick_types::Jurisdiction;
+use bailiwick_types::{Jurisdiction, RequestState};
 use futures::{StreamExt, TryStreamExt};
 
 use super::machines::MEMBERS;

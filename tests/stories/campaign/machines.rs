@@ -7,9 +7,9 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::ceremony;
-use bailiwick_cli::dev::layout::{VAULTS, usual_committee};
-use bailiwick_cli::dev::stage::Stage;
+use bailiwick_devcluster::ceremony;
+use bailiwick_devcluster::layout::{VAULTS, usual_committee};
+use bailiwick_devcluster::stage::Stage;
 use bailiwick_tests::clocks::Clock;
 use bailiwick_tests::http::get_at;
 use bailiwick_tests::joiner::copy_folder;

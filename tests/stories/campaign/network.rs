@@ -14,8 +14,8 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::VAULTS;
-use bailiwick_cli::dev::ports::Ports;
+use bailiwick_devcluster::layout::VAULTS;
+use bailiwick_devcluster::ports::Ports;
 use bailiwick_tests::files;
 use bailiwick_tests::namespace::Namespace;
 

@@ -5,7 +5,7 @@
 use std::path::Path;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::commands::operator::NodesFile;
+use bailiwick_commands::setup::NodesFile;
 use bailiwick_consensus::OfflineNode;
 use bailiwick_shard::directory::relocate;
 use bailiwick_storage::{BackupEncoder, BackupFile, OsDisk, RecordStore, RecordStoreOptions};
@@ -371,7 +371,7 @@ async fn the_last_voter_is_recovered() -> anyhow::Result<()> {
         (Role::LegalReview, 1),
         (Role::LegalReview, 2),
     ] {
-        let member = bailiwick_cli::dev::layout::approver(role, slot);
+        let member = bailiwick_devcluster::layout::approver(role, slot);
         believe_only(&running, member.as_str(), "vault-3")?;
         running.restart(member.as_str()).await?;
     }

@@ -8,10 +8,10 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_api::cluster::GroupStatus;
-use bailiwick_cli::dev::layout::{AUDITOR, INTAKE, OPERATOR, REVIEWERS, VAULTS, approver};
-use bailiwick_cli::dev::stage::home;
 use bailiwick_client::auditor::read_log;
 use bailiwick_client::intake::Intake;
+use bailiwick_devcluster::layout::{AUDITOR, INTAKE, OPERATOR, REVIEWERS, VAULTS, approver};
+use bailiwick_devcluster::stage::home;
 use bailiwick_tests::{PATIENCE, Running, eventually, failed, inside, ip, window};
 use bailiwick_types::ShardId;
 

@@ -5,7 +5,7 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::EDGE;
+use bailiwick_devcluster::layout::EDGE;
 use bailiwick_tests::joiner::{Joiner, operated, refused};
 use bailiwick_tests::{PATIENCE, cluster, eventually, failed, inside, ip, window};
 

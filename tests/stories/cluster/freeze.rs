@@ -7,14 +7,14 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use bailiwick_api::Refusal;
-use bailiwick_api::cluster::Enrolment;
 use bailiwick_api::edge::{PutRecords, RecordInput, RecordStatus};
-use bailiwick_cli::connect::edge;
-use bailiwick_cli::dev::layout::{AUDITOR, BACKEND, OPERATOR};
-use bailiwick_cli::dev::stage::home;
 use bailiwick_client::CallFailure;
 use bailiwick_client::auditor::read_log;
 use bailiwick_client::edge_http::EdgeFailure;
+use bailiwick_commands::connect::edge;
+use bailiwick_devcluster::layout::{AUDITOR, BACKEND, OPERATOR};
+use bailiwick_devcluster::stage::home;
+use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::leaf::LeafKind;
 use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed, inside, ip, window};
 use bailiwick_types::{RejectionCode, ShardId};

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use anyhow::ensure;
-use bailiwick_cli::dev::stage::home;
+use bailiwick_devcluster::stage::home;
 use bailiwick_tests::importing::{Import, import_file};
 use bailiwick_tests::joiner::operated;
 use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed};

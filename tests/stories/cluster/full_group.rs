@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_api::edge::{PutRecords, RecordInput, RecordStatus};
-use bailiwick_cli::connect::edge;
-use bailiwick_cli::dev::layout::{BACKEND, INTAKE, VAULTS};
+use bailiwick_commands::connect::edge;
+use bailiwick_devcluster::layout::{BACKEND, INTAKE, VAULTS};
 use bailiwick_tests::{Running, eventually, failed, inside, ip, prepared_cluster, rewrite, window};
 use tokio::process::Command;
 

@@ -5,8 +5,8 @@
 use std::time::Duration;
 
 use anyhow::ensure;
-use bailiwick_cli::dev::layout::VAULTS;
-use bailiwick_service::health::HealthReport;
+use bailiwick_daemon::health::HealthReport;
+use bailiwick_devcluster::layout::VAULTS;
 use bailiwick_tests::joiner::operated;
 use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed};
 

@@ -8,11 +8,11 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
 use bailiwick_api::edge::{PutRecords, PutRecordsReply, RecordStatus};
-use bailiwick_cli::connect::edge;
-use bailiwick_cli::dev::layout::{BACKEND, INTAKE};
-use bailiwick_cli::dev::stage::home;
 use bailiwick_client::edge_http::EdgeFailure;
 use bailiwick_client::intake::Intake;
+use bailiwick_commands::connect::edge;
+use bailiwick_devcluster::layout::{BACKEND, INTAKE};
+use bailiwick_devcluster::stage::home;
 use bailiwick_tests::http::get;
 use bailiwick_tests::joiner::{Joiner, operated, refused};
 use bailiwick_tests::{Running, cluster, eventually, failed, inside, ip, window};

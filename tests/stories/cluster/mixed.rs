@@ -7,9 +7,9 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{EDGE, INTAKE, VAULTS};
+use bailiwick_daemon::files::read_signing_key;
+use bailiwick_devcluster::layout::{EDGE, INTAKE, VAULTS};
 use bailiwick_envelope::IdentityKey;
-use bailiwick_service::files::read_signing_key;
 use bailiwick_shard::CommandVersion;
 use bailiwick_storage::{
     Disk, OsDisk, RecordStore, RecordStoreOptions, SnapshotReader, write_snapshot,

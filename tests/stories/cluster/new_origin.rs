@@ -9,7 +9,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{AUDITOR, EDGE, INTAKE, OPERATOR, RECIPIENT};
+use bailiwick_devcluster::layout::{AUDITOR, EDGE, INTAKE, OPERATOR, RECIPIENT};
 use bailiwick_tests::joiner::{operated, refused};
 use bailiwick_tests::{Running, eventually, failed};
 

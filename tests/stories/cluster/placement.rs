@@ -6,8 +6,8 @@ use std::process::{Command, Stdio};
 use std::sync::Arc;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::stage::home;
 use bailiwick_consensus::{GroupKind, command_of_record};
+use bailiwick_devcluster::stage::home;
 use bailiwick_shard::ownership::{CommandOwner, owner_of_command};
 use bailiwick_storage::{Disk, LogRecord, OsDisk, Wal, WalOptions, inspect_entries};
 use bailiwick_tests::joiner::{copy_folder, operated, refused};

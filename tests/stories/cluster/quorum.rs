@@ -5,7 +5,7 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use bailiwick_service::health::{HealthReport, HealthState};
+use bailiwick_daemon::health::{HealthReport, HealthState};
 use bailiwick_tests::joiner::{operated, refused};
 use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed};
 

@@ -4,13 +4,14 @@
 
 use anyhow::{Context, ensure};
 use bailiwick_api::cluster::Accepted;
-use bailiwick_cli::dev::layout::{OPERATOR, SECOND_OPERATOR};
-use bailiwick_cli::dev::stage::home;
 use bailiwick_client::operator::Operator;
+use bailiwick_devcluster::layout::{OPERATOR, SECOND_OPERATOR};
+use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::residency::Residency;
-use bailiwick_shard::directory::{ChangeJurisdiction, ClusterView, DirectoryCommandBody};
+use bailiwick_shard::directory::{ChangeJurisdiction, DirectoryCommandBody};
 use bailiwick_tests::joiner::{done_as, operate, operated, refused};
 use bailiwick_tests::{Running, cluster, eventually};
+use bailiwick_topology::ClusterView;
 use bailiwick_transport::Operation;
 use bailiwick_types::{CommandKey, ShardId};
 use bailiwick_vault::calls::CHANGE_RESIDENCY;

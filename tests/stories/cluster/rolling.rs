@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::VAULTS;
+use bailiwick_devcluster::layout::VAULTS;
 use bailiwick_tests::importing::{Import, import_file};
 use bailiwick_tests::scrape::promised;
 use bailiwick_tests::{PATIENCE, Running, eventually, prepared_cluster};

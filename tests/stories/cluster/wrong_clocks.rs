@@ -6,7 +6,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::VAULTS;
+use bailiwick_devcluster::layout::VAULTS;
 use bailiwick_tests::clocks::Clock;
 use bailiwick_tests::joiner::operated;
 use bailiwick_tests::{

@@ -2,9 +2,9 @@
 //! continue, and a clerk states that a court has annulled an order.
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::court;
-use bailiwick_cli::dev::layout::{AUDITOR, CLERK, Layout};
-use bailiwick_cli::dev::people::{PANEL, PANEL_KEY};
+use bailiwick_devcluster::court;
+use bailiwick_devcluster::layout::{AUDITOR, CLERK, Layout};
+use bailiwick_devcluster::people::{PANEL, PANEL_KEY};
 use bailiwick_tests::development::Development;
 use bailiwick_tests::eventually;
 use serde_json::Value;

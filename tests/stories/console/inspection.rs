@@ -3,7 +3,7 @@
 //! subject's identity in the browser's history.
 
 use anyhow::Context;
-use bailiwick_cli::dev::console::example::NUMBER;
+use bailiwick_devcluster::console::example::NUMBER;
 use bailiwick_tests::browser::{Browser, WINDOW};
 use serde_json::json;
 

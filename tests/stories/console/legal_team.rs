@@ -8,8 +8,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
 use bailiwick_api::desk::OrderPackage;
-use bailiwick_cli::dev::console::example;
-use bailiwick_cli::dev::layout::{BACKEND, CLERK, COLLEAGUE, Layout};
+use bailiwick_devcluster::console::example;
+use bailiwick_devcluster::layout::{BACKEND, CLERK, COLLEAGUE, Layout};
 use bailiwick_tests::development::Development;
 use bailiwick_types::Quarter;
 use serde_json::{Value, json};

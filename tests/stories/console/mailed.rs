@@ -13,8 +13,8 @@ use std::process::Command;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{BACKEND, CLERK, COLLEAGUE, Layout};
-use bailiwick_cli::dev::mail::{EARLIER_ADDRESS, MailedOrder, RECORDS, REPLACED_NUMBERS};
+use bailiwick_devcluster::layout::{BACKEND, CLERK, COLLEAGUE, Layout};
+use bailiwick_devcluster::mail::{EARLIER_ADDRESS, MailedOrder, RECORDS, REPLACED_NUMBERS};
 use bailiwick_envelope::sha256;
 use bailiwick_tests::development::Development;
 use bailiwick_tests::eventually;

@@ -7,8 +7,8 @@
 use std::path::PathBuf;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{CONSOLE_SOCKET, Layout};
-use bailiwick_cli::dev::ports::Ports;
+use bailiwick_devcluster::layout::{CONSOLE_SOCKET, Layout};
+use bailiwick_devcluster::ports::Ports;
 use bailiwick_tests::development::Development;
 use bailiwick_tests::{Group, ending, eventually};
 use serde_json::Value;

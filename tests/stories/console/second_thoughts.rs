@@ -8,8 +8,8 @@ use std::ffi::OsStr;
 use std::path::PathBuf;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::court;
-use bailiwick_cli::dev::layout::{CLERK, Layout};
+use bailiwick_devcluster::court;
+use bailiwick_devcluster::layout::{CLERK, Layout};
 use bailiwick_policy::checklist::QUESTIONS;
 use bailiwick_tests::development::Development;
 use bailiwick_tests::{Group, ending, eventually, rewrite};

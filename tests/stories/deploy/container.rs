@@ -6,11 +6,11 @@ use std::path::Path;
 use std::process::{Command, Output};
 
 use anyhow::{Context, ensure};
-use bailiwick_approver::config::ApproverConfig;
+use bailiwick_daemon::files;
 use bailiwick_edge::config::EdgeConfig;
 use bailiwick_envelope::SigningKey;
+use bailiwick_keyholder::config::ApproverConfig;
 use bailiwick_service::config::VaultConfig;
-use bailiwick_service::files;
 use serde_json::{Value, json};
 
 use super::{TOOLS, run, shipped, told, tool, yaml};

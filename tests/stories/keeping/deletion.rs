@@ -5,8 +5,8 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use bailiwick_api::account::{DeletionInput, DeletionReply};
 use bailiwick_api::edge::{FieldErrorCode, RecordStatus};
-use bailiwick_cli::dev::layout::{BACKEND, INTAKE};
 use bailiwick_client::intake::Intake;
+use bailiwick_devcluster::layout::{BACKEND, INTAKE};
 use bailiwick_tests::{Running, eventually, failed, ip};
 use bailiwick_types::{Minute, Timestamp};
 use serde_json::json;
@@ -38,7 +38,8 @@ async fn count_records(cluster: &Running, account: &str) -> anyhow::Result<Vec<u
     let profile = cluster.stage.profile(INTAKE).map_err(failed)?;
     let mut counts = Vec::new();
     for code in ["DE", "FR", "US"] {
-        let key = bailiwick_cli::profile::pseudonym_key(&profile, code.parse()?).map_err(failed)?;
+        let key =
+            bailiwick_casework::profile::pseudonym_key(&profile, code.parse()?).map_err(failed)?;
         let subject = bailiwick_threshold::pseudonym(&key, account);
         let all = (Minute(0), Minute(u32::MAX));
         let found = intake

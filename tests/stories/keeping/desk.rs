@@ -4,14 +4,14 @@
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::BACKEND;
-use bailiwick_cli::dev::stage::home;
+use bailiwick_daemon::files::read_signing_key;
+use bailiwick_devcluster::layout::BACKEND;
+use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::consent::{ChangeConsent, ChangeStep};
 use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldOrder, HoldStatement};
 use bailiwick_envelope::proposal::Change;
 use bailiwick_policy::Policy;
-use bailiwick_service::files::read_signing_key;
 use bailiwick_tests::desk::start_desk;
 use bailiwick_tests::https::HttpsClient;
 use bailiwick_tests::{Running, failed, inside, ip, window};

@@ -11,11 +11,11 @@ use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
 use bailiwick_api::hold::HoldView;
-use bailiwick_cli::commands::operator::{NodesFile, read_new_policy};
-use bailiwick_cli::dev::layout::{INTAKE, OPERATOR};
-use bailiwick_cli::dev::stage::home;
 use bailiwick_client::erasure::erase_subject;
 use bailiwick_client::holds::{decide_hold, read_hold};
+use bailiwick_commands::setup::{NodesFile, read_new_policy};
+use bailiwick_devcluster::layout::{INTAKE, OPERATOR};
+use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldStatement};
 use bailiwick_envelope::partition::partition_of;
 use bailiwick_tests::clocks::Clocks;

@@ -7,8 +7,8 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{EDGE, JURISDICTIONS, OPERATOR};
-use bailiwick_cli::keys::generate_signing_key;
+use bailiwick_casework::keys::generate_signing_key;
+use bailiwick_devcluster::layout::{EDGE, JURISDICTIONS, OPERATOR};
 use bailiwick_tests::pages::page;
 use bailiwick_tests::{eventually, failed, files, rewrite};
 use toml::{Table, Value};

@@ -11,13 +11,14 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_api::evidence::{Ciphertexts, PAGE_RECORDS, Partials, ReadCiphertext, ReadPartials};
-use bailiwick_api::request::RequestState;
-use bailiwick_cli::commands::disclose::{disclosed, recipient_key};
-use bailiwick_cli::dev::layout::{EDGE, RECIPIENT};
-use bailiwick_cli::dev::stage::home;
+use bailiwick_api::evidence::{PAGE_RECORDS, Partials, ReadCiphertext, ReadPartials};
+use bailiwick_casework::disclose::opened::disclosed;
+use bailiwick_casework::profile::recipient_key;
 use bailiwick_client::certificates::read_certificates;
+use bailiwick_devcluster::layout::{EDGE, RECIPIENT};
+use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::certificate::VerifiedCertificate;
+use bailiwick_envelope::evidence::Ciphertexts;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_tests::clocks::Clocks;
 use bailiwick_tests::{blank_cluster_of, eventually, failed, files, rewrite};
@@ -25,7 +26,7 @@ use bailiwick_threshold::{
     OpeningError, SelectedRecord, VerifiedPartial, open_partial, open_records,
 };
 use bailiwick_transport::Operation;
-use bailiwick_types::{RequestId, Role, ShardId, SlotMask, Threshold};
+use bailiwick_types::{RequestId, RequestState, Role, ShardId, SlotMask, Threshold};
 use toml::Value;
 
 use super::inflow::Inflow;

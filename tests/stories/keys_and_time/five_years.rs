@@ -3,10 +3,10 @@
 //! on time, and an old copy of a vault's disk never opens the address.
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::commands::request::new::enter;
-use bailiwick_cli::dev::layout::{BACKEND, INTAKE, JURISDICTIONS, OPERATOR, REVIEWERS, approver};
-use bailiwick_cli::dev::renewal::Renewal;
-use bailiwick_cli::keys::generate_signing_key;
+use bailiwick_casework::keys::generate_signing_key;
+use bailiwick_commands::request::new::enter;
+use bailiwick_devcluster::layout::{BACKEND, INTAKE, JURISDICTIONS, OPERATOR, REVIEWERS, approver};
+use bailiwick_devcluster::renewal::Renewal;
 use bailiwick_tests::thieves::{Keys, Loot, private_keys, steal};
 use bailiwick_tests::{PATIENCE, eventually, failed, files, inside, ip, phone, rewrite, window};
 use toml::{Table, Value};

@@ -9,11 +9,11 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
-use bailiwick_approver::wrapping::MasterSource;
-use bailiwick_cli::dev::layout::{INTAKE, VAULTS, approver};
-use bailiwick_cli::dev::stage::home;
-use bailiwick_cli::keys::draw;
-use bailiwick_service::files::write_secret;
+use bailiwick_casework::keys::draw;
+use bailiwick_daemon::files::write_secret;
+use bailiwick_devcluster::layout::{INTAKE, VAULTS, approver};
+use bailiwick_devcluster::stage::home;
+use bailiwick_keyholder::wrapping::MasterSource;
 use bailiwick_tests::thieves::{Keys, Loot, private_keys, steal};
 use bailiwick_tests::{PATIENCE, eventually, failed, files, rewrite};
 use bailiwick_types::{Role, Timestamp};

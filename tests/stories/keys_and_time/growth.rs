@@ -5,9 +5,9 @@
 use std::path::Path;
 
 use anyhow::{Context, ensure};
-use bailiwick_api::request::RequestState;
-use bailiwick_cli::dev::layout::EDGE;
+use bailiwick_devcluster::layout::EDGE;
 use bailiwick_tests::{failed, files, rewrite};
+use bailiwick_types::RequestState;
 
 use super::committees::keep_france;
 use super::{Story, USUAL_MEMBERS};

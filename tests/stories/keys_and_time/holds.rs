@@ -9,21 +9,21 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::entry::sign_order;
-use bailiwick_cli::commands::request::read;
-use bailiwick_cli::dev::layout::{INTAKE, OPERATOR, RECIPIENT};
-use bailiwick_cli::dev::people::officer;
-use bailiwick_cli::dev::policies::DRILLED;
+use bailiwick_commands::request::read;
+use bailiwick_daemon::files::read_signing_key;
+use bailiwick_devcluster::layout::{INTAKE, OPERATOR, RECIPIENT};
+use bailiwick_devcluster::people::officer;
+use bailiwick_devcluster::policies::DRILLED;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::ticket::DRILL;
 use bailiwick_policy::Policy;
-use bailiwick_service::files::read_signing_key;
 use bailiwick_tests::clocks::Clocks;
 use bailiwick_tests::http::get;
 use bailiwick_tests::scrape::Scrape;
 use bailiwick_tests::{PATIENCE, eventually, failed, files, phone, prepared_cluster, rewrite};
-use bailiwick_types::{RequestId, Timestamp};
+use bailiwick_types::{RequestId, RequestState, Timestamp};
 use serde_json::{Value, json};
 
 use super::inflow::Inflow;

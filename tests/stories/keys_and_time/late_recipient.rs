@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use anyhow::ensure;
-use bailiwick_api::request::RequestState;
 use bailiwick_tests::{eventually, failed};
+use bailiwick_types::RequestState;
 
 use super::{DAY, ENDS, Story};
 

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{EDGE, INTAKE, usual_committee};
+use bailiwick_devcluster::layout::{EDGE, INTAKE, usual_committee};
 use bailiwick_envelope::record::{IpEvent, IpRecord, Plaintext, TransportProtocol};
 use bailiwick_tests::sealing::ActingEdge;
 use bailiwick_tests::{eventually, failed};

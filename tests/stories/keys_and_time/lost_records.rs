@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{AUDITOR, INTAKE, OPERATOR};
+use bailiwick_devcluster::layout::{AUDITOR, INTAKE, OPERATOR};
 use bailiwick_storage::RecordStore;
 use bailiwick_tests::{eventually, failed};
 use bailiwick_types::store::ReadStore;

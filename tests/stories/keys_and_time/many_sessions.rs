@@ -6,12 +6,12 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use bailiwick_approver::PartsFolder;
-use bailiwick_cli::dev::layout::{EDGE, INTAKE, name};
-use bailiwick_cli::dev::stage::home;
 use bailiwick_client::certificates::{LiveCertificate, live_certificate};
+use bailiwick_daemon::files::read_signing_key;
+use bailiwick_devcluster::layout::{EDGE, INTAKE, name};
+use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::{Canonical, SigningKey};
-use bailiwick_service::files::read_signing_key;
+use bailiwick_keyholder::PartsFolder;
 use bailiwick_storage::RecordStore;
 use bailiwick_tests::{eventually, failed, files};
 use bailiwick_threshold::{SessionParameters, open_session};

@@ -5,13 +5,13 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use bailiwick_casework::entry::sign_order;
-use bailiwick_cli::commands::request::pseudonym_key;
-use bailiwick_cli::dev::layout::{BACKEND, EDGE, INTAKE, OPERATOR, RECIPIENT};
-use bailiwick_cli::dev::people::officer;
-use bailiwick_cli::dev::policies::DRILLED as CODE;
+use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::certificates::{LiveCertificate, read_certificates};
+use bailiwick_daemon::files::read_signing_key;
+use bailiwick_devcluster::layout::{BACKEND, EDGE, INTAKE, OPERATOR, RECIPIENT};
+use bailiwick_devcluster::people::officer;
+use bailiwick_devcluster::policies::DRILLED as CODE;
 use bailiwick_envelope::layout::Layout;
-use bailiwick_service::files::read_signing_key;
 use bailiwick_storage::RecordStore;
 use bailiwick_tests::clocks::Clocks;
 use bailiwick_tests::http::get;

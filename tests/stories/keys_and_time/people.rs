@@ -11,10 +11,10 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{EDGE, INTAKE, JURISDICTIONS, OPERATOR, RECIPIENT};
-use bailiwick_cli::dev::stage::home;
-use bailiwick_cli::keys::generate_signing_key;
+use bailiwick_casework::keys::generate_signing_key;
 use bailiwick_client::certificates::{CertificatesError, live_certificate};
+use bailiwick_devcluster::layout::{EDGE, INTAKE, JURISDICTIONS, OPERATOR, RECIPIENT};
+use bailiwick_devcluster::stage::home;
 use bailiwick_tests::{Running, eventually, failed, files, inside, ip, rewrite, window};
 use bailiwick_types::{PeerRole, Role};
 use serde_json::Value;

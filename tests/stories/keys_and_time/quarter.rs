@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::AUDITOR;
+use bailiwick_devcluster::layout::AUDITOR;
 use bailiwick_tests::{PATIENCE, eventually, failed};
 use bailiwick_types::Quarter;
 use serde_json::Value;

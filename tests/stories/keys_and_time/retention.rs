@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{EDGE, OPERATOR, SECOND_OPERATOR};
+use bailiwick_devcluster::layout::{EDGE, OPERATOR, SECOND_OPERATOR};
 use bailiwick_policy::Policy;
 use bailiwick_tests::{eventually, files};
 

@@ -2,8 +2,8 @@
 //! of each country, and the expected handling of their orders. The scenario itself is the same for
 //! all.
 
-use bailiwick_api::request::RequestState;
 use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_types::RequestState;
 
 /// An authority, as the register lists it.
 pub(crate) struct Authority {

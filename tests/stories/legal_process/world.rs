@@ -7,12 +7,12 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::commands::operator::NodesFile;
-use bailiwick_cli::dev::ceremony::{create, settle};
-use bailiwick_cli::dev::layout::{JURISDICTIONS, OPERATOR};
-use bailiwick_cli::keys::{draw, generate_signing_key};
+use bailiwick_casework::keys::{draw, generate_signing_key};
+use bailiwick_commands::setup::NodesFile;
+use bailiwick_daemon::files::write_secret;
+use bailiwick_devcluster::ceremony::{create, settle};
+use bailiwick_devcluster::layout::{JURISDICTIONS, OPERATOR};
 use bailiwick_policy::{Policy, Register};
-use bailiwick_service::files::write_secret;
 use bailiwick_tests::authorities::enrol;
 use bailiwick_tests::clocks::Clocks;
 use bailiwick_tests::{Running, failed, files, prepared_blank_cluster, rewrite};

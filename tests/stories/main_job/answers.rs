@@ -7,9 +7,9 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{AUDITOR, INTAKE, RECIPIENT};
-use bailiwick_cli::dev::stage::home;
 use bailiwick_client::auditor::read_log;
+use bailiwick_devcluster::layout::{AUDITOR, INTAKE, RECIPIENT};
+use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::leaf::{LeafContent, LeafKind};
 use bailiwick_envelope::sha256;
 use bailiwick_tests::{PATIENCE, Running, eventually, failed, window};

@@ -7,19 +7,20 @@ use anyhow::{Context, ensure};
 use bailiwick_api::console::{CaseFile, Prepared, SeatDetail, ToPrepare};
 use bailiwick_api::desk::{QueueReply, RequestDetail, SignedObject};
 use bailiwick_api::evidence::{AppendRelease, MemberAnswer, MemberAnswered};
-use bailiwick_api::request::{Decide, RequestState, RequestView};
-use bailiwick_approver::config::ApproverConfig;
-use bailiwick_cli::dev::stage::home;
+use bailiwick_api::request::Decide;
 use bailiwick_client::CallFailure;
 use bailiwick_client::reviewer::{Reviewer, statement_of};
+use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::approval::{ApprovalStatement, Decision};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_envelope::second_look::LookAction;
 use bailiwick_envelope::{Canonical, Signature};
+use bailiwick_keyholder::config::ApproverConfig;
 use bailiwick_tests::socket::call_as;
 use bailiwick_tests::{PATIENCE, Running, eventually, failed, files, rewrite};
 use bailiwick_transport::Operation;
-use bailiwick_types::{Digest, RequestId, Role, ShardId, Slot};
+use bailiwick_types::{Digest, RequestId, RequestState, Role, ShardId, Slot};
 use serde::de::DeserializeOwned;
 use toml::{Table, Value};
 
@@ -215,7 +216,7 @@ pub(crate) async fn taken_back(cluster: &Running) -> anyhow::Result<()> {
 async fn release_early(cluster: &Running, view: &RequestView) -> anyhow::Result<()> {
     let shard = ShardId::home(home());
     let member = "workflow-2";
-    let key = bailiwick_service::files::read_signing_key(&cluster.stage.layout.key(member))?;
+    let key = bailiwick_daemon::files::read_signing_key(&cluster.stage.layout.key(member))?;
     let unsigned = ReleaseIntent {
         request: view.id,
         selection: view.selection.id(),

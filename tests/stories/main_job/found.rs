@@ -4,18 +4,18 @@
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::entry::sign_order;
-use bailiwick_cli::dev::console::example;
-use bailiwick_cli::dev::layout::{BACKEND, INTAKE, RECIPIENT};
 use bailiwick_client::intake::read_request;
-use bailiwick_service::files::read_signing_key;
+use bailiwick_daemon::files::read_signing_key;
+use bailiwick_devcluster::console::example;
+use bailiwick_devcluster::layout::{BACKEND, INTAKE, RECIPIENT};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_tests::desk::start_desk;
 use bailiwick_tests::https::HttpsClient;
 use bailiwick_tests::pages::page;
 use bailiwick_tests::{PATIENCE, Running, eventually, failed, phone};
 use bailiwick_transport::ExpectedPeer;
-use bailiwick_types::{Jurisdiction, PeerRole, RequestId, Timestamp};
+use bailiwick_types::{Jurisdiction, PeerRole, RequestId, RequestState, Timestamp};
 use serde_json::{Value, json};
 
 use super::answers::Desk;

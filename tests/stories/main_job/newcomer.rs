@@ -2,9 +2,9 @@
 //! review, and its answer opens once both committees have approved.
 
 use anyhow::ensure;
-use bailiwick_api::request::RequestState;
-use bailiwick_cli::dev::console::example;
+use bailiwick_devcluster::console::example;
 use bailiwick_tests::failed;
+use bailiwick_types::RequestState;
 
 use super::{decide, story};
 

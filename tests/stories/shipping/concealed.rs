@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use anyhow::ensure;
-use bailiwick_cli::dev::layout::VAULTS;
 use bailiwick_client::normalise::{RecordKey, format_record_id};
+use bailiwick_devcluster::layout::VAULTS;
 use bailiwick_envelope::record::{IpEvent, IpRecord, Plaintext, TransportProtocol};
 use bailiwick_tests::importing::Import;
 use bailiwick_tests::{Running, files, inside, rewrite, window};
@@ -18,7 +18,7 @@ const RECORD_KEY: [u8; 32] = [9; 32];
 pub(super) async fn stored_addresses_cannot_be_tested(cluster: &mut Running) -> anyhow::Result<()> {
     let at = inside(window(), 4);
     let key = cluster.root().join("record.key");
-    bailiwick_service::files::write_secret(&key, &RECORD_KEY)?;
+    bailiwick_daemon::files::write_secret(&key, &RECORD_KEY)?;
     let own_id = |number: u8| format_record_id(&RecordId([number; 16]));
     for (number, is_concealed) in [(1, false), (2, true)] {
         rewrite(&cluster.root().join("edge-1/edge-1.toml"), |config| {

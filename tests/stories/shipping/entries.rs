@@ -4,7 +4,7 @@
 use anyhow::{Context, ensure};
 use bailiwick_api::Refusal;
 use bailiwick_api::blocks::{AppendBlocks, BlockResult, SharedReply, TaggedBlock};
-use bailiwick_cli::dev::layout::EDGE;
+use bailiwick_devcluster::layout::EDGE;
 use bailiwick_tests::Running;
 use bailiwick_transport::{ConnectOptions, Connection, ExpectedPeer, Operation};
 use bailiwick_types::{ShardId, codec};

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{bail, ensure};
-use bailiwick_cli::dev::layout::{BACKEND, OPERATOR, SECOND_OPERATOR};
+use bailiwick_devcluster::layout::{BACKEND, OPERATOR, SECOND_OPERATOR};
 use bailiwick_tests::Running;
 use bailiwick_tests::joiner::done_as;
 

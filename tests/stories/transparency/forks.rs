@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use anyhow::{Context, ensure};
 use bailiwick_api::log::{LogPage, ReadLog};
-use bailiwick_api::request::RequestView;
-use bailiwick_cli::dev::stage::home;
+use bailiwick_devcluster::stage::home;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_tests::lying_vault::{LyingVault, Tricks, attend_only, releases_of};
 use bailiwick_tests::{NOTHING, PATIENCE, Running, eventually, failed, inside, ip, window};
 use bailiwick_tlog::{Checkpoint, Hash, SignedCheckpoint, leaf_hash};

@@ -7,15 +7,14 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::commands::disclose::disclosed;
-use bailiwick_cli::commands::log::mirror::policy_of;
-use bailiwick_cli::commands::report::VerifyOptions;
-use bailiwick_cli::commands::report::{read_openings, verify};
-use bailiwick_cli::dev::layout::AUDITOR;
-use bailiwick_cli::dev::stage::home;
-use bailiwick_cli::output::{Output, OutputForm};
+use bailiwick_casework::disclose::opened::disclosed;
 use bailiwick_client::auditor::read_log;
 use bailiwick_client::mirror::{LogFolder, Mirrored, Source, check, mirror};
+use bailiwick_commands::log::mirror::policy_of;
+use bailiwick_commands::output::{Output, OutputForm};
+use bailiwick_commands::report::{VerifyOptions, read_openings, verify};
+use bailiwick_devcluster::layout::AUDITOR;
+use bailiwick_devcluster::stage::home;
 use bailiwick_disclosure::TrustFile;
 use bailiwick_tests::http::get;
 use bailiwick_tests::reporting::report;
@@ -92,7 +91,7 @@ fn prepare(root: &Path) -> anyhow::Result<()> {
         .into_iter()
         .flat_map(|role| (1..=3).map(move |slot| (role, slot)));
     for (role, slot) in members {
-        let id = bailiwick_cli::dev::layout::approver(role, slot);
+        let id = bailiwick_devcluster::layout::approver(role, slot);
         edit(&root.join(id.as_str()).join("trust.toml"), |table| {
             let jurisdictions = table["jurisdictions"].as_array_mut().context("a list")?;
             for jurisdiction in jurisdictions {

@@ -4,13 +4,13 @@
 use std::process::Command;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::commands::log::mirror::policy_of;
-use bailiwick_cli::commands::receipt::{self, CreateOptions, ReceiptReader};
-use bailiwick_cli::commands::report::{PAGE, VerifyOptions, verify_by_logs};
-use bailiwick_cli::dev::layout::AUDITOR;
-use bailiwick_cli::dev::stage::home;
 use bailiwick_client::case::Speaker;
 use bailiwick_client::opened::open_request;
+use bailiwick_commands::log::mirror::policy_of;
+use bailiwick_commands::receipt::{self, CreateOptions, ReceiptReader};
+use bailiwick_commands::report::{PAGE, VerifyOptions, verify_by_logs};
+use bailiwick_devcluster::layout::AUDITOR;
+use bailiwick_devcluster::stage::home;
 use bailiwick_disclosure::TrustFile;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_tests::reporting::{counted, report, verified};

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::commands::log::mirror::policy_of;
+use bailiwick_commands::log::mirror::policy_of;
 use bailiwick_disclosure::TrustFile;
 use bailiwick_tests::failed;
 use bailiwick_tests::scripts::second_opinion;

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::ceremony::wait_ready;
-use bailiwick_service::files::write_secret;
+use bailiwick_daemon::files::write_secret;
+use bailiwick_devcluster::ceremony::wait_ready;
 use bailiwick_tests::http::get;
 use bailiwick_tests::{PATIENCE, eventually, failed};
 use bailiwick_tlog::{LogPolicy, NoteVerifier};

@@ -10,17 +10,17 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_api::request::RequestState;
-use bailiwick_cli::commands::operator::NodesFile;
-use bailiwick_cli::dev::ceremony::create;
-use bailiwick_cli::dev::layout::{INTAKE, OPERATOR, RECIPIENT};
-use bailiwick_cli::dev::people::{CALLBACK_CONTACT, officer};
-use bailiwick_cli::keys::generate_signing_key;
+use bailiwick_casework::keys::generate_signing_key;
+use bailiwick_commands::setup::NodesFile;
+use bailiwick_devcluster::ceremony::create;
+use bailiwick_devcluster::layout::{INTAKE, OPERATOR, RECIPIENT};
+use bailiwick_devcluster::people::{CALLBACK_CONTACT, officer};
 use bailiwick_policy::Policy;
 use bailiwick_tests::authorities::enrol;
 use bailiwick_tests::{
     Running, failed, files, inside, phone, prepared_blank_cluster, rewrite, window,
 };
+use bailiwick_types::RequestState;
 use futures::{FutureExt, StreamExt, TryStreamExt};
 use toml::{Table, Value};
 

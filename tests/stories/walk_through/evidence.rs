@@ -6,10 +6,10 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::commands::log::mirror::policy_of;
-use bailiwick_cli::dev::layout::{AUDITOR, INTAKE};
 use bailiwick_client::auditor::read_log;
 use bailiwick_client::mirror::{LogFolder, Source, mirror};
+use bailiwick_commands::log::mirror::policy_of;
+use bailiwick_devcluster::layout::{AUDITOR, INTAKE};
 use bailiwick_disclosure::TrustFile;
 use bailiwick_envelope::leaf::{LeafContent, LeafKind};
 use bailiwick_tests::reporting::report;

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{BACKEND, INTAKE, RECIPIENT};
+use bailiwick_devcluster::layout::{BACKEND, INTAKE, RECIPIENT};
 use bailiwick_tests::Running;
 use bailiwick_types::Timestamp;
 use serde_json::{Value, json};

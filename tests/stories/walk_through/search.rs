@@ -7,15 +7,14 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use bailiwick_api::edge::RecordInput;
 use bailiwick_api::evidence::Partials;
-use bailiwick_api::request::RequestState;
-use bailiwick_cli::commands::request::pseudonym_key;
-use bailiwick_cli::dev::layout::{INTAKE, RECIPIENT};
+use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::named::{RequestName, find_request};
+use bailiwick_devcluster::layout::{INTAKE, RECIPIENT};
 use bailiwick_tests::pages::page;
 use bailiwick_tests::{Running, failed, ip, phone};
 use bailiwick_threshold::{Identifier, PseudonymKey, pseudonym};
 use bailiwick_transport::Operation;
-use bailiwick_types::{ShardId, Timestamp};
+use bailiwick_types::{RequestState, ShardId, Timestamp};
 use serde_json::{Value, json};
 
 use super::arrivals::{SubjectIdentifier, certificate};

@@ -8,16 +8,17 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_api::request::{Decide, RequestState, RequestView};
-use bailiwick_cli::dev::layout::INTAKE;
+use bailiwick_api::request::Decide;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::named::{RequestName, find_request};
 use bailiwick_client::reviewer::{checklist_digest, statement_of};
+use bailiwick_devcluster::layout::INTAKE;
 use bailiwick_envelope::approval::{Approval, Decision};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_tests::pages::page;
 use bailiwick_tests::{Running, eventually, failed};
 use bailiwick_transport::Operation;
-use bailiwick_types::{Jurisdiction, ShardId};
+use bailiwick_types::{Jurisdiction, RequestState, ShardId};
 use serde_json::Value;
 
 /// The maximum number of commands that one person may type for one case.

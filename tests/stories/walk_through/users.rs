@@ -4,7 +4,7 @@
 use anyhow::{Context, ensure};
 use bailiwick_answer::order::Outline;
 use bailiwick_api::account::DeletionInput;
-use bailiwick_cli::dev::layout::{BACKEND, INTAKE, RECIPIENT};
+use bailiwick_devcluster::layout::{BACKEND, INTAKE, RECIPIENT};
 use bailiwick_tests::pages::page;
 use bailiwick_tests::{Running, ip, phone};
 use serde_json::{Value, json};

@@ -3,13 +3,13 @@
 
 use bailiwick_api::console::CaseFile;
 use bailiwick_api::desk::{OfOrderFile, OfRequest, OrderFile};
-use bailiwick_api::order::CaseView;
 use bailiwick_casework::lookup::CaseReply;
 use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::mail::note::MailNote;
 use bailiwick_casework::review::doubts::Doubts;
 use bailiwick_casework::review::views;
 use bailiwick_client::related::related_requests;
+use bailiwick_envelope::case::CaseView;
 use bailiwick_keyholder::reviewers::protocol::{Case, Json, Question};
 use bailiwick_service::http::{Call, Problem};
 

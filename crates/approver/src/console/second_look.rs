@@ -11,10 +11,10 @@ use bailiwick_api::request::LookAgain;
 use bailiwick_casework::review::views;
 use bailiwick_client::calls;
 use bailiwick_client::intake::read_request;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::second_look::{LookAction, SecondLook, SecondLookStatement};
 use bailiwick_keyholder::reviewers::{check_author, revocable_decision};
-use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem, check_signature, signed};
 use bailiwick_types::ShardId;
 

@@ -1,9 +1,8 @@
 //! Tests the table of the routes, and which decisions they forward.
 
-use bailiwick_api::order::Awaited;
-use bailiwick_api::request::RequestView;
 use bailiwick_disclosure::{Seat, TrustFile};
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision, RefusalCode};
+use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_keyholder::reviewers::protocol::Place;
 use bailiwick_service::access::table::APPROVER;

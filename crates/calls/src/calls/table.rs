@@ -4,12 +4,12 @@
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::confirmations::{ConfirmationPage, LookUpConfirmations};
 use bailiwick_api::coverage::{ProveBlock, ReadBlocksRoot};
-use bailiwick_api::request::RequestView;
 use bailiwick_api::{
     account, approver, blocks, cases, cluster, erasure, evidence, hold, log, numbers, objection,
     order, partition, placement, queue, register, request, resupply, root, roster, search,
     services, session,
 };
+use bailiwick_envelope::case::RequestView;
 
 use bailiwick_envelope::coverage::BlockProof;
 use bailiwick_envelope::evidence::ProvenLeaf;

@@ -15,9 +15,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use bailiwick_api::request::RequestView;
+use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_envelope::HpkeTag;
-use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_threshold::{DecapsulationKey, Identifier, hpke};
 use bailiwick_types::{RequestId, SubjectPseudonym};
 use serde::{Deserialize, Serialize};

@@ -5,17 +5,17 @@
 
 use bailiwick_answer::cover::Period;
 use bailiwick_answer::heading::BLANK;
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::intake::read_request;
 use bailiwick_client::related::was_answered;
 use bailiwick_client::{CallFailure, Cluster, SendError};
 use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_policy::order::OrderScope;
 use bailiwick_threshold::{Identifier, PseudonymKey, named_pseudonym};
 use bailiwick_types::account::{named, plain, unmarked};
-use bailiwick_types::{Category, Jurisdiction, RejectionCode, SubjectPseudonym};
+use bailiwick_types::{Category, Jurisdiction, RejectionCode, RequestState, SubjectPseudonym};
 
 use super::OrderSaid;
 use super::accounts::subjects;

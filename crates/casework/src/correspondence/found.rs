@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_types::Category;
 
 use super::accounts::unnamed;

@@ -10,11 +10,11 @@ use std::path::Path;
 
 use bailiwick_answer::heading::BLANK;
 use bailiwick_answer::{Heading, Language};
-use bailiwick_api::request::RequestView;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_intake::{Authority, Identifier, Mail, ReadError, Received};
 use bailiwick_policy::order::OrderScope;
 use bailiwick_policy::{Order, is_same_reference};
-use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_types::account::{escaped, named};
 use bailiwick_types::{Name, Timestamp};
 use serde_json::Value;

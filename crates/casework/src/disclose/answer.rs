@@ -18,13 +18,14 @@ use bailiwick_answer::cover::{AddressSearch, Cover, Lookup, Period};
 use bailiwick_answer::last_address::LastAddressSearch;
 use bailiwick_answer::package::{AccountName, AnswerRecord};
 use bailiwick_answer::{Heading, Language, pdf};
-use bailiwick_api::request::RequestView;
 use bailiwick_client::Cluster;
 use bailiwick_client::compat::try_log_answer;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_envelope::{HashTag, hash};
-use bailiwick_service::failure::{Failure, ForFile, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::Identifier;
 use bailiwick_types::{Category, Digest, RequestId, SubjectPseudonym, Timestamp};
 

@@ -12,8 +12,8 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_answer::package::MANIFEST;
 use bailiwick_client::CallFailure;
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files::replace;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::replace;
 use bailiwick_types::{Jurisdiction, RequestId};
 
 /// The file extension of the marker for an unacknowledged delivery.
@@ -86,7 +86,7 @@ pub async fn acknowledge_noted(
 mod tests {
     use std::cell::{Cell, RefCell};
 
-    use bailiwick_service::files::create_private_folder;
+    use bailiwick_daemon::files::create_private_folder;
 
     use super::*;
 

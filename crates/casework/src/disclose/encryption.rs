@@ -26,10 +26,10 @@ use aws_lc_rs::rand::SystemRandom;
 use aws_lc_rs::rsa::{
     OAEP_SHA256_MGF1SHA256, OaepPublicEncryptingKey, Pkcs1PublicEncryptingKey, PublicEncryptingKey,
 };
+use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_envelope::sha256;
 use bailiwick_policy::ErrorCause;
 use bailiwick_policy::vocabulary::EncryptionForm;
-use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_types::{Digest, Timestamp};
 use x509_parser::extensions::KeyUsage;
 use x509_parser::pem::Pem;

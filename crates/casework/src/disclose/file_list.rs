@@ -6,9 +6,9 @@
 use std::path::{Component, Path};
 
 use bailiwick_answer::package::{self, ListedFile, MANIFEST};
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::optional;
 use bailiwick_envelope::sha256;
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files::optional;
 use serde::{Deserialize, Serialize};
 
 /// The name of the file with the signature of the list.

@@ -6,10 +6,10 @@ use std::path::Path;
 
 use bailiwick_answer::archive::{Entry, archive};
 use bailiwick_answer::package::{MANIFEST, Manifest};
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::optional;
 use bailiwick_envelope::sha256;
 use bailiwick_policy::vocabulary::EncryptionForm;
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files::optional;
 use bailiwick_types::{Digest, Name};
 
 use super::encryption::AuthorityCertificate;

@@ -154,7 +154,7 @@ mod tests {
     use bailiwick_answer::cover::Cover;
     use bailiwick_answer::package::package;
     use bailiwick_answer::{Heading, Language};
-    use bailiwick_service::files::create_private_folder;
+    use bailiwick_daemon::files::create_private_folder;
     use bailiwick_types::Digest;
 
     use super::*;

@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
-use bailiwick_api::request::RequestView;
 use bailiwick_client::recipient::DiscloseError;
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_envelope::case::RequestView;
 
 /// The longest wait after a request has lapsed by the local clock. That clock may be ahead of the
 /// approvers', and they need a few seconds to release again.

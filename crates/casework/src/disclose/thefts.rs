@@ -6,12 +6,13 @@
 use bailiwick_answer::cover::Cover;
 use bailiwick_answer::doubt::DoubtfulEnd;
 use bailiwick_answer::package::AnswerRecord;
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::{CallFailure, Cluster, SendError, calls, partitions};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::ending::Doubt;
 use bailiwick_envelope::theft::{DeclaredTheft, Sender};
-use bailiwick_service::failure::{Failure, OrFail};
-use bailiwick_types::{ShardId, Timestamp};
+use bailiwick_service::failure::OrFail;
+use bailiwick_types::{RequestState, ShardId, Timestamp};
 
 use crate::compat::may_hide_numbers;
 

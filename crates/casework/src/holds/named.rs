@@ -6,11 +6,11 @@ use std::convert::Infallible;
 use std::str::FromStr;
 
 use bailiwick_api::hold::HoldView;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::change::PreservationPhase;
 use bailiwick_envelope::hold::HoldOrder;
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_policy::is_same_reference;
-use bailiwick_service::failure::Failure;
 use bailiwick_types::{HoldId, Jurisdiction};
 
 /// The minimum length of an id prefix that identifies a hold.

@@ -8,15 +8,15 @@ use bailiwick_answer::letter::{self, MAY_LACK_RECORDS, only_for_part};
 use bailiwick_answer::reply::is_unsearchable;
 use bailiwick_answer::{Heading, Language, Reply, loss, unsearched};
 use bailiwick_api::desk::LetterText;
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::related::was_answered;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::assessment::AssessedDisposition;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_policy::Policy;
 use bailiwick_policy::vocabulary::DataCategory;
-use bailiwick_types::Category;
+use bailiwick_types::{Category, RequestState};
 
 use crate::answer_limits::retention_of;
 use crate::correspondence::coverage::Coverage;

@@ -4,9 +4,9 @@
 use std::path::Path;
 
 use bailiwick_answer::letter;
-use bailiwick_api::order::CaseView;
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision};
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment, CaseTerms, ReviewQuorum};
+use bailiwick_envelope::case::CaseView;
 use bailiwick_envelope::search::GapCause;
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_envelope::{Signature, SigningKey};

@@ -6,8 +6,8 @@
 //! The desk itself holds the records back, and no approver's check depends on the note.
 
 use bailiwick_api::order::{ReadFilePart, ReadOrder, SubmitFilePart};
-use bailiwick_api::request::RequestView;
 use bailiwick_client::{CallFailure, Cluster, SendError, calls};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::{CASE_NUMBER_PART, FilePart, SealedFile};
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
 use serde::{Deserialize, Serialize};

@@ -6,12 +6,12 @@ use std::collections::BTreeMap;
 use bailiwick_api::cases::{
     CASES_PAGE, CaseList, CaseSearch, FoundCases, SEARCH_WORDS, SearchCases, StateTotal,
 };
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::{Cluster, calls};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_policy::searchable;
 use bailiwick_service::http::Problem;
 use bailiwick_types::limits::TEXT_BYTES;
-use bailiwick_types::{Jurisdiction, Name, RequestId, ShardId, Timestamp};
+use bailiwick_types::{Jurisdiction, Name, RequestId, RequestState, ShardId, Timestamp};
 use futures::future::join_all;
 use unicode_normalization::UnicodeNormalization;
 

@@ -3,11 +3,11 @@
 
 use bailiwick_answer::Language;
 use bailiwick_answer::doubt::DoubtfulEnd;
-use bailiwick_api::request::RequestView;
 use bailiwick_api::schema::{Described, Object, Schemas};
 use bailiwick_client::Cluster;
 use bailiwick_client::extensions::read_extensions;
 use bailiwick_client::numbers::doubtful_endings;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use futures::future::try_join;
 use serde::{Deserialize, Serialize};

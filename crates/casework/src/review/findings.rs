@@ -1,10 +1,10 @@
 //! Finds out, without reading the order, whether a reviewer must answer for how a request's subjects
 //! were found. Only the reviewer's approver can show the findings themselves.
 
-use bailiwick_api::request::RequestView;
 use bailiwick_client::extensions::read_extensions;
 use bailiwick_client::intake::{find_request, find_requests};
 use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::extensions::RequestProperties;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::ShardId;

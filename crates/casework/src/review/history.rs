@@ -3,16 +3,15 @@
 
 use bailiwick_api::cases::{CaseEvent, ReadHistory};
 use bailiwick_api::desk::OfRequest;
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::intake::read_request;
 use bailiwick_client::{CallFailure, Cluster, calls};
 use bailiwick_envelope::IdentityKey;
-use bailiwick_envelope::case::RecallReason;
+use bailiwick_envelope::case::{RecallReason, RequestView};
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::people::PanelMember;
 use bailiwick_policy::RuleId;
-use bailiwick_types::{Name, Role, Slot, Timestamp};
+use bailiwick_types::{Name, RequestState, Role, Slot, Timestamp};
 
 /// The names of the people who sign decisions, by their keys.
 #[derive(Debug, Default)]

@@ -6,12 +6,12 @@ use bailiwick_api::desk::{
     AskedElsewhere, AssessmentDetail, AuthorityTitle, CaseDetail, DecisionDetail, ListedRequest,
     MemberWords, PanelDetail, RequestDetail, StatementDetail, ToSign,
 };
-use bailiwick_api::order::{CaseView, PendingStep};
 use bailiwick_api::queue::Seat;
-use bailiwick_api::request::{RequestSummary, RequestView};
+use bailiwick_api::request::RequestSummary;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::Approval;
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
+use bailiwick_envelope::case::{CaseView, PendingStep, RequestView};
 use bailiwick_policy::{Register, RuleId, next_step};
 
 use crate::comparison::awaits_comparison;

@@ -2,7 +2,8 @@
 
 use bailiwick_client::CallFailure;
 use bailiwick_client::intake::SealOrderError;
-use bailiwick_service::failure::{Failure, ToFailure};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_service::failure::ToFailure;
 use bailiwick_types::RequestId;
 
 use super::warning::Warning;

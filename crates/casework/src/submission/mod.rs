@@ -19,11 +19,11 @@ mod warning;
 
 use std::collections::BTreeMap;
 
-use bailiwick_api::request::RequestView;
 use bailiwick_client::intake::Intake;
 use bailiwick_client::large_files::submit_large_file;
 use bailiwick_client::normalise::target::{Reading, read_target};
 use bailiwick_client::{Cluster, TrustFile};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_policy::Policy;
 use bailiwick_policy::intake_note::IntakeNote;

@@ -1,9 +1,10 @@
 //! Warns of an order that may have been answered in an earlier audit log. A log that continues
 //! under a new origin has none of the old requests, so the search for duplicates misses them.
 
-use bailiwick_api::request::{ListRequests, RequestView};
+use bailiwick_api::request::ListRequests;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::{Cluster, TrustFile, calls};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::OrderDocument;
 use bailiwick_policy::Order;
 use bailiwick_types::{Jurisdiction, ShardId, Timestamp};

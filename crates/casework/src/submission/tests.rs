@@ -5,10 +5,10 @@ use bailiwick_api::desk::EnterRequest;
 use bailiwick_client::CallFailure;
 use bailiwick_client::certificates::CertificatesError;
 use bailiwick_client::intake::SealOrderError;
+use bailiwick_daemon::failure::{Failure, FailureKind};
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::case::Awaited;
 use bailiwick_envelope::order::FILES_BYTES;
-use bailiwick_service::failure::{Failure, FailureKind};
 use bailiwick_testkit::requests::in_review;
 
 use super::attachments::FileCounts;

@@ -4,12 +4,12 @@
 use std::collections::BTreeSet;
 
 use bailiwick_answer::link_doubts::LinkDoubts;
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::numbers::doubtful_endings;
 use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::theft::DeclaredTheft;
-use bailiwick_types::{Category, SubjectPseudonym};
+use bailiwick_types::{Category, RequestState, SubjectPseudonym};
 
 use super::{OrderRequest, SearchSummary, Target, WholeOrder};
 use crate::disclose::thefts::ask_partitions;

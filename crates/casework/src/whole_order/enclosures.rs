@@ -5,10 +5,10 @@ use std::path::Path;
 use bailiwick_answer::cover::Cover;
 use bailiwick_answer::order::{Enclosure, Outline, Part, print};
 use bailiwick_answer::package::{MANIFEST, Manifest};
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::optional;
 use bailiwick_envelope::sha256;
 use bailiwick_policy::is_same_reference;
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files::optional;
 use serde::{Deserialize, Serialize};
 
 use crate::disclose::answer::{Origin, Package};

@@ -5,12 +5,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bailiwick_api::request::RequestView;
 use bailiwick_client::Cluster;
 use bailiwick_client::holdings::{AskedAccounts, Holdings, look_for_records};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_policy::Policy;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::account::{named, number_or_address};
 use bailiwick_types::{Category, Jurisdiction, Minute, SubjectPseudonym};

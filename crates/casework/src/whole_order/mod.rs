@@ -20,16 +20,16 @@ use bailiwick_answer::order::{
 };
 use bailiwick_answer::reply::{is_unsearchable, is_wrongly_entered, refusal_by_rule};
 use bailiwick_answer::{Heading, Language, Reply};
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::related::was_answered;
 use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::origin::RecordOrigin;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_policy::{Order, Policy};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::account::number_or_address;
-use bailiwick_types::{Category, RequestId, SubjectPseudonym};
+use bailiwick_types::{Category, RequestId, RequestState, SubjectPseudonym};
 use serde::{Deserialize, Serialize};
 
 use crate::answer_limits::retention_of;

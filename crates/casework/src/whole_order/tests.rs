@@ -2,9 +2,9 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
-use bailiwick_api::order::CaseView;
 use bailiwick_envelope::Signature;
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
+use bailiwick_envelope::case::CaseView;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft};
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};

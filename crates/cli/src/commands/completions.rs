@@ -1,7 +1,7 @@
 //! `bailiwick completions`: shell completions for every command.
 
 use bailiwick_commands::output::print;
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
 use clap::CommandFactory;
 use clap_complete::Shell;
 

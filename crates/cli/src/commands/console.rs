@@ -4,12 +4,12 @@
 use std::path::PathBuf;
 
 use bailiwick_approver::console::{KeyHolder, router};
-use bailiwick_commands::data_folder::keeping_owner;
 use bailiwick_commands::options::GlobalOptions;
 use bailiwick_commands::output::Output;
 use bailiwick_commands::serving::{self, ServiceOptions};
 use bailiwick_console::ConsoleConfig;
-use bailiwick_service::failure::{Failure, WithRemedy};
+use bailiwick_daemon::data_folder::keeping_owner;
+use bailiwick_daemon::failure::{Failure, WithRemedy};
 use bailiwick_types::Name;
 use clap::{Args, Subcommand};
 

@@ -1,9 +1,9 @@
 //! `bailiwick mail`: runs a desk's mail service until it is told to stop.
 
-use bailiwick_commands::runtime::{block_on, shutdown_token};
-use bailiwick_commands::serving::check_exit;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::runtime::{block_on, shutdown_token};
+use bailiwick_keyholder::program::check_exit;
 use bailiwick_mail::MailOptions;
-use bailiwick_service::failure::Failure;
 
 pub(super) fn run(options: &MailOptions) -> Result<(), Failure> {
     block_on(async {

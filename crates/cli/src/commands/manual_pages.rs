@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use bailiwick_service::failure::{Failure, WithRemedy};
+use bailiwick_daemon::failure::{Failure, WithRemedy};
 use clap::CommandFactory;
 
 use super::Arguments;

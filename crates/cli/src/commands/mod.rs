@@ -33,11 +33,11 @@ use bailiwick_commands::request::RequestVerb;
 use bailiwick_commands::review::ReviewVerb;
 use bailiwick_commands::roster::RosterVerb;
 use bailiwick_commands::serving::ServiceOptions;
+use bailiwick_daemon::failure::{EXIT_CODES, Failure};
 use bailiwick_devcluster::demo::liar::LiarOptions;
 use bailiwick_devcluster::demo::{self, DemoOptions};
 use bailiwick_devcluster::run::DevOptions;
 use bailiwick_mail::MailOptions;
-use bailiwick_service::failure::{EXIT_CODES, Failure};
 use bailiwick_types::{Jurisdiction, Role};
 use clap::{Parser, Subcommand};
 

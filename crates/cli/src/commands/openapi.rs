@@ -1,7 +1,7 @@
 //! `bailiwick openapi`: prints the OpenAPI document of a service's HTTP API.
 
 use bailiwick_commands::output::{Output, OutputForm};
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
 use clap::ValueEnum;
 
 /// A service with an HTTP API.

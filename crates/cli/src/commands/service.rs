@@ -1,11 +1,11 @@
 //! `bailiwick vault|approver|edge|desk|witness`: runs a service until it is told to stop.
 
-use bailiwick_commands::data_folder::keeping_owner;
 use bailiwick_commands::serving::{load, run};
+use bailiwick_daemon::data_folder::keeping_owner;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_desk::DeskConfig;
 use bailiwick_edge::config::EdgeConfig;
 use bailiwick_service::config::VaultConfig;
-use bailiwick_service::failure::Failure;
 use bailiwick_types::Role;
 use bailiwick_vault::VaultOptions;
 use bailiwick_witness::WitnessConfig;
@@ -39,7 +39,7 @@ pub fn vault_with(options: &ServiceOptions, build: VaultOptions) -> Result<(), F
 /// [`Failure`] when its configuration or the approver itself fails, or `--role` contradicts it.
 pub fn approver(options: &ServiceOptions, role: Option<Role>) -> Result<(), Failure> {
     let stop = options.exit_with_parent;
-    bailiwick_approver::program::serve(&options.config, role, stop, bailiwick_approver::run)
+    bailiwick_keyholder::program::serve(&options.config, role, stop, bailiwick_approver::run)
 }
 
 /// Runs an edge.

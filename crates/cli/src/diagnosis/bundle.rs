@@ -11,8 +11,8 @@ use std::path::{Path, PathBuf};
 use bailiwick_casework::files::write_new;
 use bailiwick_client::Cluster;
 use bailiwick_client::operator::Operator;
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::probe::get;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::probe::get;
 use futures::future::LocalBoxFuture;
 use serde::Serialize;
 

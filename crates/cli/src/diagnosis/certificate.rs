@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use bailiwick_service::failure::chain;
+use bailiwick_daemon::failure::chain;
 use bailiwick_transport::{RevocationList, TlsError, TlsIdentity};
 use bailiwick_types::Timestamp;
 
@@ -15,7 +15,7 @@ const WARN_DAYS: u64 = 7;
 
 /// Loads the TLS files as the service would.
 pub(super) fn load(service: &ServiceFile) -> Result<Arc<TlsIdentity>, TlsError> {
-    bailiwick_service::revocations::load(service.tls(), service.trust_domain(), service.data())
+    bailiwick_daemon::revocations::load(service.tls(), service.trust_domain(), service.data())
 }
 
 /// Checks that the identity in the certificate matches the configuration.

@@ -5,7 +5,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use bailiwick_service::disk_space::disk_space;
+use bailiwick_daemon::disk_space::disk_space;
 
 use super::Finding;
 use super::service::ServiceFile;

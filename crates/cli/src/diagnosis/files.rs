@@ -5,12 +5,12 @@ use std::fs::Metadata;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
-use bailiwick_approver::trust_obstacles;
 use bailiwick_commands::trust_check::sealing_obstacles;
+use bailiwick_daemon::failure::chain;
+use bailiwick_daemon::files::read_secret;
+use bailiwick_daemon::trust_source::TrustSource;
 use bailiwick_disclosure::TrustFile;
-use bailiwick_service::failure::chain;
-use bailiwick_service::files::read_secret;
-use bailiwick_service::trust_source::TrustSource;
+use bailiwick_keyholder::trust_obstacles;
 
 use super::Finding;
 use super::service::ServiceFile;
@@ -49,7 +49,7 @@ fn secret(key: &str, path: &Path) -> Finding {
         return Finding::fail("permissions", found, remedy);
     }
     let is_read = if key.starts_with("pseudonym_keys") {
-        bailiwick_service::files::read_pseudonym_key(path).is_ok()
+        bailiwick_daemon::files::read_pseudonym_key(path).is_ok()
     } else {
         key == "tls.key" || read_secret(path).is_ok()
     };

@@ -4,8 +4,8 @@
 use std::io::ErrorKind;
 use std::net::TcpListener;
 
-use bailiwick_service::health::HealthReport;
-use bailiwick_service::probe::get;
+use bailiwick_daemon::health::HealthReport;
+use bailiwick_daemon::probe::get;
 
 use super::Finding;
 use super::service::ServiceFile;

@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use bailiwick_approver::config::ApproverConfig;
+use bailiwick_daemon::failure::chain;
+use bailiwick_daemon::health::ServiceKind;
 use bailiwick_desk::DeskConfig;
 use bailiwick_edge::config::EdgeConfig;
+use bailiwick_keyholder::config::ApproverConfig;
 use bailiwick_service::config::VaultConfig;
-use bailiwick_service::failure::chain;
-use bailiwick_service::health::ServiceKind;
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Identity, Jurisdiction, Name, NodeId, PeerRole};
 
@@ -61,7 +61,7 @@ impl ServiceFile {
         let text = std::fs::read_to_string(path)
             .map_err(|error| format!("cannot read {}: {error}", path.display()))?;
         let base = path.parent().unwrap_or(Path::new("."));
-        let table: toml::Table = bailiwick_service::joined::complete(&text, base)
+        let table: toml::Table = bailiwick_daemon::joined::complete(&text, base)
             .map_err(|error| format!("bundle: {error:#}"))?
             .parse()
             .map_err(|error: toml::de::Error| chain(&error))?;

@@ -5,11 +5,11 @@
 
 use std::path::Path;
 
-use bailiwick_approver::config::ApproverConfig;
 use bailiwick_casework::profile::Profile;
 use bailiwick_console::ConsoleConfig;
 use bailiwick_desk::DeskConfig;
 use bailiwick_edge::config::EdgeConfig;
+use bailiwick_keyholder::config::ApproverConfig;
 use bailiwick_service::config::VaultConfig;
 use bailiwick_witness::WitnessConfig;
 use serde::Serialize;

@@ -1,9 +1,10 @@
 //! Calls that erase a subject's records on request, and that read how far the erasure of old key
 //! periods has progressed.
 
-use bailiwick_api::erasure::{ErasurePage, PeriodEnd, ReadErasures};
+use bailiwick_api::erasure::{ErasurePage, ReadErasures};
 use bailiwick_api::hold::{EraseSubject, Erased};
 use bailiwick_envelope::authorisation::Action;
+use bailiwick_envelope::closing::PeriodEnd;
 use bailiwick_envelope::preservation::ErasureReceipt;
 use bailiwick_types::{Jurisdiction, ShardId, SubjectPseudonym};
 use futures::future::BoxFuture;

@@ -2,15 +2,16 @@
 //! calls for keys, freezes a jurisdiction and reads the cluster's status.
 
 use bailiwick_api::cluster::{
-    ChangePolicy, CreateJurisdiction, Enrol, Enrolment, EnrolmentKind, Initialise, NodeStatus,
-    Revoke,
+    ChangePolicy, CreateJurisdiction, Enrol, EnrolmentKind, Initialise, NodeStatus, Revoke,
 };
-use bailiwick_api::numbers::{CountExpiringNumbers, ExpiringNumbers};
+use bailiwick_api::numbers::CountExpiringNumbers;
 use bailiwick_api::placement::FolderReport;
 use bailiwick_api::request::Freeze;
 use bailiwick_api::services::Services;
 use bailiwick_api::session::{CallForKeys, CallForKeysReply, Certificates, ReadCertificates};
 use bailiwick_envelope::authorisation::Action;
+use bailiwick_envelope::enrolment::Enrolment;
+use bailiwick_envelope::numbers::ExpiringNumbers;
 use bailiwick_envelope::proposal::PolicyStatement;
 use bailiwick_envelope::reserve::{AbsentMember, ReserveSummary};
 use bailiwick_transport::limits::DEADLINE_CEILING;

@@ -1,8 +1,9 @@
 //! Calls that read and change rosters. Do not trust the updates that the cluster returns until
 //! [`roster`] has checked their signatures against a verified certificate.
 
-use bailiwick_api::roster::{ChangeRoster, LoggedUpdate, ReadRosters, RosterChanged, RosterPage};
+use bailiwick_api::roster::{ChangeRoster, ReadRosters, RosterChanged, RosterPage};
 use bailiwick_envelope::certificate::VerifiedCertificate;
+use bailiwick_envelope::offer::LoggedUpdate;
 use bailiwick_envelope::roster::{Roster, SignedRosterUpdate};
 use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
 use futures::TryFutureExt;

@@ -2,14 +2,15 @@
 
 use std::time::Duration;
 
-use bailiwick_api::evidence::{Ciphertexts, ReadCiphertext, ReadEvidence};
-use bailiwick_api::numbers::{
-    DoubtfulEnding, NumberLink, NumberSpan, ReadNumberLinks, ReadNumberSpans, StoredEnd,
-};
+use bailiwick_api::evidence::{ReadCiphertext, ReadEvidence};
+use bailiwick_api::numbers::{ReadNumberLinks, ReadNumberSpans};
 use bailiwick_api::order::ReadOrder;
 use bailiwick_api::request::ReadRequest;
-use bailiwick_api::search::{FindRecordPage, FoundRecords};
+use bailiwick_api::search::FindRecordPage;
+use bailiwick_envelope::ending::DoubtfulEnding;
+use bailiwick_envelope::evidence::{Ciphertexts, FoundRecords};
 use bailiwick_envelope::header::SessionHeader;
+use bailiwick_envelope::numbers::{NumberLink, NumberSpan, StoredEnd};
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_types::{Digest, Jurisdiction, RequestId, ShardId};

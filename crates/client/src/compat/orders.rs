@@ -1,7 +1,8 @@
 //! The fallback for vaults that do not store an order's files. No vault stores them until all vaults
 //! can.
 
-use bailiwick_api::request::{RequestView, SubmitWithFiles};
+use bailiwick_api::request::SubmitWithFiles;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::found::FOUND_FILE;
 
 use crate::calls;

@@ -4,9 +4,11 @@
 use std::time::Duration;
 
 use bailiwick_api::blocks::{AppendBlocks, TaggedBlock};
-use bailiwick_api::numbers::{AppendNumbers, AppendRanked, NumberTag, Rank};
+use bailiwick_api::numbers::{AppendNumbers, AppendRanked};
 use bailiwick_api::session::{AppendBlock, AppendRecords, ReadRetention, RecordsStored};
+use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::proposal::RetentionTerms;
+use bailiwick_envelope::rank::Rank;
 use bailiwick_types::limits::{ENTRY_BLOCKS, MESSAGE_BYTES};
 use bailiwick_types::{Name, RejectionCode, ShardId};
 use bytes::Bytes;

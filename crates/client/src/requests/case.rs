@@ -2,8 +2,8 @@
 //! (docs/reference/legal-process.md). Each person signs on their own device. Statements are not encrypted.
 
 use bailiwick_api::order::{DecidePanel, StateCase};
-use bailiwick_api::request::RequestView;
 use bailiwick_envelope::approval::{Decision, DecisionSignature};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::{IdentityKey, SigningKey};

@@ -4,15 +4,16 @@
 use std::time::Duration;
 
 use bailiwick_api::request::{
-    FindRequests, LabelList, ListRequests, ReadRequest, RecallRequest, RequestList, RequestState,
-    RequestSummary, RequestView, SubmitRequest, SubmitWithFiles,
+    FindRequests, ListRequests, ReadRequest, RecallRequest, RequestList, RequestSummary,
+    SubmitRequest, SubmitWithFiles,
 };
 use bailiwick_calls::lookups;
 use bailiwick_calls::orders::check_is_request;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::authorisation::Action;
-use bailiwick_envelope::case::RecallReason;
+use bailiwick_envelope::case::{RecallReason, RequestView};
 use bailiwick_envelope::certificate::{Member, VerifiedCertificate};
+use bailiwick_envelope::evidence::LabelList;
 use bailiwick_envelope::extensions::RequestExtensions;
 use bailiwick_envelope::found::{FOUND_FILE, FoundAccounts};
 use bailiwick_envelope::order::{
@@ -22,8 +23,8 @@ use bailiwick_envelope::request::{DisclosureRequest, ScopeLine};
 use bailiwick_envelope::ticket::OrderTicket;
 use bailiwick_threshold::{hpke, seal_file};
 use bailiwick_types::{
-    Category, CommandKey, Digest, Jurisdiction, Minute, RequestId, Role, ShardId, Slot,
-    SubjectPseudonym, Timestamp,
+    Category, CommandKey, Digest, Jurisdiction, Minute, RequestId, RequestState, Role, ShardId,
+    Slot, SubjectPseudonym, Timestamp,
 };
 use futures::TryFutureExt;
 use futures::future::BoxFuture;

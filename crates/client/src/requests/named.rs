@@ -6,10 +6,10 @@ use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
 
-use bailiwick_api::request::{FindNamed, RequestState, RequestSummary};
+use bailiwick_api::request::{FindNamed, RequestSummary};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::limits::TEXT_BYTES;
-use bailiwick_types::{Jurisdiction, RequestId, ShardId};
+use bailiwick_types::{Jurisdiction, RequestId, RequestState, ShardId};
 use futures::future::{BoxFuture, join_all};
 
 use crate::calls;

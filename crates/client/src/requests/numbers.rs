@@ -6,9 +6,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bailiwick_api::numbers::{NumberLink, ReadNumberLinks, ReadNumberSpans};
+use bailiwick_api::numbers::{ReadNumberLinks, ReadNumberSpans};
 use bailiwick_api::order::ReadOrder;
 use bailiwick_envelope::label::Label;
+use bailiwick_envelope::numbers::NumberLink;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_types::{
     Category, Jurisdiction, Minute, RecordId, RequestId, ShardId, SubjectPseudonym,

@@ -8,7 +8,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::evidence::{PAGE_RECORDS, ReadCiphertext, ReadPartials};
-use bailiwick_api::request::{AcknowledgeDelivery, LogAnswer, RequestState, RequestView};
+use bailiwick_api::request::{AcknowledgeDelivery, LogAnswer};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::release::{PartialPlace, ReleaseIntent};
@@ -17,7 +18,9 @@ use bailiwick_threshold::{
     DecapsulationKey, OpenedAccounts, Opening, OpeningError, SelectedRecord, VerifiedPartial,
     open_records_and_accounts,
 };
-use bailiwick_types::{CommandKey, Digest, Jurisdiction, KeyId, RequestId, Role, ShardId, Slot};
+use bailiwick_types::{
+    CommandKey, Digest, Jurisdiction, KeyId, RequestId, RequestState, Role, ShardId, Slot,
+};
 use futures::future::{BoxFuture, OptionFuture};
 use tokio::sync::Mutex;
 use tokio::time::Instant;

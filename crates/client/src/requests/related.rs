@@ -4,9 +4,10 @@
 
 use std::time::Duration;
 
-use bailiwick_api::request::{RequestState, RequestSummary, RequestView};
+use bailiwick_api::request::RequestSummary;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
-use bailiwick_types::{Jurisdiction, RejectionCode};
+use bailiwick_types::{Jurisdiction, RejectionCode, RequestState};
 use futures::future::{BoxFuture, join_all};
 
 use crate::cluster::{CallFailure, Cluster};

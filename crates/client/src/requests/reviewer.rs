@@ -1,9 +1,10 @@
 //! The reviewer's client, which checks a request and signs a decision on the reviewer's own device.
 
-use bailiwick_api::request::{Decide, LookAgain, RequestView};
+use bailiwick_api::request::{Decide, LookAgain};
 use bailiwick_envelope::SigningKey;
 pub use bailiwick_envelope::approval::checklist_digest;
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::second_look::{LookAction, SecondLook, SecondLookStatement};
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Role, ShardId, Slot, Timestamp};
 use futures::TryFutureExt;

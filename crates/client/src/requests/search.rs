@@ -9,8 +9,9 @@ use std::ops::Range;
 use std::time::Duration;
 
 use bailiwick_api::order::ReadOrder;
-use bailiwick_api::request::RequestView;
-use bailiwick_api::search::{FindRecordPage, FindRecords, RecordOfToken};
+use bailiwick_api::search::{FindRecordPage, FindRecords};
+use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::evidence::RecordOfToken;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::search::{FoundRecord, SearchEntry, SearchGap, SearchToken};
 use bailiwick_threshold::{FoundToken, OpeningError, SearchedSession, SelectedRecord, find_tokens};

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use bailiwick_api::evidence::{PAGE_RECORDS, ReadEvidence};
-use bailiwick_api::request::RequestView;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::label::Label;
 use bailiwick_envelope::theft::DeclaredTheft;

@@ -16,9 +16,8 @@
 
 use std::collections::BTreeSet;
 
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_envelope::approval::{Approval, Decision};
-use bailiwick_envelope::case::Awaited;
+use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_envelope::excerpt::{RequestExcerpt, ShownRequest};
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::release::ReleaseIntent;
@@ -28,7 +27,9 @@ use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::OrderTicket;
 use bailiwick_envelope::{Canonical, IdentityKey};
 use bailiwick_tlog::{MerkleTree, leaf_hash};
-use bailiwick_types::{CertificateId, Digest, Jurisdiction, RequestId, Role, Slot, Timestamp};
+use bailiwick_types::{
+    CertificateId, Digest, Jurisdiction, RequestId, RequestState, Role, Slot, Timestamp,
+};
 use futures::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep};

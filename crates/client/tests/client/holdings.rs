@@ -4,9 +4,10 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use bailiwick_api::request::{FoundAccounts, LabelList, LookUp};
+use bailiwick_api::request::{FoundAccounts, LookUp};
 use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::intake::Intake;
+use bailiwick_envelope::evidence::LabelList;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_transport::Operation;
 use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym, codec};

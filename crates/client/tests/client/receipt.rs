@@ -7,7 +7,6 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bailiwick_api::log::ReadLog;
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_api::session::CertificateList;
 use bailiwick_client::TrustFile;
 use bailiwick_client::opened::{OpenedRequest, open_request};
@@ -16,6 +15,7 @@ use bailiwick_client::receipt::{
     WrongReceipt, make_receipt,
 };
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision, RosterReference};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::certificate::TrustedReviewer;
 use bailiwick_envelope::departed_members::FormerMember;
 use bailiwick_envelope::excerpt::RequestExcerpt;
@@ -30,7 +30,9 @@ use bailiwick_envelope::{Canonical, IdentityKey, Signature, SigningKey};
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_tlog::{MerkleTree, leaf_hash};
 use bailiwick_transport::Operation;
-use bailiwick_types::{Category, Digest, Minute, Role, Slot, SubjectPseudonym, Timestamp, codec};
+use bailiwick_types::{
+    Category, Digest, Minute, RequestState, Role, Slot, SubjectPseudonym, Timestamp, codec,
+};
 use tokio::net::TcpListener;
 
 use crate::support::{Vault, World, answer, cluster, directory, france, name, slot};

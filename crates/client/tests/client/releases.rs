@@ -8,7 +8,6 @@ use std::time::Duration;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::evidence::Partials;
 use bailiwick_api::log::ReadLog;
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::intake::{is_replaced, read_request, scope_line};
 use bailiwick_client::recipient::{
@@ -16,6 +15,7 @@ use bailiwick_client::recipient::{
 };
 use bailiwick_client::reviewer::{ReviewError, Reviewer, checklist_digest};
 use bailiwick_envelope::approval::Decision;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_envelope::request::{self, DisclosureRequest, Purpose};
@@ -24,7 +24,8 @@ use bailiwick_envelope::{IdentityKey, Signature, SigningKey};
 use bailiwick_threshold::{DecapsulationKey, Opening};
 use bailiwick_transport::Operation;
 use bailiwick_types::{
-    Category, Digest, Minute, RequestId, Role, Slot, SubjectPseudonym, Timestamp, codec,
+    Category, Digest, Minute, RequestId, RequestState, Role, Slot, SubjectPseudonym, Timestamp,
+    codec,
 };
 use tokio::net::TcpListener;
 

@@ -9,7 +9,7 @@ use std::time::Duration;
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::{
-    AppendRecords, BlockStored, Certificates, OpenSession, ReadSession, RecordsStored, SessionState,
+    AppendRecords, BlockStored, Certificates, OpenSession, ReadSession, RecordsStored,
 };
 use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::certificates::live_certificate;
@@ -21,6 +21,7 @@ use bailiwick_envelope::block::SealedBlock;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::proposal::{KeptDays, RetentionTerms};
 use bailiwick_envelope::record::{IpEvent, IpRecord, PhoneRecord, Plaintext, TransportProtocol};
+use bailiwick_envelope::session_state::SessionState;
 use bailiwick_threshold::{DecapsulationKey, RecordToSeal};
 use bailiwick_transport::Operation;
 use bailiwick_types::{CertificateId, RecordId, SessionId, SubjectPseudonym, codec};

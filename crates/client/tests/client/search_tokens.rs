@@ -8,11 +8,12 @@ use std::time::Duration;
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::search::{AppendSearchable, SearchSupport};
-use bailiwick_api::session::{AppendRecords, RecordsStored, SessionState};
+use bailiwick_api::session::{AppendRecords, RecordsStored};
 use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::normalise::ContentTag;
 use bailiwick_client::sealing::{MemoryHighWater, Sealed, Sealing};
 use bailiwick_envelope::block::{SealedBlock, SealedRecord};
+use bailiwick_envelope::session_state::SessionState;
 use bailiwick_transport::Operation;
 use bailiwick_types::{Category, SubjectPseudonym, codec};
 use bytes::Bytes;

@@ -4,11 +4,12 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use bailiwick_api::numbers::{EndNumbers, EndingOutcome};
+use bailiwick_api::numbers::EndNumbers;
 use bailiwick_api::root::RootStatus;
 use bailiwick_client::{Cluster, calls};
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::authorisation::{Action, Authorisation};
+use bailiwick_envelope::numbers::EndingOutcome;
 use bailiwick_transport::Operation;
 use bailiwick_types::{Minute, SubjectPseudonym, codec};
 use tokio::net::TcpListener;

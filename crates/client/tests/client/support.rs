@@ -9,13 +9,14 @@ use std::time::Duration;
 use bailiwick_api::Refusal;
 use bailiwick_api::blocks::{AppendBlocks, BlockResult};
 use bailiwick_api::cluster::{ClusterDescription, GroupDescription};
-use bailiwick_api::log::{LogPage, ProvenLeaf, ReadLog};
+use bailiwick_api::log::{LogPage, ReadLog};
 use bailiwick_api::session::{Certificates, LoggedCertificate, RecordsStored};
 use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::{Cluster, ClusterOptions, TrustFile};
 use bailiwick_envelope::certificate::{
     CertificateBody, Committee, KeyCertificate, Member, MemberSignature, Period,
 };
+use bailiwick_envelope::evidence::ProvenLeaf;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::{IdentityKey, SUITE, SigningKey};
 use bailiwick_threshold::DecapsulationKey;

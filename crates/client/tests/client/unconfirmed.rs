@@ -9,11 +9,12 @@ use std::time::Duration;
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::{
-    AppendRecords, ConfirmSession, HeldSession, OpenSession, RecordsStored, SessionState,
+    AppendRecords, ConfirmSession, HeldSession, OpenSession, RecordsStored,
 };
 use bailiwick_client::Cluster;
 use bailiwick_client::sealing::{MemoryHighWater, Sealed, Sealing};
 use bailiwick_envelope::block::SealedBlock;
+use bailiwick_envelope::session_state::SessionState;
 use bailiwick_transport::Operation;
 use bailiwick_types::{Digest, NodeId, RejectionCode, SessionId, codec};
 use bytes::Bytes;

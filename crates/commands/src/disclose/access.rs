@@ -3,12 +3,13 @@
 
 use std::path::PathBuf;
 
-use bailiwick_api::request::RequestView;
 use bailiwick_casework::profile::Profile;
 use bailiwick_client::Cluster;
 use bailiwick_client::compat::{FreezeState, read_freeze};
-use bailiwick_service::access::{ACCESS_LOG, Access, AccessLog};
-use bailiwick_service::failure::{Failure, OrFail, WithRemedy};
+use bailiwick_daemon::access::{ACCESS_LOG, Access, AccessLog};
+use bailiwick_daemon::failure::{Failure, WithRemedy};
+use bailiwick_envelope::case::RequestView;
+use bailiwick_service::failure::OrFail;
 
 use crate::output;
 

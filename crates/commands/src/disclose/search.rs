@@ -7,7 +7,6 @@
 use std::path::{Path, PathBuf};
 
 use bailiwick_answer::{Language, unsearched};
-use bailiwick_api::request::RequestView;
 use bailiwick_casework::correspondence::found::{FoundFile, in_words};
 use bailiwick_casework::custody::loss_field;
 use bailiwick_casework::disclose::lapse::{patience, too_late};
@@ -19,9 +18,11 @@ use bailiwick_client::Cluster;
 use bailiwick_client::named::RequestName;
 use bailiwick_client::recipient::Recipient;
 use bailiwick_client::search::{SearchResult, search_gaps};
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
+use bailiwick_service::failure::OrFail;
 use bailiwick_service::failure::calls::search_failure;
-use bailiwick_service::failure::{Failure, ForFile, OrFail};
 use bailiwick_types::{Category, Jurisdiction};
 use clap::Args;
 

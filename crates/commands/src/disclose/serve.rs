@@ -39,7 +39,6 @@ use bailiwick_api::desk::OfRequest;
 use bailiwick_api::packages::{
     AnswerFile, AskedAnswer, OrderAnswer, PackageLine, PackageList, SearchOutcome, ToOpen,
 };
-use bailiwick_api::request::RequestView;
 use bailiwick_casework::disclose::answer::{AnswerOptions, current_package};
 use bailiwick_casework::disclose::deliveries::{self, acknowledge_noted};
 use bailiwick_casework::disclose::file_list::NamedFile;
@@ -52,15 +51,14 @@ use bailiwick_client::compat::try_log_answer;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::recipient::acknowledge_later;
 use bailiwick_client::{CallFailure, Cluster, ClusterOptions};
-use bailiwick_service::access::{
-    ACCESS_LOG, Access, AccessLog, AccessRole, People, Post, Service, Table, TrustedPeople,
-    forbidden, guard, table,
-};
-use bailiwick_service::config::ConsoleSection;
-use bailiwick_service::failure::{Failure, FailureKind, ForFile};
-use bailiwick_service::files::{create_private_folder, replace};
+use bailiwick_daemon::access::{ACCESS_LOG, Access, AccessLog, People, Post, TrustedPeople};
+use bailiwick_daemon::config::ConsoleSection;
+use bailiwick_daemon::failure::{Failure, FailureKind, ForFile};
+use bailiwick_daemon::files::{create_private_folder, replace};
+use bailiwick_envelope::case::RequestView;
+use bailiwick_service::access::{AccessRole, Service, Table, forbidden, guard, table};
 use bailiwick_service::http::Problem;
-use bailiwick_service::local::{LocalCaller, serve_local};
+use bailiwick_service::http::local::{LocalCaller, serve_local};
 use bailiwick_types::{Identity, Jurisdiction, Name, PeerRole, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use clap::Args;
@@ -165,11 +163,11 @@ pub(super) async fn run_with_profile_file(
         .ok_or_else(|| missing("trust", "a trust file"))?;
     let tls = identity(&profile)?;
     if let Some(path) = profile_file
-        && let Some(member) = bailiwick_service::joined::MemberFolder::from_config(path)?
+        && let Some(member) = bailiwick_daemon::joined::MemberFolder::from_config(path)?
     {
-        bailiwick_service::watcher::set_member(member);
+        bailiwick_daemon::watcher::set_member(member);
     }
-    bailiwick_service::service::keep_current(&tls);
+    bailiwick_daemon::service::keep_current(&tls);
     let caller = Caller {
         cluster: Cluster::new(ClusterOptions {
             seeds: profile.seeds.clone(),
@@ -179,7 +177,7 @@ pub(super) async fn run_with_profile_file(
         profile,
         output: caller.output,
     };
-    bailiwick_service::revocations::follow_cluster(&caller.cluster, stop.clone());
+    bailiwick_daemon::revocations::follow_cluster(&caller.cluster, stop.clone());
     create_private_folder(&options.folder).for_file(&options.folder)?;
     let (asked, mut waiting) = mpsc::channel(OPEN_QUEUE_CAPACITY);
     let (searches, mut waiting_searches) = mpsc::channel(OPEN_QUEUE_CAPACITY);

@@ -7,8 +7,9 @@ use bailiwick_api::desk::OfRequest;
 use bailiwick_api::packages::SearchOutcome;
 use bailiwick_casework::disclose::kept_packages::FOUND;
 use bailiwick_client::intake::read_request;
-use bailiwick_service::failure::{Failure, ForFile, OrFail};
-use bailiwick_service::files::{optional, replace};
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::{optional, replace};
+use bailiwick_service::failure::OrFail;
 
 use super::search::{check_is_search, search};
 use crate::caller::Caller;

@@ -9,7 +9,7 @@ use bailiwick_casework::disclose::handout::Handout;
 use bailiwick_casework::files::{parse, write_new};
 use bailiwick_casework::whole_order::enclosures::OrderLetter;
 use bailiwick_client::named::RequestName;
-use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_daemon::failure::{Failure, ForFile};
 
 use super::{PackageOptions, access, unread_mail, write_package};
 use crate::caller::Caller;

@@ -3,11 +3,11 @@
 
 use std::collections::BTreeSet;
 
-use bailiwick_api::order::CaseView;
-use bailiwick_api::request::{RequestSummary, RequestView};
+use bailiwick_api::request::RequestSummary;
 use bailiwick_client::{Cluster, related};
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
+use bailiwick_envelope::case::{CaseView, RequestView};
 use bailiwick_envelope::ticket::TicketError;
 use bailiwick_policy::{RuleId, is_same_reference};
 use bailiwick_types::Jurisdiction;

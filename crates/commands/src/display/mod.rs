@@ -2,7 +2,6 @@
 
 pub(crate) mod case;
 
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::custody::{self, Custodies};
 use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::review::views;
@@ -11,11 +10,12 @@ use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_envelope::approval::{Approval, Decision};
 use bailiwick_envelope::assessment::CaseTerms;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::arrival::wait_shortened_by;
 use bailiwick_policy::next_step;
-use bailiwick_types::{Role, Timestamp};
+use bailiwick_types::{RequestState, Role, Timestamp};
 
 use crate::caller::Caller;
 use crate::output::{Output, counted, listed};

@@ -8,8 +8,10 @@ use bailiwick_casework::erasure::{self, CASE};
 use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::intake::scope_line;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::preservation::ErasureReceipt;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::account::marked_spellings;
 use bailiwick_types::{Category, Jurisdiction, SubjectPseudonym, Timestamp};
 use clap::{Args, Subcommand};
@@ -18,7 +20,7 @@ use serde::Serialize;
 use crate::caller::Caller;
 use crate::confirmation::{ConfirmOptions, confirm_or_fail};
 use crate::options::GlobalOptions;
-use crate::output::{Output, note};
+use crate::output::Output;
 
 /// `bailiwick erase`.
 #[derive(Debug, Subcommand)]

@@ -4,14 +4,15 @@
 //! The command does not rely on the cluster. It verifies each attestation against a key certificate
 //! that the user's own trust file accepts.
 
-use bailiwick_api::erasure::PeriodEnd;
-use bailiwick_api::roster::LoggedUpdate;
 use bailiwick_client::certificates::read_certificates;
 use bailiwick_client::{erasure, rosters};
+use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::certificate::{Member, VerifiedCertificate};
+use bailiwick_envelope::closing::PeriodEnd;
 use bailiwick_envelope::erasure::{ShredState, ShredStatus, shred_status};
+use bailiwick_envelope::offer::LoggedUpdate;
 use bailiwick_envelope::roster::Roster;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Digest, Jurisdiction, Name, Role, Slot, Timestamp};
 use serde::Serialize;
 

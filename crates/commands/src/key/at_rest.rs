@@ -3,16 +3,16 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_approver::wrapping::keys_at_rest::{self, KeyAudit, KeyState, PeriodKeyStatus};
-use bailiwick_approver::wrapping::{KeystoreError, MasterSource, TokenKey, Wrapping};
 use bailiwick_client::now;
-use bailiwick_service::data_lock::DataLock;
-use bailiwick_service::failure::{Failure, WithRemedy, chain};
+use bailiwick_daemon::data_folder::keeping_owner;
+use bailiwick_daemon::data_lock::DataLock;
+use bailiwick_daemon::failure::{Failure, WithRemedy, chain};
+use bailiwick_keyholder::wrapping::keys_at_rest::{self, KeyAudit, KeyState, PeriodKeyStatus};
+use bailiwick_keyholder::wrapping::{KeystoreError, MasterSource, TokenKey, Wrapping};
 use clap::Args;
 use serde_json::json;
 
 use crate::confirmation::{ConfirmOptions, confirm_or_fail};
-use crate::data_folder::keeping_owner;
 use crate::output::{self, Output};
 
 /// `bailiwick key wrap`.

@@ -4,15 +4,15 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use bailiwick_api::session::{
-    CallForKeys, CertificateDraft, Certificates, CommitteePlan, PlannedMember,
-};
+use bailiwick_api::session::{CallForKeys, CertificateDraft, Certificates};
 use bailiwick_casework::profile::Profile;
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::operator::Operator;
+use bailiwick_daemon::failure::{Failure, FailureKind, WithRemedy};
 use bailiwick_envelope::certificate::{CertificateBody, TrustedCommittee};
+use bailiwick_envelope::offer::{CommitteePlan, PlannedMember};
 use bailiwick_envelope::schedule::{self, Retention};
-use bailiwick_service::failure::{Failure, FailureKind, OrFail, WithRemedy};
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::limits::CERTIFICATE_PERIODS;
 use bailiwick_types::{
     CertificateId, CommandKey, Digest, Jurisdiction, Role, ShardId, Threshold, Timestamp,

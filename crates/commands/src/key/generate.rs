@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use bailiwick_casework::keys::{
     RecipientCard, generate_panel_key, generate_recipient_key, generate_signing_key,
 };
+use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_envelope::sha256;
 use bailiwick_service::backup_key::{self, BackupKey};
-use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_types::{Digest, Name, Region};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use clap::{Args, ValueEnum};

@@ -9,8 +9,9 @@ use bailiwick_api::session::{CallForKeys, Certificates};
 use bailiwick_casework::profile::Profile;
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::operator::Operator;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::certificate::Period;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Jurisdiction, Timestamp};
 
 use super::DAY;

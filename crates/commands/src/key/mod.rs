@@ -17,7 +17,8 @@ use std::path::PathBuf;
 
 use bailiwick_api::session::Certificates;
 use bailiwick_client::certificates::{live_certificate, read_certificates};
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Digest, Jurisdiction};
 use clap::Subcommand;
 use serde::Serialize;

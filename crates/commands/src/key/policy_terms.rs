@@ -8,8 +8,9 @@
 
 use bailiwick_api::register::RegisterPage;
 use bailiwick_client::register;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::proposal::PolicyStatement;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::Jurisdiction;
 
 use crate::caller::Caller;

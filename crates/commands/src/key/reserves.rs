@@ -9,15 +9,17 @@ use bailiwick_api::services::ConnectedService;
 use bailiwick_api::session::{CallForKeys, CertificateDraft, Certificates};
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::operator::Operator;
+use bailiwick_daemon::failure::{Failure, FailureKind};
+use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::certificate::TrustedMember;
 use bailiwick_envelope::reserve::{AbsentMember, PeriodKind, ReserveSummary, signers_needed};
-use bailiwick_service::failure::{Failure, FailureKind, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Name, PeerRole, Role, Slot, Timestamp};
 use tokio::time::sleep;
 
 use super::DAY;
 use super::certify::{certify, missing_members, watch};
-use crate::output::{listed, note};
+use crate::output::listed;
 use crate::setup::command_key;
 
 /// How long an approver may be disconnected before its reserve is used, which is enough for a restart.

@@ -4,8 +4,8 @@
 use std::path::PathBuf;
 
 use bailiwick_api::moment::Moment;
-use bailiwick_service::access::{AccessEntry, AccessLog};
-use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_daemon::access::{AccessEntry, AccessLog};
+use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_types::{Digest, Timestamp};
 use clap::Args;
 
@@ -102,7 +102,7 @@ fn describe(entry: &AccessEntry) -> String {
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_service::access::Access;
+    use bailiwick_daemon::access::Access;
 
     use super::*;
 
@@ -128,7 +128,7 @@ mod tests {
         assert_eq!(selected, [true, false, false]);
         assert!(run(&options, Output::default()).is_ok());
 
-        for path in bailiwick_service::files::entries(folder.path())? {
+        for path in bailiwick_daemon::files::entries(folder.path())? {
             let text = std::fs::read_to_string(&path)?;
             std::fs::write(
                 &path,

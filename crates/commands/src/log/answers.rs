@@ -3,9 +3,9 @@
 
 use std::path::Path;
 
+use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_envelope::approval::checklist_digest;
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_types::{Digest, Jurisdiction};
 
 use super::{leaf_lines, print, read_whole};

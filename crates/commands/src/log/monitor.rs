@@ -11,13 +11,14 @@ use std::time::Duration;
 
 use bailiwick_client::mirror::Mirrored;
 use bailiwick_client::now;
-use bailiwick_service::failure::{Failure, FailureKind, ForFile};
+use bailiwick_daemon::failure::{Failure, FailureKind, ForFile};
+use bailiwick_daemon::runtime::shutdown_signal;
+use bailiwick_daemon::terminal::note;
 use bailiwick_types::Timestamp;
 use clap::Args;
 
 use super::mirror::{CopyOptions, LogCopy, fields, invalid_signatures};
-use crate::output::{Output, note};
-use crate::runtime::shutdown_signal;
+use crate::output::Output;
 
 /// `bailiwick log monitor`.
 #[derive(Clone, Debug, Args)]

@@ -8,7 +8,8 @@ use std::path::Path;
 use bailiwick_client::TrustFile;
 use bailiwick_client::opened::{OpenedRequest, open_request};
 use bailiwick_client::receipt::{ReceiptError, WrongReceipt};
-use bailiwick_service::failure::{Failure, ForFile, ToFailure};
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_service::failure::ToFailure;
 use bailiwick_types::{Jurisdiction, RequestId};
 
 use super::{leaf_lines, print};

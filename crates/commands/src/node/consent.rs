@@ -5,15 +5,16 @@
 use std::path::PathBuf;
 
 use bailiwick_ceremony::Wait;
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files::{read_secret, read_signing_key};
-use bailiwick_service::joined::recoveries::REQUEST_WAIT_FILE;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::{read_secret, read_signing_key};
+use bailiwick_daemon::joined::recoveries::REQUEST_WAIT_FILE;
+use bailiwick_daemon::terminal::note;
 use bailiwick_threshold::DecapsulationKey;
 use clap::Args;
 
 use crate::org::folder::{refusal, write_public};
 use crate::org::succession::{NO_CONSENT, RequestOptions};
-use crate::output::{Output, note};
+use crate::output::Output;
 
 /// `bailiwick node consent`.
 #[derive(Clone, Debug, Args)]

@@ -8,12 +8,10 @@ use bailiwick_casework::files::write_new;
 use bailiwick_casework::keys::draw;
 use bailiwick_ceremony::authority::{new_tls_key, signing_request};
 use bailiwick_ceremony::{Card, EncryptionKey, Kind};
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::{create_private_folder, read_secret, read_signing_key, write_secret};
+use bailiwick_daemon::joined::{MemberFolder, NODE_FILE, NodeFile, paths};
 use bailiwick_envelope::IdentityKey;
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files::{
-    create_private_folder, read_secret, read_signing_key, write_secret,
-};
-use bailiwick_service::joined::{MemberFolder, NODE_FILE, NodeFile, paths};
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::{Name, Region};
 use clap::Args;

@@ -6,9 +6,10 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_ceremony::{Bundle, CeremonyError, ConsoleSettings, Kind};
 use bailiwick_console::ConsoleConfig;
-use bailiwick_service::accepted_bundle;
-use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
-use bailiwick_service::joined::{BUNDLE_FILE, MemberFolder, NODE_FILE};
+use bailiwick_daemon::accepted_bundle;
+use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy};
+use bailiwick_daemon::joined::{BUNDLE_FILE, MemberFolder, NODE_FILE};
+use bailiwick_daemon::terminal::note;
 use clap::Args;
 
 use super::personal_folder;
@@ -16,7 +17,7 @@ use super::system::{self, CONFIGURATION};
 use crate::confirmation::ensure_yes;
 use crate::org::folder::{refusal, write_public};
 use crate::org::read;
-use crate::output::{Output, note};
+use crate::output::Output;
 
 /// The address on which a console listens by default, for a proxy with TLS on the same machine.
 const CONSOLE_LISTEN: &str = "127.0.0.1:7443";

@@ -11,7 +11,7 @@ mod tests;
 
 use std::path::PathBuf;
 
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
 use clap::Subcommand;
 
 use crate::output::Output;

@@ -10,9 +10,9 @@ use std::path::{Path, PathBuf};
 use bailiwick_casework::keys::draw;
 use bailiwick_ceremony::authority::{is_request_for, new_tls_key, signing_request};
 use bailiwick_ceremony::{Bundle, Card, Renewal};
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files::{self, read_signing_key};
-use bailiwick_service::joined::{MemberFolder, MissingTlsKey, read_tls_keys};
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::{self, read_signing_key};
+use bailiwick_daemon::joined::{MemberFolder, MissingTlsKey, read_tls_keys};
 use clap::Args;
 use zeroize::Zeroizing;
 

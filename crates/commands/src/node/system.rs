@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use bailiwick_ceremony::Kind;
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files::create_private_folder;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::create_private_folder;
 use bailiwick_types::Role;
 
 use crate::org::folder::write_public;

@@ -7,12 +7,12 @@ mod succession;
 
 use std::path::Path;
 
-use bailiwick_approver::config::ApproverConfig;
 use bailiwick_casework::profile::Profile;
 use bailiwick_ceremony::{Bundle, Card, Renewal};
+use bailiwick_daemon::joined::{MemberFolder, MissingTlsKey};
 use bailiwick_envelope::SigningKey;
+use bailiwick_keyholder::config::ApproverConfig;
 use bailiwick_service::config::VaultConfig;
-use bailiwick_service::joined::{MemberFolder, MissingTlsKey};
 use bailiwick_transport::TlsIdentity;
 use clap::Parser;
 use rustls::pki_types::CertificateDer;
@@ -439,7 +439,7 @@ fn both_administrators_must_accept_an_outage_by_its_name() {
 fn back_up_provider(root: &Path) {
     for folder in ["", "private"] {
         let (from, to) = (root.join("p").join(folder), root.join("old").join(folder));
-        bailiwick_service::files::create_private_folder(&to).unwrap();
+        bailiwick_daemon::files::create_private_folder(&to).unwrap();
         for entry in std::fs::read_dir(from).unwrap().map(Result::unwrap) {
             if entry.path().is_file() {
                 std::fs::copy(entry.path(), to.join(entry.file_name())).unwrap();
@@ -685,7 +685,7 @@ fn a_joined_desk_encrypts_its_inbox_under_its_own_key() {
     }
     let desk = root.join("d1");
     let text = std::fs::read_to_string(desk.join("desk.toml")).unwrap();
-    let config = bailiwick_service::joined::complete(&text, &desk).unwrap();
+    let config = bailiwick_daemon::joined::complete(&text, &desk).unwrap();
     let config: toml::Table = config.parse().unwrap();
     assert_eq!(config["inbox_key"], config["signing_key"]);
 }

@@ -17,9 +17,11 @@ use bailiwick_casework::search::{needs_search, search_places};
 use bailiwick_casework::{connections, custody, files};
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::holdings::{AskedAccounts, Holdings};
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::found::FoundAccounts;
 use bailiwick_policy::{IntakeFindings, Order, Policy};
-use bailiwick_service::failure::{Failure, ForFile, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::Identifier;
 use bailiwick_types::{Jurisdiction, Name};
 
@@ -27,7 +29,7 @@ use super::submission::enter_once;
 use super::{EnterOptions, plan_with, prepare, print_warnings, request_from_options};
 use crate::caller::Caller;
 use crate::display::show;
-use crate::output::{listed, note};
+use crate::output::listed;
 
 /// Loads the policies of the profile file `profile`. Returns an empty list if there is no usable
 /// profile.

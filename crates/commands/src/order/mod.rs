@@ -15,7 +15,6 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_api::desk::{EnterRequest, OrderPackage, OrderSummary};
 use bailiwick_api::moment::Moment;
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::correspondence::found::not_entered;
 use bailiwick_casework::custody::{add_last_addresses, custodies_of_request};
 use bailiwick_casework::entry::{
@@ -31,13 +30,15 @@ use bailiwick_casework::search::needs_search;
 use bailiwick_casework::submission::Duplicates;
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::named::RequestName;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::read_signing_key;
+use bailiwick_daemon::runtime;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::request::Recipient;
 use bailiwick_envelope::{SigningKey, sha256};
 use bailiwick_policy::OrderRefusal;
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files::read_signing_key;
-use bailiwick_types::{Category, Jurisdiction, Name};
+use bailiwick_types::{Category, Jurisdiction, Name, RequestState};
 use clap::{Args, Subcommand};
 use futures::future::LocalBoxFuture;
 use serde_json::Value;
@@ -46,7 +47,6 @@ use crate::caller::Caller;
 use crate::display::show_entered;
 use crate::options::{GlobalOptions, instant};
 use crate::output::{self, Output, counted};
-use crate::runtime;
 use read::ReadOptions;
 use received::{ConvertOptions, Readable, TemplateOptions};
 use submission::{enter_once, submit_request};
@@ -396,8 +396,8 @@ pub(super) fn prepare(
                 .check(&people)
                 .map_err(|error| not_entered(file, error))?;
             for fit in totals.fits.iter().filter(|fit| fit.rivals > 0) {
-                let finding = bailiwick_casework::review::links::LinkFinding::Rivals(fit.rivals);
-                crate::output::note(&format!(
+                let finding = bailiwick_daemon::review::links::LinkFinding::Rivals(fit.rivals);
+                bailiwick_daemon::terminal::note(&format!(
                     "{}: {finding}. They are left out unless --person names them",
                     fit.target
                 ));

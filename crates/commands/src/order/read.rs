@@ -4,16 +4,17 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_approver::config::ApproverConfig;
-use bailiwick_approver::{CheckedOrder, PolicyResult, find_order, read_order};
+use bailiwick_approver::{find_order, read_order};
 use bailiwick_casework::custody::list;
 use bailiwick_casework::files::write_new;
-use bailiwick_casework::lookup::AccountRecords;
 use bailiwick_client::named::RequestName;
+use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy};
+use bailiwick_daemon::files::create_private_folder;
+use bailiwick_daemon::review::account_records::AccountRecords;
+use bailiwick_keyholder::config::ApproverConfig;
+use bailiwick_keyholder::{CheckedOrder, PolicyResult};
 use bailiwick_policy::Order;
 use bailiwick_policy::order::OrderScope;
-use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
-use bailiwick_service::files::create_private_folder;
 use bailiwick_types::Jurisdiction;
 use clap::Args;
 

@@ -2,19 +2,19 @@
 
 use std::path::PathBuf;
 
-use bailiwick_api::request::RequestView;
 use bailiwick_casework::custody::own_keys;
 use bailiwick_casework::entry::Entered;
 use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_casework::submission::{
     Duplicates, NamesakeCheck, Options, SubmissionError, Warning, submit,
 };
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::terminal::note;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
-use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_types::RejectionCode;
 
 use crate::caller::Caller;
-use crate::output::note;
 
 /// Submits an order's request, unless there is one for the same order and `again` is false.
 pub(crate) async fn enter_once(

@@ -7,13 +7,13 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use bailiwick_casework::disclose::file_list::{FileList, SIGNATURE};
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files::optional;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::optional;
 use bailiwick_signature::{
-    EarlierRevision, Revocation, SignatureRefusal, TrustedCertificates, VerifiedSignature,
-    earlier_revisions, unpack, verify,
+    EarlierRevision, SignatureRefusal, TrustedCertificates, earlier_revisions, unpack, verify,
 };
 use bailiwick_types::Digest;
+use bailiwick_types::seal::{Revocation, VerifiedSignature};
 use clap::Args;
 
 use crate::options::instant;

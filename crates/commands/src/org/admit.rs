@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use bailiwick_ceremony::{Card, Document, Organisation, Passkey, ServedJurisdiction};
+use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy};
+use bailiwick_daemon::files::read_secret;
+use bailiwick_daemon::terminal::note;
 use bailiwick_policy::Policy;
-use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
-use bailiwick_service::files::read_secret;
 use bailiwick_types::{Name, Region};
 use clap::Args;
 
@@ -14,7 +15,7 @@ use super::consequences::{AcceptOptions, Consequences, TheftTimeOptions};
 use super::folder::{OrgFolder, refusal};
 use super::read;
 use crate::confirmation::{ConfirmOptions, ensure_yes};
-use crate::output::{Output, note};
+use crate::output::Output;
 use crate::roster::succession::Leaving;
 use crate::setup::check_retention;
 

@@ -5,8 +5,9 @@
 //! signed, so they only decide whether the administrator is asked to accept an outage.
 
 use bailiwick_ceremony::{Kind, Roster};
+use bailiwick_daemon::publishing::{self, ASK_TIMEOUT};
+use bailiwick_daemon::runtime::block_on;
 use bailiwick_service::calls::LIST_APPROVERS;
-use bailiwick_service::publishing::{self, ASK_TIMEOUT};
 use bailiwick_types::{Name, PeerRole};
 use futures::future::join_all;
 
@@ -14,7 +15,6 @@ use super::folder::OrgFolder;
 use super::outages::{Finding, Outage};
 use super::publisher::Publisher;
 use crate::output::listed;
-use crate::runtime::block_on;
 
 /// The approvers of one committee that stay in a change.
 pub(super) struct RemainingApprovers {

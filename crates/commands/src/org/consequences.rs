@@ -2,8 +2,9 @@
 //! of both organisations read about them before anything is written.
 
 use bailiwick_ceremony::{Organisation, Roster};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::IdentityKey;
-use bailiwick_service::failure::Failure;
 use bailiwick_types::Name;
 use clap::Args;
 
@@ -11,7 +12,6 @@ use super::attendance::{RemainingApprovers, running_approvers};
 use super::folder::{OrgFolder, refusal};
 use super::outages::{self, Finding, Outage, RecentDepartures};
 use crate::options::instant;
-use crate::output::note;
 
 /// The file in the organisation's private folder that has the [`RecentDepartures`].
 const DEPARTURES: &str = "departures.toml";

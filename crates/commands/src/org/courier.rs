@@ -4,8 +4,8 @@
 use std::path::Path;
 
 use bailiwick_ceremony::Courier;
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files;
 use zeroize::Zeroizing;
 
 use super::folder::OrgFolder;

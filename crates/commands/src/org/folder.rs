@@ -26,17 +26,18 @@ use bailiwick_ceremony::{
     Authority, Bundle, CeremonyError, Code, Courier, DEFAULT_SETTINGS, Organisation,
     OrganisationKeys, OwnFiles, State,
 };
+use bailiwick_daemon::failure::{Failure, FailureKind, ForFile, WithRemedy};
+use bailiwick_daemon::files::{self, read_secret, read_signing_key, write_secret};
+use bailiwick_daemon::signed_trust;
+use bailiwick_daemon::terminal::note;
 use bailiwick_disclosure::TrustFile;
 use bailiwick_policy::Register;
 use bailiwick_service::config::{BackupSection, PublicSection};
-use bailiwick_service::failure::{Failure, FailureKind, ForFile, WithRemedy};
-use bailiwick_service::files::{self, read_secret, read_signing_key, write_secret};
-use bailiwick_service::signed_trust;
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_transport::tls::check_loadable;
 
 use super::courier;
-use crate::output::{Output, note};
+use crate::output::Output;
 
 const STATE: &str = "state.toml";
 const SETTINGS: &str = "settings.toml";

@@ -17,13 +17,14 @@ pub(crate) mod succession;
 use std::path::{Path, PathBuf};
 
 use bailiwick_ceremony::{Organisation, Roster};
-use bailiwick_service::failure::{Failure, WithRemedy};
-use bailiwick_service::joined::read_document;
+use bailiwick_daemon::failure::{Failure, WithRemedy};
+use bailiwick_daemon::joined::read_document;
+use bailiwick_daemon::terminal::note;
 use bailiwick_types::{Jurisdiction, Name, Role};
 use clap::{Args, Subcommand};
 
 use crate::confirmation::{ConfirmOptions, ensure_yes};
-use crate::output::{Output, note};
+use crate::output::Output;
 use crate::roster::succession::Leaving;
 use admit::AdmitOptions;
 use consequences::{AcceptOptions, Consequences, TheftTimeOptions};

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use bailiwick_casework::files::parse;
 use bailiwick_ceremony::{Kind, Roster};
-use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_types::{Name, Role, Slot, Timestamp};
 use clap::ValueEnum;
 use serde::{Deserialize, Serialize};

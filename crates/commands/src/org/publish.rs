@@ -6,18 +6,19 @@ use std::time::Duration;
 
 use bailiwick_ceremony::{Bundle, Card, SealedBundle};
 use bailiwick_client::{Cluster, SendError};
+use bailiwick_daemon::failure::{Failure, FailureKind};
+use bailiwick_daemon::publishing::{self, ASK_TIMEOUT, PART_TIMEOUT, PUBLISH_BUNDLE, UploadState};
+use bailiwick_daemon::revocations;
+use bailiwick_daemon::runtime::block_on;
+use bailiwick_daemon::terminal::note;
 use bailiwick_service::calls::LIST_APPROVERS;
-use bailiwick_service::failure::{Failure, FailureKind};
-use bailiwick_service::publishing::{self, ASK_TIMEOUT, PART_TIMEOUT, PUBLISH_BUNDLE, UploadState};
-use bailiwick_service::revocations;
 use futures::future::join_all;
 
 use super::courier;
 use super::folder::{OrgFolder, refusal};
 use super::publisher::Publisher;
 use super::revocations::read_from_all;
-use crate::output::{Output, listed, note};
-use crate::runtime::block_on;
+use crate::output::{Output, listed};
 
 const WHAT: &str = "no bundle was published";
 /// The shortest limit that a daily revocation list meets without a warning from the services.

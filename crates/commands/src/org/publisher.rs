@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use bailiwick_ceremony::{Courier, Roster, Rosters};
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::{files, revocations};
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::{files, revocations};
 use bailiwick_transport::{AuthorityFamily, TlsFiles, TlsIdentity};
 use bailiwick_types::PeerRole;
 use zeroize::Zeroizing;

@@ -4,13 +4,14 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bailiwick_ceremony::{Bundle, Renewal};
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files::read_pseudonym_secrets;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::read_pseudonym_secrets;
+use bailiwick_daemon::terminal::note;
 use clap::Args;
 
 use super::folder::{OrgFolder, refusal};
 use super::read;
-use crate::output::{Output, note};
+use crate::output::Output;
 
 /// `bailiwick org renew`.
 #[derive(Clone, Debug, Args)]

@@ -7,16 +7,17 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_ceremony::{Courier, LIST_DAYS};
-use bailiwick_service::failure::{Failure, FailureKind};
-use bailiwick_service::revocations;
+use bailiwick_daemon::failure::{Failure, FailureKind};
+use bailiwick_daemon::revocations;
+use bailiwick_daemon::runtime::block_on;
+use bailiwick_daemon::terminal::note;
 use bailiwick_transport::{ExchangeError, ExpectedPeer, TlsIdentity, read_lists};
 use futures::future::join_all;
 
 use super::courier;
 use super::folder::{OrgFolder, refusal};
 use super::publisher::Publisher;
-use crate::output::{Output, listed, note};
-use crate::runtime::block_on;
+use crate::output::{Output, listed};
 
 const WHAT: &str = "no revocation list was published";
 const DAY: Duration = Duration::from_secs(86_400);

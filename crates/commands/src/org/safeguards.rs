@@ -3,11 +3,11 @@
 
 use std::path::PathBuf;
 
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::{files, revocations};
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::terminal::note;
+use bailiwick_daemon::{files, revocations};
 
 use super::folder::OrgFolder;
-use crate::output::note;
 
 /// The file in the private folder whose existence says that the folder is an older copy.
 const OUTDATED: &str = "outdated";

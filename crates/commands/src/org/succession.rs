@@ -4,7 +4,8 @@
 use std::path::{Path, PathBuf};
 
 use bailiwick_ceremony::{Bundle, ConsentFile, Document, Organisation, Roster, SuccessionRequest};
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal::note;
 use clap::{ArgGroup, Args};
 
 use super::consequences::AcceptOptions;
@@ -12,7 +13,7 @@ use super::folder::{OrgFolder, refusal};
 use super::outages::Outage;
 use super::read;
 use crate::confirmation::ensure_yes;
-use crate::output::{Output, note};
+use crate::output::Output;
 
 const UNCHANGED: &str = "nothing was changed";
 pub(crate) const NO_CONSENT: &str = "no consent was given";

@@ -8,10 +8,11 @@ use std::path::PathBuf;
 
 use bailiwick_api::session::Certificates;
 use bailiwick_client::register;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_envelope::proposal::{Change, PolicyTerms};
 use bailiwick_envelope::schedule::Retention;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Category, Jurisdiction, Timestamp};
 use clap::{Args, Subcommand};
 

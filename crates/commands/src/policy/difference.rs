@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
+use bailiwick_daemon::failure::Failure;
 use bailiwick_policy::difference::differences;
-use bailiwick_service::failure::Failure;
 use serde::Serialize;
 
 use super::load;

@@ -3,8 +3,8 @@
 
 use std::path::Path;
 
+use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_policy::Policy;
-use bailiwick_service::failure::{Failure, ForFile};
 
 use super::load;
 use crate::output::{self, Output};

@@ -10,8 +10,8 @@ mod show;
 
 use std::path::{Path, PathBuf};
 
+use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_policy::Policy;
-use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_types::Jurisdiction;
 use clap::Subcommand;
 
@@ -123,7 +123,7 @@ fn load(path: &Path) -> Result<(String, Policy), Failure> {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
-    use bailiwick_service::failure::FailureKind;
+    use bailiwick_daemon::failure::FailureKind;
 
     use super::*;
     use crate::output::OutputForm;

@@ -2,8 +2,9 @@
 //! while they are in use. A number does not stay if it was stored before the policy had that rule,
 //! or if there are no keys for lasting periods.
 
-use bailiwick_api::numbers::ExpiringNumbers;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_envelope::numbers::ExpiringNumbers;
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::Jurisdiction;
 
 use crate::caller::Caller;

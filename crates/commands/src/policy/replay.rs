@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use bailiwick_casework::files;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_policy::Policy;
 use bailiwick_policy::replay::{PastRequest, parse_past_requests};
-use bailiwick_service::failure::Failure;
 use serde::Serialize;
 
 use super::load;

@@ -3,11 +3,11 @@
 
 use std::path::Path;
 
+use bailiwick_daemon::failure::Failure;
 use bailiwick_policy::difference::values;
 use bailiwick_policy::law::CategoryTerms;
 use bailiwick_policy::vocabulary::DataCategory;
 use bailiwick_policy::{Policy, RuleId, Search};
-use bailiwick_service::failure::Failure;
 use bailiwick_types::Category;
 use serde::Serialize;
 

@@ -10,9 +10,10 @@ use bailiwick_casework::correspondence::{OrderSaid, found};
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::named::RequestName;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_import::account_list::{Looked, look};
-use bailiwick_service::failure::Failure;
 use bailiwick_threshold::named_pseudonym;
 use bailiwick_types::Jurisdiction;
 use bailiwick_types::account::unmarked;
@@ -20,7 +21,6 @@ use clap::Args;
 
 use crate::caller::Caller;
 use crate::lookup::read_named;
-use crate::output::note;
 
 /// `bailiwick request accounts`.
 #[derive(Clone, Debug, Args)]

@@ -12,13 +12,15 @@ mod outline;
 pub mod search;
 pub mod state;
 
-use bailiwick_api::request::{ReadRequest, RequestState, RequestSummary, RequestView};
+use bailiwick_api::request::{ReadRequest, RequestSummary};
 use bailiwick_api::services::Obstacles;
 use bailiwick_client::intake::{Intake, list_requests, watch_request};
 use bailiwick_client::named::RequestName;
 use bailiwick_client::{Cluster, calls};
-use bailiwick_service::failure::{Failure, OrFail};
-use bailiwick_types::{Jurisdiction, RequestId, ShardId, Slot};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_envelope::case::RequestView;
+use bailiwick_service::failure::OrFail;
+use bailiwick_types::{Jurisdiction, RequestId, RequestState, ShardId, Slot};
 use clap::Subcommand;
 use serde::Serialize;
 

@@ -4,13 +4,14 @@
 //! `bailiwick_policy::revision` defines which replacements are allowed. That check runs before the
 //! new request is sent.
 
-use bailiwick_api::request::RequestState;
 use bailiwick_casework::submission::Duplicates;
 use bailiwick_client::intake::Intake;
 use bailiwick_client::named::RequestName;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_policy::revision::{RevisionError, check_correction, check_narrowing};
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_service::failure::OrFail;
+use bailiwick_types::RequestState;
 
 use crate::caller::Caller;
 use crate::display::show;

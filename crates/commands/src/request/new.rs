@@ -3,7 +3,6 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::answer_limits::AnswerLimits;
 use bailiwick_casework::custody::{check_is_account, custodies_of_request};
 use bailiwick_casework::entry::Entered;
@@ -15,13 +14,14 @@ use bailiwick_casework::submission::Duplicates;
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::intake::scope_line;
 use bailiwick_client::normalise::may_be_phone;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::OrderDocument;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
-use bailiwick_service::failure::Failure;
 use bailiwick_threshold::named_pseudonym;
 use bailiwick_types::account::{has_mark, marked, named, unmarked};
 use bailiwick_types::limits::ACCOUNT_BYTES;
-use bailiwick_types::{Category, Jurisdiction, Name, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Jurisdiction, Name, RequestState, SubjectPseudonym, Timestamp};
 use clap::{Args, ValueEnum};
 use futures::future::LocalBoxFuture;
 
@@ -267,7 +267,7 @@ pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<
         let view = make_and_submit(caller, options, *jurisdiction, duplicates).await?;
         show_entered(caller, &custodies, asked, &view).await;
         if is_doubtful && as_written && view.state == RequestState::NoData {
-            crate::output::note(
+            bailiwick_daemon::terminal::note(
                 "the subject looks like a phone number, but was entered as an account id. Before you \
                  answer that there is no data, find the account that has this number",
             );

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use bailiwick_answer::order::{Outline, print};
-use bailiwick_api::request::RequestView;
 use bailiwick_casework::correspondence::{OrderSaid, found};
 use bailiwick_casework::disclose::thefts::may_lack_records;
 use bailiwick_casework::files::write_new;
@@ -20,16 +19,18 @@ use bailiwick_casework::whole_order::{
 use bailiwick_client::CallFailure;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::search::search_gaps;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::terminal::note;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::Policy;
-use bailiwick_service::failure::{Failure, ForFile, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::Jurisdiction;
 
 use super::letter::LetterOptions;
 use crate::caller::Caller;
 use crate::options::instant;
 use crate::order::found::load_compared;
-use crate::output::note;
 
 const NOT_FOUND: &str = "could not read all requests of the order";
 

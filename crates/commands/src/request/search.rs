@@ -4,15 +4,16 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::custody::list;
 use bailiwick_casework::entry::Entered;
 use bailiwick_casework::order_file::read_order;
 use bailiwick_casework::plan::{Action, Demand, Lookups};
 use bailiwick_casework::profile::{Profile, policies};
 use bailiwick_casework::search::{DAYS, search_places};
-use bailiwick_service::failure::{Failure, OrFail};
-use bailiwick_types::Jurisdiction;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_envelope::case::RequestView;
+use bailiwick_service::failure::OrFail;
+use bailiwick_types::{Jurisdiction, RequestState};
 use clap::Args;
 
 use crate::caller::Caller;

@@ -4,15 +4,15 @@
 
 use std::path::PathBuf;
 
-use bailiwick_api::order::Awaited;
-use bailiwick_api::request::RequestView;
 use bailiwick_casework::order_file::signed_part;
 use bailiwick_client::case::Speaker;
 use bailiwick_client::named::RequestName;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::emergency::{called_contact, paper_validation};
 use bailiwick_policy::register::typed_contact_digest;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp};
 use clap::{Args, ValueEnum};
 

@@ -10,15 +10,14 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use bailiwick_casework::files::write_new;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::approval::{Decision, checklist_digest};
 use bailiwick_policy::checklist::{
     OBJECTION_CHARS, all_questions, answer, contradicted, objection, salted, unanswered,
     unanswered_about_links, verdict, with_objection,
 };
-use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_types::RequestId;
-
-use crate::output::note;
 
 pub use bailiwick_policy::checklist::QUESTIONS;
 

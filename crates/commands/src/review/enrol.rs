@@ -6,8 +6,8 @@
 //! on the public key, the relying party id and the page's origin.
 
 use bailiwick_ceremony::Passkey;
+use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_envelope::passkey::{Credential, CredentialError, PasskeyKey};
-use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_types::Name;
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
 use clap::Args;

@@ -13,20 +13,21 @@ pub mod second_look;
 
 use std::path::PathBuf;
 
-use bailiwick_api::order::CaseView;
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::letter::refusal_code;
 use bailiwick_casework::profile::ReviewerSection;
 use bailiwick_casework::review::doubts::Doubts;
 use bailiwick_casework::review::findings::has_findings;
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::named::RequestName;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::approval::Decision;
+use bailiwick_envelope::case::{CaseView, RequestView};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::second_look::LookAction;
+use bailiwick_service::failure::OrFail;
 use bailiwick_service::failure::calls::review_failure;
-use bailiwick_service::failure::{Failure, OrFail};
-use bailiwick_types::Jurisdiction;
+use bailiwick_types::{Jurisdiction, RequestState};
 use clap::{Args, Subcommand};
 
 use crate::caller::Caller;
@@ -35,7 +36,7 @@ use crate::display::case::related_requests;
 use crate::display::{approvals, details, objections, summary};
 use crate::lookup::read_named;
 use crate::options::GlobalOptions;
-use crate::output::{note, note_fields};
+use crate::output::note_fields;
 use checklist::{KeptAnswers, answers, check_findings_answered, with_reason};
 use enrol::EnrolOptions;
 use look::PageOptions;

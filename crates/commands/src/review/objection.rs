@@ -1,16 +1,14 @@
 //! Checks that a reviewer's slot has not decided yet, explains the consequences of an objection
 //! before the reviewer signs it, and sends its written reason to the rights panel.
 
-use bailiwick_api::order::Awaited;
-use bailiwick_api::request::RequestView;
-use bailiwick_casework::review::objection::Objection;
 use bailiwick_client::{Cluster, JurisdictionTrust};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::review::objection::Objection;
+use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::approval::{Approval, Decision};
+use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_policy::checklist;
-use bailiwick_service::failure::Failure;
 use bailiwick_types::{Role, Slot};
-
-use crate::output::note;
 
 /// Seals the signed `answers` of a logged objection to the rights panel, if they contain a reason.
 /// A failure is only a warning, because the objection counts without its reason.

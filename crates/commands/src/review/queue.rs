@@ -6,9 +6,10 @@ use std::collections::BTreeMap;
 use bailiwick_api::desk::QueueReply;
 use bailiwick_api::queue::{LegalCategory, QueueEntry, Seat, Urgency};
 use bailiwick_client::queue::{Queue, QueueAsk, review_queue};
+use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::Policy;
-use bailiwick_service::failure::{Failure, OrFail, ToFailure};
+use bailiwick_service::failure::{OrFail, ToFailure};
 use bailiwick_types::{Jurisdiction, Role, Timestamp};
 use clap::Args;
 

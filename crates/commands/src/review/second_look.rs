@@ -7,20 +7,21 @@
 use std::cmp::Reverse;
 use std::time::Duration;
 
-use bailiwick_api::request::RequestView;
 use bailiwick_casework::profile::{ReviewerSection, missing};
 use bailiwick_client::auditor::VerifiedLog;
 use bailiwick_client::named::RequestName;
 use bailiwick_client::reviewer::ReviewError;
 use bailiwick_client::{JurisdictionTrust, TrustFile};
 use bailiwick_console::second_look::{DecisionStatus, LoggedDecision};
+use bailiwick_daemon::failure::{Failure, FailureKind};
+use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::second_look::{LookAction, SecondLook};
 use bailiwick_service::failure::calls::review_failure;
-use bailiwick_service::failure::{Failure, FailureKind};
 use bailiwick_types::limits::CHECKPOINT_AGE;
 use bailiwick_types::{Jurisdiction, Name, Timestamp};
 use clap::Args;
@@ -34,7 +35,7 @@ use crate::caller::Caller;
 use crate::display::{approvals, summary};
 use crate::log::read_whole;
 use crate::lookup::{read, read_named};
-use crate::output::{counted, note, note_fields};
+use crate::output::{counted, note_fields};
 
 /// How many days of decisions are shown by default. The page of `review look` states the same
 /// number.

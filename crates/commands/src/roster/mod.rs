@@ -7,13 +7,15 @@ pub mod succession;
 
 use std::path::PathBuf;
 
-use bailiwick_api::roster::LoggedUpdate;
 use bailiwick_client::certificates::read_certificates;
 use bailiwick_client::{JurisdictionTrust, rosters};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::runtime;
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::departed_members::standing;
+use bailiwick_envelope::offer::LoggedUpdate;
 use bailiwick_envelope::roster::{EffectiveThreshold, EffectiveThresholds, ROSTER_DELAY};
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Digest, Jurisdiction, Role, Timestamp};
 use clap::Subcommand;
 use serde::Serialize;
@@ -22,7 +24,6 @@ use crate::caller::Caller;
 use crate::confirmation::ConfirmOptions;
 use crate::options::GlobalOptions;
 use crate::output::{self, yes_or_no};
-use crate::runtime;
 use crate::trust_check::departures_elsewhere;
 use succession::ProposeRoster;
 

@@ -6,19 +6,21 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_approver::config::ApproverConfig;
-use bailiwick_approver::{offer_keys, sign_update};
 use bailiwick_casework::profile::read_trust;
 use bailiwick_client::certificates::read_certificates;
 use bailiwick_client::{Cluster, ClusterOptions, TrustFile, now, rosters};
+use bailiwick_daemon::data_folder::keeping_owner;
+use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy, chain};
+use bailiwick_daemon::revocations;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::offer::{KeyOffer, ProposedUpdate};
 use bailiwick_envelope::roster::{
     Departure, EffectiveThresholds, ROSTER_DELAY, Roster, SignedRosterUpdate,
 };
-use bailiwick_service::failure::{Failure, ForFile, OrFail, WithRemedy, chain};
-use bailiwick_service::revocations;
+use bailiwick_keyholder::config::ApproverConfig;
+use bailiwick_keyholder::{offer_keys, sign_update};
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Digest, Jurisdiction, KeyId, Role, Slot, Timestamp};
 use clap::{Args, ValueEnum};
 use serde::Serialize;
@@ -27,7 +29,6 @@ use super::{EXPOSED_KEYS, describe_committee};
 use crate::caller::Caller;
 use crate::confirmation::{ConfirmOptions, confirm_or_fail};
 use crate::connect::DEADLINE;
-use crate::data_folder::keeping_owner;
 use crate::output::{self, Output};
 use crate::setup::seat;
 use crate::trust_check::departures_elsewhere;

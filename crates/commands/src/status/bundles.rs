@@ -2,7 +2,7 @@
 
 use bailiwick_ceremony::{Bundle, BundleVersion, Kind, Roster};
 use bailiwick_client::Cluster;
-use bailiwick_service::publishing::{
+use bailiwick_daemon::publishing::{
     ASK_TIMEOUT, BundleHolder, READ_BUNDLE_HOLDERS, is_in_use, list_manifests, vault_addresses,
 };
 use bailiwick_types::Name;

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use bailiwick_api::cluster::{ClusterDescription, GroupDescription, NodeStatus};
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_types::{Jurisdiction, NodeId, ShardId};
 use serde::Serialize;
 
@@ -235,7 +235,7 @@ mod tests {
         let failure = ensure_no_faults(&found).expect_err("nothing works");
         assert_eq!(
             failure.kind,
-            bailiwick_service::failure::FailureKind::Refused
+            bailiwick_daemon::failure::FailureKind::Refused
         );
         let only = "FR".parse().ok();
         assert_eq!(leaderless_groups(&cluster(), &alone, only).len(), 1);

@@ -23,9 +23,10 @@ use bailiwick_api::cluster::{GroupStatus, NodeStatus, RefusingGroup, VersionsInF
 use bailiwick_client::operator::Operator;
 use bailiwick_client::signing::read_root;
 use bailiwick_client::{CallFailure, Cluster, TrustFile, calls};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::joined::MemberFolder;
 use bailiwick_envelope::theft::Theft;
-use bailiwick_service::failure::{Failure, OrFail, ToFailure};
-use bailiwick_service::joined::MemberFolder;
+use bailiwick_service::failure::{OrFail, ToFailure};
 use bailiwick_types::{GroupId, Jurisdiction, ShardId, VaultNode};
 use serde::Serialize;
 use tokio::time::Instant;

@@ -8,13 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bailiwick_api::cluster::NodeStatus;
-use bailiwick_api::erasure::PeriodEnd;
 use bailiwick_client::erasure::read_erasures;
 use bailiwick_client::operator::Operator;
 use bailiwick_client::rosters::{read_updates, roster};
 use bailiwick_client::{Cluster, JurisdictionTrust, TrustFile, calls};
 use bailiwick_disclosure::checks::{LaterReviewers, approvers_in_office};
 use bailiwick_envelope::certificate::{TrustRoster, VerifiedCertificate};
+use bailiwick_envelope::closing::PeriodEnd;
 use bailiwick_envelope::roster::ROSTER_DELAY;
 use bailiwick_types::{Jurisdiction, Name, Role, Timestamp};
 use futures::StreamExt as _;

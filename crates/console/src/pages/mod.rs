@@ -24,7 +24,7 @@ use axum::http::StatusCode;
 use axum::http::header::SET_COOKIE;
 use axum::response::{Html, IntoResponse, Redirect, Response};
 use bailiwick_answer::Language;
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_types::Jurisdiction;
 use serde::Deserialize;
 

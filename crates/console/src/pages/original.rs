@@ -19,10 +19,9 @@ use axum::http::header::{CONTENT_DISPOSITION, CONTENT_SECURITY_POLICY, CONTENT_T
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use bailiwick_api::desk::{OfRequest, OrderFile};
-use bailiwick_casework::mail::superseded;
 use bailiwick_envelope::order::ATTACHMENTS;
 use bailiwick_envelope::sha256;
-use bailiwick_intake::{Attachment, Fax, Mail, UnreadFormat};
+use bailiwick_intake::{Attachment, Fax, Mail, UnreadFormat, superseded};
 use bailiwick_types::{Digest, Jurisdiction, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use encoding_rs::WINDOWS_1252;

@@ -7,8 +7,8 @@ use bailiwick_api::console::SeatDetail;
 use bailiwick_api::desk::{OfRequest, QueueReply};
 use bailiwick_api::queue::{QueueEntry, Seat};
 use bailiwick_casework::tasks::Actor;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::request::Purpose;
-use bailiwick_service::clock;
 use bailiwick_types::{RequestId, Timestamp};
 use serde::Deserialize;
 

@@ -5,9 +5,9 @@ use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse, Response};
 use bailiwick_api::desk::{Nothing, OfRequest};
 use bailiwick_api::objection::WrittenObjection;
+use bailiwick_daemon::files;
 use bailiwick_envelope::approval::checklist_digest;
 use bailiwick_policy::checklist;
-use bailiwick_service::files;
 
 use super::sign::send;
 use crate::page_error::PageError;

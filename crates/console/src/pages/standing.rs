@@ -5,9 +5,9 @@ use bailiwick_answer::Language;
 use bailiwick_api::desk::RequestDetail;
 use bailiwick_api::queue::QueueEntry;
 use bailiwick_casework::tasks::{Actor, CaseTask, Duty, RequestStanding, request_tasks};
+use bailiwick_daemon::clock;
 use bailiwick_envelope::case::{Awaited, PendingStep};
 use bailiwick_envelope::request::Purpose;
-use bailiwick_service::clock;
 use bailiwick_types::{Name, RequestState, Slot, Timestamp};
 
 use crate::moments;

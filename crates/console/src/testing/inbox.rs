@@ -11,9 +11,9 @@ use bailiwick_api::desk::{
     ArrivalDetail, ArrivalNotes, ArrivalTime, Assignment, AuthorityCard, AuthorityCards,
     CardSearch, Handover, NewArrival, Nothing, OfArrival, OfArrivalFile, OrderFile,
 };
+use bailiwick_daemon::clock;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::sha256;
-use bailiwick_service::clock;
 use bailiwick_types::Digest;
 use base64::prelude::{BASE64_STANDARD, Engine};
 

@@ -10,10 +10,10 @@
 //! digest. A vault can withhold a reason, but cannot read or change it.
 
 use bailiwick_api::objection::{ObjectionList, OfObjection, OpenedObjection, SubmitObjection};
-use bailiwick_api::request::RequestView;
 use bailiwick_calls::orders::read_objection;
 use bailiwick_calls::{CallFailure, Cluster, JurisdictionTrust, calls};
 use bailiwick_envelope::approval::{Approval, Decision, checklist_digest};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::CaseDocument;
 use bailiwick_envelope::people::PanelKey;
 use bailiwick_envelope::ticket::order_digest;

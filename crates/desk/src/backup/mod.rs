@@ -24,8 +24,8 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use bailiwick_daemon::files;
 use bailiwick_service::backup_key::{PartPlace, WriterKey};
-use bailiwick_service::files;
 use bailiwick_types::{Digest, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 

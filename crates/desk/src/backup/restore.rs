@@ -4,9 +4,9 @@ use std::cmp::Reverse;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
+use bailiwick_daemon::data_lock::DataLock;
+use bailiwick_daemon::{files, service};
 use bailiwick_service::backup_key::BackupKey;
-use bailiwick_service::data_lock::DataLock;
-use bailiwick_service::{files, service};
 use bailiwick_types::{Digest, Timestamp};
 
 use super::{OWN_ID, OWNER, STATE, State, VERSION, day_of, days, original_name, place, states};

@@ -5,9 +5,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
+use bailiwick_daemon::{clock, files};
 use bailiwick_envelope::sha256;
 use bailiwick_service::backup_key::WriterKey;
-use bailiwick_service::{clock, files};
 use bailiwick_types::{Digest, Timestamp};
 
 use super::{

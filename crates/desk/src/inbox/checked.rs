@@ -8,8 +8,8 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
+use bailiwick_daemon::files;
 use bailiwick_envelope::sha256;
-use bailiwick_service::files;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

@@ -15,8 +15,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, ErrorKind};
 use std::path::Path;
 
+use bailiwick_daemon::files;
 use bailiwick_report::yearly::RequestFacts;
-use bailiwick_service::files;
 use bailiwick_types::{Digest, Name, RequestId, Timestamp};
 use serde::Deserialize;
 

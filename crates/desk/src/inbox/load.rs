@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
 use arc_swap::ArcSwap;
-use bailiwick_service::{clock, files};
+use bailiwick_daemon::{clock, files};
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::{Digest, Timestamp};
 use serde::{Deserialize, Serialize};

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::PathBuf;
 
-use bailiwick_service::files;
+use bailiwick_daemon::files;
 use bailiwick_types::{Digest, Name, RequestId, Timestamp};
 
 use super::contents::Contents;

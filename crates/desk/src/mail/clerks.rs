@@ -17,10 +17,11 @@ use bailiwick_casework::mail::{
     CaseMail, Delivery, MAILED_FILE_BYTES, MailKind, Mailbox, NewMail, SentMail, Sorting, addresses,
 };
 use bailiwick_client::intake::read_request;
+use bailiwick_daemon::access::Post;
+use bailiwick_daemon::clock;
 use bailiwick_policy::vocabulary::{AuthorityStatus, EncryptionForm};
 use bailiwick_policy::{AuthorityEntry, Order, Register};
-use bailiwick_service::access::{Post, forbidden};
-use bailiwick_service::clock;
+use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Jurisdiction, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};

@@ -13,9 +13,9 @@ use bailiwick_api::desk::{Nothing, OfArrivalLetter};
 use bailiwick_casework::mail::{
     Delivery, MAILED_FILE_BYTES, MailKind, NewMail, SentMail, Stationery, addresses,
 };
+use bailiwick_daemon::clock;
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_policy::{AuthorityEntry, Register};
-use bailiwick_service::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Name};
 use base64::prelude::{BASE64_STANDARD, Engine};

@@ -8,11 +8,12 @@ use bailiwick_api::desk::OfArrival;
 use bailiwick_casework::mail::messages::{
     Conversation, Filing, FilingAction, FilingResult, Message, MessageState, OrderChange,
 };
-use bailiwick_casework::mail::superseded;
+use bailiwick_daemon::access::Post;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::order::ORIGINALS_BYTES;
 use bailiwick_envelope::sha256;
-use bailiwick_service::access::{Post, forbidden};
-use bailiwick_service::clock;
+use bailiwick_intake::superseded;
+use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Timestamp};
 

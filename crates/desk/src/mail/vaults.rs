@@ -7,13 +7,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::http::StatusCode;
-use bailiwick_api::request::RequestState;
 use bailiwick_casework::mail::messages::MessageState;
 use bailiwick_casework::mail::note::MailNote;
 use bailiwick_client::CallFailure;
 use bailiwick_client::intake::{Intake, find_request};
 use bailiwick_service::http::Problem;
-use bailiwick_types::Digest;
+use bailiwick_types::{Digest, RequestState};
 
 use crate::Desk;
 use crate::access::attributed;

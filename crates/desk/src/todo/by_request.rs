@@ -3,11 +3,11 @@
 use bailiwick_api::desk::{EnteredRequest, Nothing, Task, TaskKind, TaskList};
 use bailiwick_api::moment::Moment;
 use bailiwick_api::queue::{QueueEntry, Urgency};
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::tasks::{CaseTask, Duty, request_tasks};
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_service::http::{Call, Problem};
-use bailiwick_types::Timestamp;
+use bailiwick_types::{RequestState, Timestamp};
 
 use super::OpenRequest;
 use crate::Desk;

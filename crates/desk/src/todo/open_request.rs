@@ -3,11 +3,11 @@
 use bailiwick_api::desk::RequestDetail;
 use bailiwick_api::moment::Moment;
 use bailiwick_api::queue::QueueEntry;
-use bailiwick_api::request::RequestView;
 use bailiwick_casework::review::views;
 use bailiwick_casework::tasks::RequestStanding;
 use bailiwick_client::CallFailure;
 use bailiwick_client::office_queue::{Office, office_queue};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_types::{Jurisdiction, Name};
 
 use crate::Desk;

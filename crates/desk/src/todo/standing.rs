@@ -7,8 +7,8 @@ use std::time::Duration;
 use bailiwick_casework::tasks::{
     Actor, CaseStanding, CaseTasks, Duty, UnenteredOrder, UnreadMessage, Urgency,
 };
+use bailiwick_daemon::access::Post;
 use bailiwick_policy::Policy;
-use bailiwick_service::access::Post;
 use bailiwick_service::http::Problem;
 use bailiwick_types::{Digest, Identity, Jurisdiction, Name, Timestamp};
 use serde::Deserialize;

@@ -4,8 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_api::desk::OfRequest;
 use bailiwick_api::moment::Moment;
-use bailiwick_api::request::{RequestState, RequestView};
-use bailiwick_envelope::case::Awaited;
+use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::statement::Stated;
@@ -14,7 +13,7 @@ use bailiwick_policy::law::Law;
 use bailiwick_policy::vocabulary::Party;
 use bailiwick_threshold::{PseudonymKey, named_pseudonym};
 use bailiwick_types::account::{named, unmarked};
-use bailiwick_types::{Category, Jurisdiction, Name, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Jurisdiction, Name, RequestState, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
 /// The fields of an entered order that concern its notice. They are read without the checks of

@@ -2,8 +2,7 @@
 //! vaults, but their users still have to be told.
 
 use bailiwick_api::desk::NoticeStage;
-use bailiwick_api::request::RequestView;
-use bailiwick_envelope::case::Awaited;
+use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_service::http::Problem;
 use bailiwick_types::{RequestId, Timestamp};
 use serde::{Deserialize, Serialize};

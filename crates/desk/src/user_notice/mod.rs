@@ -19,18 +19,18 @@ use bailiwick_api::desk::{
     CancelExtension, ConfirmNotice, ExtendSecrecy, Nothing, NoticeCase, NoticeDelivery, NoticeText,
     OfArrival, OfRequest, OfUserNotice, RequestDetail, UserNotice, UserNotices,
 };
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::intake_notes::send_note;
 use bailiwick_casework::review::history::{self, Signers};
 use bailiwick_client::intake::find_request;
-use bailiwick_envelope::case::{Awaited, PendingStep};
+use bailiwick_daemon::access::Post;
+use bailiwick_daemon::clock;
+use bailiwick_envelope::case::{Awaited, PendingStep, RequestView};
 use bailiwick_envelope::statement::Stated;
 use bailiwick_import::account_list::look_in;
 use bailiwick_policy::intake_note::IntakeNote;
-use bailiwick_service::access::{Post, forbidden};
-use bailiwick_service::clock;
+use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
-use bailiwick_types::{Category, Digest, Identity, Timestamp};
+use bailiwick_types::{Category, Digest, Identity, RequestState, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::Desk;

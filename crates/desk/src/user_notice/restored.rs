@@ -3,7 +3,7 @@
 
 use bailiwick_answer::Language;
 use bailiwick_api::desk::{ExtendSecrecy, Nothing, OfArrival};
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Name, Timestamp};
 

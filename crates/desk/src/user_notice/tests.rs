@@ -6,15 +6,14 @@ use std::sync::LazyLock;
 use std::time::Duration;
 
 use bailiwick_api::desk::{ExtendSecrecy, NoticeStage};
-use bailiwick_api::request::{RequestState, RequestView};
-use bailiwick_envelope::case::Awaited;
+use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::sha256;
 use bailiwick_policy::Policy;
 use bailiwick_testkit::parties::{name, slot};
 use bailiwick_testkit::views::view_about;
 use bailiwick_threshold::{DecapsulationKey, PseudonymKey, pseudonym};
-use bailiwick_types::{Category, Digest, RequestId, Role, Timestamp};
+use bailiwick_types::{Category, Digest, RequestId, RequestState, Role, Timestamp};
 use serde_json::json;
 
 use super::findings::{CasePart, Findings, Users};

@@ -16,9 +16,9 @@ use bailiwick_commands::caller::Caller;
 use bailiwick_commands::disclose::serve::{self, ServeOptions};
 use bailiwick_commands::output;
 use bailiwick_console::Serves;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::{CancellationToken, files};
 use bailiwick_desk::DeskConfig;
-use bailiwick_service::failure::Failure;
-use bailiwick_service::{CancellationToken, files};
 use futures::future::LocalBoxFuture;
 use serde_json::json;
 

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use anyhow::Context;
 use bailiwick_api::edge::{PhoneInput, PutRecords, RecordInput};
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::disclose::opened::{DisclosedRecord, disclosed};
 use bailiwick_casework::entry::sign_order;
 use bailiwick_casework::files;
@@ -18,14 +17,15 @@ use bailiwick_client::recipient::DiscloseError;
 use bailiwick_commands::caller::Caller;
 use bailiwick_commands::connect::edge;
 use bailiwick_commands::lookup::read;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::{read_signing_key, replace};
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::approval::Decision;
-use bailiwick_envelope::case::Awaited;
+use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_policy::Register;
+use bailiwick_service::failure::OrFail;
 use bailiwick_service::failure::calls::{disclosure_failure, review_failure};
-use bailiwick_service::failure::{Failure, ForFile, OrFail};
-use bailiwick_service::files::{read_signing_key, replace};
-use bailiwick_types::{RequestId, Role, Threshold, Timestamp};
+use bailiwick_types::{RequestId, RequestState, Role, Threshold, Timestamp};
 use futures::future::LocalBoxFuture;
 use serde_json::Value;
 

@@ -28,9 +28,9 @@ use bailiwick_approver::console::KeyHolder;
 use bailiwick_casework::profile::read_trust;
 use bailiwick_client::TrustFile;
 use bailiwick_console::{Console, ConsoleConfig, EnrolledPerson, Serves, write_people};
-use bailiwick_service::config::LogSection;
-use bailiwick_service::failure::Failure;
-use bailiwick_service::files;
+use bailiwick_daemon::config::LogSection;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::files;
 use futures::future::LocalBoxFuture;
 use tokio::net::TcpListener;
 
@@ -164,7 +164,7 @@ fn console(
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_approver::config::ApproverConfig;
+    use bailiwick_keyholder::config::ApproverConfig;
 
     use super::*;
     use crate::create::create;

@@ -5,13 +5,13 @@ use std::cmp::Ordering;
 
 use askama::Template;
 use bailiwick_answer::Language;
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_console::{capitalised, refusal_of};
+use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::approval::Decision;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::next_step::next_step;
-use bailiwick_service::failure::Failure;
-use bailiwick_types::{RequestId, Role, Threshold};
+use bailiwick_types::{RequestId, RequestState, Role, Threshold};
 
 use super::example::{decision_at, required_reviewers};
 use super::steps::Progress;

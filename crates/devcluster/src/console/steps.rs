@@ -8,8 +8,8 @@
 //!         <- page    <- Progress --
 //! ```
 
-use bailiwick_api::request::RequestView;
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_types::Timestamp;
 use futures::future::LocalBoxFuture;
 use tokio::sync::{mpsc, oneshot, watch};

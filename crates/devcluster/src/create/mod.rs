@@ -11,8 +11,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use bailiwick_casework::keys::draw;
+use bailiwick_daemon::config::{ConsoleSection, LogFormat, LogSection};
 use bailiwick_desk::DeskConfig;
-use bailiwick_service::config::{ConsoleSection, LogFormat, LogSection};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{
     ClusterId, Jurisdiction, Name, PeerRole, Region, Role, Threshold, Timestamp,
@@ -274,10 +274,10 @@ fn pseudonym_keys() -> BTreeMap<Jurisdiction, PathBuf> {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
-    use bailiwick_approver::config::ApproverConfig;
     use bailiwick_casework::profile::Profile;
     use bailiwick_edge::config::EdgeConfig;
     use bailiwick_envelope::IdentityKey;
+    use bailiwick_keyholder::config::ApproverConfig;
     use bailiwick_service::config::VaultConfig;
 
     use super::*;
@@ -319,7 +319,7 @@ mod tests {
             .trust_file()
             .unwrap();
         for (_, _, person) in reviewers(layout.committee()) {
-            let file = bailiwick_service::files::read_signing_key(&layout.key(person)).unwrap();
+            let file = bailiwick_daemon::files::read_signing_key(&layout.key(person)).unwrap();
             let passkey = layout.passkey(person).unwrap();
             assert_eq!(passkey.credential().origin(), "http://localhost:7404");
             let keys = [IdentityKey::of(&file), passkey.credential().identity()];

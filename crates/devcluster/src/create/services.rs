@@ -4,11 +4,11 @@
 use std::fs;
 use std::path::PathBuf;
 
-use bailiwick_approver::config::ApproverConfig;
 use bailiwick_casework::profile::Profile;
 use bailiwick_ceremony::configuration::{Generator, Paths};
 use bailiwick_ceremony::{Bundle, Kind, Member};
 use bailiwick_edge::config::EdgeConfig;
+use bailiwick_keyholder::config::ApproverConfig;
 use bailiwick_service::config::{PublicSection, VaultConfig};
 use serde::de::DeserializeOwned;
 

@@ -8,15 +8,15 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use bailiwick_approver::config::ApproverConfig;
-use bailiwick_approver::{ApproverOptions, OutgoingPartial};
 use bailiwick_casework::keys::RecipientCard;
 use bailiwick_commands::serving::{self, ServiceOptions};
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::read_signing_key;
 use bailiwick_envelope::release::{PartialBody, RecordValues, SealedPartial};
 use bailiwick_envelope::request::Recipient;
 use bailiwick_envelope::{Canonical, Encoder, SigningKey};
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files::read_signing_key;
+use bailiwick_keyholder::config::ApproverConfig;
+use bailiwick_keyholder::{ApproverOptions, OutgoingPartial};
 use bailiwick_threshold::hpke;
 use bailiwick_types::Threshold;
 use clap::Args;

@@ -4,13 +4,13 @@
 use std::time::Duration;
 
 use bailiwick_answer::Language;
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_client::case::Speaker;
 use bailiwick_envelope::approval::Decision;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::register::typed_contact_digest;
 use bailiwick_threshold::{Opening, pseudonym};
-use bailiwick_types::RequestId;
+use bailiwick_types::{RequestId, RequestState};
 use serde_json::json;
 
 use super::orders::wait_for_state;
@@ -24,8 +24,9 @@ use bailiwick_casework::disclose::opened::disclosed;
 use bailiwick_casework::keys::RecipientCard;
 use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_commands::order::submit_transcribed;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_service::failure::OrFail;
 use bailiwick_service::failure::calls::{disclosure_failure, review_failure};
-use bailiwick_service::failure::{Failure, ForFile, OrFail};
 
 /// The clerk and her colleague. Both have key files, and neither reviews this order.
 const CLERK: &str = "chloe";

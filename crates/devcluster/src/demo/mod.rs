@@ -16,8 +16,8 @@ mod timeline;
 
 use std::path::PathBuf;
 
-use bailiwick_commands::runtime;
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::runtime;
 use clap::Args;
 
 use crate::stage::Stage;

@@ -3,16 +3,16 @@
 
 use std::time::{Duration, Instant};
 
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::keys::draw;
 use bailiwick_client::case::PanelPerson;
 use bailiwick_commands::lookup::read;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::read_signing_key;
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::approval::{Decision, RefusalCode};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_service::failure::calls::review_failure;
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files::read_signing_key;
-use bailiwick_types::RequestId;
+use bailiwick_types::{RequestId, RequestState};
 use serde_json::{Value, json};
 
 use super::people::{SPEAKER, speaker};

@@ -5,10 +5,12 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
+use bailiwick_casework::report::open;
 use bailiwick_client::{Cluster, TrustFile};
-use bailiwick_commands::report::{BuildOptions, PAGE, build, checked, open, read_openings};
+use bailiwick_commands::report::{BuildOptions, PAGE, build, checked, read_openings};
+use bailiwick_daemon::failure::{Failure, FailureKind};
 use bailiwick_report::{Openings, Table};
-use bailiwick_service::failure::{Failure, FailureKind, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Jurisdiction, Quarter};
 
 use super::timeline::{Timeline, expect};

@@ -2,7 +2,6 @@
 
 use std::time::{Duration, Instant};
 
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_casework::disclose::opened::{contradicted, disclosed};
 use bailiwick_client::auditor::read_log;
 use bailiwick_client::case::Speaker;
@@ -10,11 +9,13 @@ use bailiwick_client::opened::open_request;
 use bailiwick_client::recipient::{DiscloseError, Disclosure};
 use bailiwick_commands::lookup::read;
 use bailiwick_commands::receipt::receipt_failure;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::leaf::LeafKind;
 use bailiwick_envelope::statement::Stated;
+use bailiwick_service::failure::OrFail;
 use bailiwick_service::failure::calls::disclosure_failure;
-use bailiwick_service::failure::{Failure, OrFail};
-use bailiwick_types::{RequestId, Role};
+use bailiwick_types::{RequestId, RequestState, Role};
 
 use super::people::{OTHER, SUBJECT, filler_records, more_records, subject};
 use super::timeline::{Timeline, expect};

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::time::Instant;
 
 use bailiwick_commands::output;
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
 
 /// A printer that prefixes each line with the seconds since the demonstration began.
 pub(super) struct Timeline {

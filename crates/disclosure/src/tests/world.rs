@@ -381,7 +381,8 @@ impl World {
         let files = &self.files;
         let sources = self.case_sources();
         let find_seal: crate::case::SealFinder = |files, signers, at| {
-            use bailiwick_signature::{SealFailure, TrustedCertificates, find_signed};
+            use bailiwick_signature::{TrustedCertificates, find_signed};
+            use bailiwick_types::seal::SealFailure;
             match files {
                 [b"crashes the verifier"] => Err(SealFailure::Crashed),
                 [b"is being verified"] => Err(SealFailure::Pending),

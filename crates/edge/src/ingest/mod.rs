@@ -28,7 +28,7 @@ use bailiwick_api::edge::{
 use bailiwick_api::ingest::{INGEST_BODY_BYTES, INGEST_RECORDS, Ingested};
 use bailiwick_api::schema::{Described, Schemas};
 use bailiwick_client::normalise::record_text::RecordText;
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_service::http::{Route, refuse};
 use bailiwick_types::{Identity, Name};
 use futures::future::join_all;

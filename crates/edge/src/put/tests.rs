@@ -34,7 +34,7 @@ fn sample_edge(folder: &Path) -> anyhow::Result<Edge> {
     config.trust = folder.join("trust.toml");
     std::fs::write(&config.trust, trust.replace("# search = ", "search = "))?;
     let key = folder.join("key");
-    bailiwick_service::files::write_secret(&key, &[7; 32])?;
+    bailiwick_daemon::files::write_secret(&key, &[7; 32])?;
     config.pseudonym_keys = [(france(), key.clone())].into();
     (config.signing_key, config.record_key) = (key, None);
     config.data = folder.to_owned();

@@ -9,14 +9,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
-use bailiwick_api::erasure::{ClosedPeriod, ConfirmClosing};
-use bailiwick_api::evidence::{CompareReplica, Evidence, OwnReplica, ReadEvidence};
+use bailiwick_api::erasure::ConfirmClosing;
+use bailiwick_api::evidence::{CompareReplica, OwnReplica, ReadEvidence};
 use bailiwick_calls::calls::{self, Call};
 use bailiwick_disclosure::JurisdictionTrust;
 use bailiwick_disclosure::checks::{
     ClosingAnswer, ConfirmedSelection, ListComparison, ListedRecords, LoggedRequest, OmittedRecord,
     VerifiedLabels, VoterAnswer,
 };
+use bailiwick_envelope::closing::ClosedPeriod;
+use bailiwick_envelope::evidence::Evidence;
 use bailiwick_types::{Name, RequestId, ShardId};
 use futures::StreamExt;
 use futures::future::join_all;

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadHeld};
+use bailiwick_api::evidence::{PAGE_RECORDS, ReadHeld};
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
 use bailiwick_disclosure::checks::{CommitteesCheckpoint, CosignedCheckpoint, VerifiedLabels};
@@ -15,6 +15,7 @@ use bailiwick_disclosure::{
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::closing::{HeldInPeriod, PeriodClosed};
 use bailiwick_envelope::erasure::ErasureStep;
+use bailiwick_envelope::evidence::Evidence;
 use bailiwick_envelope::hold::{CapsuleStatement, HoldQuorum};
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_types::{Digest, KeyId, Timestamp};

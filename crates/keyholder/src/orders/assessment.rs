@@ -7,8 +7,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
-use bailiwick_api::order::{Assess, OrderForMember, ReadFiles, ReadOrder, SealedFile};
-use bailiwick_api::request::{ReadRequest, RequestView};
+use bailiwick_api::order::{Assess, ReadFiles, ReadOrder};
+use bailiwick_api::request::ReadRequest;
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
 use bailiwick_disclosure::case::SealFinder;
@@ -19,9 +19,11 @@ use bailiwick_disclosure::{
 };
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::assessment::AssessedDisposition;
+use bailiwick_envelope::case::{OrderForMember, RequestView};
+use bailiwick_envelope::order::SealedFile;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_policy::Register;
-use bailiwick_sandbox_client::SealFailure;
+use bailiwick_types::seal::SealFailure;
 use bailiwick_types::{RejectionCode, RequestId, SelectionId, Timestamp};
 
 use crate::follow::connections::{Link, LinkError};

@@ -2,13 +2,14 @@
 //! in an order. The checks are in `bailiwick-disclosure`, and this module only reads their inputs
 //! from disk.
 
-use bailiwick_api::order::{OrderForMember, SealedFile};
 use bailiwick_daemon::clock;
 use bailiwick_disclosure::{
     JurisdictionTrust, LogFollower, OpenedOrder, PolicyCopies, SearchResultSources, SubjectRefusal,
     SubjectsConfirmed,
 };
+use bailiwick_envelope::case::OrderForMember;
 use bailiwick_envelope::certificate::VerifiedCertificate;
+use bailiwick_envelope::order::SealedFile;
 use bailiwick_threshold::PseudonymKey;
 
 use crate::Approver;

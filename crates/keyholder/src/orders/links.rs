@@ -8,14 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Context;
 use bailiwick_api::coverage::{ProveBlock, ReadBlocksRoot};
-use bailiwick_api::order::SealedFile;
 use bailiwick_calls::{SendError, calls};
 use bailiwick_daemon::review::links::LinkReport;
 use bailiwick_disclosure::links::{EarlierBlocks, check_links};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::extensions::{CarryRules, RequestProperties};
 use bailiwick_envelope::found::{FOUND_FILE, FoundAccounts};
-use bailiwick_envelope::order::OrderDocument;
+use bailiwick_envelope::order::{OrderDocument, SealedFile};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::search::FoundRecord;
 use bailiwick_policy::{IntakeFindings, Order};

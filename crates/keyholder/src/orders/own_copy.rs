@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_api::Refusal;
-use bailiwick_api::order::{OrderForMember, ReadOrder};
+use bailiwick_api::order::ReadOrder;
 use bailiwick_calls::{CallFailure, Cluster, ClusterOptions, SendError, calls};
 use bailiwick_daemon::access::{ACCESS_LOG, Access, AccessLog};
 use bailiwick_daemon::files;
@@ -16,6 +16,7 @@ use bailiwick_daemon::review::account_records::AccountRecords;
 use bailiwick_disclosure::{
     JurisdictionTrust, MemberKeys, OpenedOrder, SubjectRefusal, SubjectsConfirmed, TrustFile,
 };
+use bailiwick_envelope::case::OrderForMember;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
 use futures::future::BoxFuture;

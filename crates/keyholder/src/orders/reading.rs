@@ -8,7 +8,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use anyhow::Context;
-use bailiwick_api::order::{ReadFiles, SealedFile};
+use bailiwick_api::order::ReadFiles;
 use bailiwick_calls::orders::{find_request, read_files, read_large_file};
 use bailiwick_calls::{CallFailure, Cluster};
 use bailiwick_daemon::clock;
@@ -19,12 +19,12 @@ use bailiwick_disclosure::{
 };
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::found::FOUND_FILE;
-use bailiwick_envelope::order::OrderDocument;
+use bailiwick_envelope::order::{OrderDocument, SealedFile};
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_policy::Evaluation;
 use bailiwick_policy::IntakeFindings;
-use bailiwick_sandbox_client::SealFailure;
 use bailiwick_threshold::open_file;
+use bailiwick_types::seal::SealFailure;
 use bailiwick_types::{Jurisdiction, RequestId, SelectionId, ShardId};
 use futures::future::join_all;
 

@@ -2,8 +2,8 @@
 //! (docs/explanation/cryptography.md section 8, steps 1 to 8). The checks are in `bailiwick-disclosure`, and
 //! this module only fetches their inputs in the right order.
 
-use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadEvidence};
-use bailiwick_api::partition::{PartPage, ReadPart};
+use bailiwick_api::evidence::{PAGE_RECORDS, ReadEvidence};
+use bailiwick_api::partition::ReadPart;
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
 use bailiwick_disclosure::checks::{
@@ -17,6 +17,7 @@ use bailiwick_disclosure::{
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::RosterReference;
 use bailiwick_envelope::certificate::VerifiedCertificate;
+use bailiwick_envelope::evidence::{Evidence, PartPage};
 use bailiwick_envelope::extensions::{RequestExtensions, RequestProperties};
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::theft::DeclaredTheft;

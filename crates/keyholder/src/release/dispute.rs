@@ -2,7 +2,7 @@
 //! session key to an auditor. The checks are in `bailiwick_disclosure::release::dispute`.
 
 use anyhow::Context;
-use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadEvidence};
+use bailiwick_api::evidence::{PAGE_RECORDS, ReadEvidence};
 use bailiwick_calls::{Cluster, calls, partitions};
 use bailiwick_daemon::access::{ACCESS_LOG, Access, AccessLog};
 use bailiwick_daemon::data_lock::DataLock;
@@ -10,6 +10,7 @@ use bailiwick_daemon::files;
 use bailiwick_disclosure::MemberKeys;
 use bailiwick_disclosure::release::dispute::{Dispute, DisputedSession, Revelation};
 use bailiwick_envelope::EncapsulationKey;
+use bailiwick_envelope::evidence::Evidence;
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_types::ShardId;
 use futures::future::BoxFuture;

@@ -11,13 +11,15 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::Poll;
 
-use bailiwick_api::evidence::{CompareReplica, Evidence, OwnReplica, PAGE_RECORDS, ReadEvidence};
-use bailiwick_api::order::{OrderForMember, ReadOrder};
+use bailiwick_api::evidence::{CompareReplica, OwnReplica, PAGE_RECORDS, ReadEvidence};
+use bailiwick_api::order::ReadOrder;
 use bailiwick_calls::calls;
 use bailiwick_daemon::packed_evidence::READ_PACKED_EVIDENCE;
 use bailiwick_disclosure::LogFollower;
 use bailiwick_disclosure::checks::VoterAnswer;
 use bailiwick_envelope::approval::{Decision, RosterReference};
+use bailiwick_envelope::case::OrderForMember;
+use bailiwick_envelope::evidence::Evidence;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_types::{Name, RequestId, Role, SelectionId, ShardId};
 use tokio::task::JoinError;

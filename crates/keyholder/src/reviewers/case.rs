@@ -5,14 +5,15 @@ use std::collections::BTreeMap;
 
 use anyhow::Context;
 use bailiwick_api::console::{FoundDay, ObjectionDetail, OrderSheet, PolicySheet, RuleSheet};
-use bailiwick_api::evidence::{Evidence, EvidenceRecord, PAGE_RECORDS, ReadEvidence};
-use bailiwick_api::partition::{PartPage, ReadPart};
-use bailiwick_api::request::RequestView;
+use bailiwick_api::evidence::{PAGE_RECORDS, ReadEvidence};
+use bailiwick_api::partition::ReadPart;
 use bailiwick_calls::orders::read_request;
 use bailiwick_calls::{CallFailure, calls};
 use bailiwick_daemon::review::account_records::AccountRecords;
 use bailiwick_disclosure::{JurisdictionTrust, LogFollower, SubjectRefusal, SubjectsConfirmed};
 use bailiwick_envelope::approval::{Approval, Decision};
+use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::evidence::{Evidence, EvidenceRecord, PartPage};
 use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::AttributedText;

@@ -5,13 +5,12 @@
 use std::sync::PoisonError;
 
 use bailiwick_api::console::Possible;
-use bailiwick_api::order::{Awaited, CaseView};
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_calls::orders::read_request;
 use bailiwick_disclosure::checks::day_old_certificate;
 use bailiwick_disclosure::{JurisdictionTrust, Seat, SecondLookEffect};
 use bailiwick_envelope::IdentityKey;
-use bailiwick_types::{CertificateId, Jurisdiction, Name, RequestId, Slot};
+use bailiwick_envelope::case::{Awaited, CaseView, RequestView};
+use bailiwick_types::{CertificateId, Jurisdiction, Name, RequestId, RequestState, Slot};
 
 use super::protocol::Fault;
 use super::second_look::second_look_effect;

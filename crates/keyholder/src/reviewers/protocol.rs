@@ -15,13 +15,13 @@ use bailiwick_api::console::{
     FoundDay, ObjectionDetail, OrderSheet, OwnDecision, Possible, SeatDetail,
 };
 use bailiwick_api::desk::MatchedBy;
-use bailiwick_api::request::RequestView;
 use bailiwick_calls::CallFailure;
 use bailiwick_calls::proxy::ProxiedCall;
 use bailiwick_daemon::http::{Denial, StatusCode};
 use bailiwick_daemon::review::account_records::AccountRecords;
 use bailiwick_daemon::review::links::LinkReport;
 use bailiwick_envelope::IdentityKey;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_types::{HoldId, Jurisdiction, Name, RequestId};
 use serde::de::DeserializeOwned;

@@ -2,11 +2,11 @@
 //! still can.
 
 use bailiwick_api::console::OwnDecision;
-use bailiwick_api::request::RequestView;
 use bailiwick_daemon::clock;
 use bailiwick_disclosure::second_looks::{LoggedLook, SecondLookEffect};
 use bailiwick_disclosure::{JurisdictionTrust, LogFollower, Seat};
 use bailiwick_envelope::approval::{Approval, Decision};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_types::{Name, RequestId, Timestamp};
 

@@ -2,15 +2,14 @@
 
 use std::time::Duration;
 
-use bailiwick_api::order::Awaited;
-use bailiwick_api::request::{RequestState, RequestView};
 use bailiwick_daemon::clock;
 use bailiwick_disclosure::{JurisdictionTrust, Seat, SecondLookEffect, TrustFile};
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision, RefusalCode};
+use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_envelope::passkey::{Assertion, Credential, PasskeyKey};
 use bailiwick_envelope::{IdentityKey, Signature, SigningKey};
 use bailiwick_testkit::requests::{in_review, request};
-use bailiwick_types::{Digest, Name, Role, Slot, Timestamp};
+use bailiwick_types::{Digest, Name, RequestState, Role, Slot, Timestamp};
 
 use super::possible::{PasskeyStatus, possible_decisions};
 use super::second_look::own_decision;

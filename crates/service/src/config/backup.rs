@@ -2,10 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
+use bailiwick_daemon::config::{ConfigError, parse, rebase, refuse};
 use bailiwick_types::Region;
 use serde::{Deserialize, Serialize};
-
-use crate::config::{ConfigError, parse, rebase, refuse};
 
 /// The longest time between two increments. A backup then stays within five minutes even if one
 /// upload has to be repeated.

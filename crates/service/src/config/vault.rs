@@ -3,12 +3,13 @@
 
 use std::path::{Path, PathBuf};
 
+use bailiwick_daemon::config::{ConfigError, LogSection, parse, refuse};
 use bailiwick_tlog::{KeyType, NoteVerifier};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Name, NodeId, Region, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::config::{BackupSection, ConfigError, LogSection, parse, refuse};
+use crate::config::BackupSection;
 
 /// The most records a group may hold. At about 250 bytes each, its snapshot is half of the 1 TiB that a node accepts.
 const MAX_GROUP_RECORDS: u64 = 2_000_000_000;

@@ -9,8 +9,9 @@ use bailiwick_client::named::FindError;
 use bailiwick_client::recipient::DiscloseError;
 use bailiwick_client::reviewer::ReviewError;
 use bailiwick_client::{CallFailure, SendError};
+use bailiwick_daemon::failure::{Failure, FailureKind, chain};
 
-use crate::failure::{Failure, FailureKind, ToFailure, chain};
+use crate::failure::ToFailure;
 
 /// Converts the error of a call to an edge into a command failure.
 pub fn edge_failure(error: &EdgeFailure) -> Failure {

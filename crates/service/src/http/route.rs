@@ -379,11 +379,12 @@ mod tests {
     use axum::body::Body;
     use axum::http::Request;
     use bailiwick_api::desk::{Nothing, OfJurisdiction};
+    use bailiwick_daemon::access::AccessLog;
     use bailiwick_types::Jurisdiction;
     use tower::ServiceExt as _;
 
     use super::*;
-    use crate::access::{AccessLog, AccessRole, Table, table};
+    use crate::access::{AccessRole, Table, table};
 
     /// A test service that admits only the caller `ada`.
     struct GuardedService(AccessLog);

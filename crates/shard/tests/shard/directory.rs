@@ -2,10 +2,10 @@
 
 use bailiwick_shard::CommandVersion;
 use bailiwick_shard::directory::{
-    Autopilot, ChangeJurisdiction, ClusterView, CreateJurisdiction, DirectoryCommand,
-    DirectoryCommandBody as Body, DirectoryOutcome, DirectoryRejection, JurisdictionState, apply,
-    command_versions, description,
+    ChangeJurisdiction, CreateJurisdiction, DirectoryCommand, DirectoryCommandBody as Body,
+    DirectoryOutcome, DirectoryRejection, apply, command_versions, description,
 };
+use bailiwick_topology::{Autopilot, ClusterView, JurisdictionState};
 use bailiwick_types::store::{MemoryStore, ReadStore, Table};
 use bailiwick_types::{ClusterId, CommandKey, Digest, GroupId, NodeId, ShardId, VaultNode};
 use proptest::prelude::*;

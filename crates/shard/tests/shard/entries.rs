@@ -9,13 +9,12 @@ use bailiwick_envelope::order::{
 };
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_shard::rejection::{DecisionRejection, HoldRejection, RequestRejection};
-use bailiwick_shard::view::RequestState;
 use bailiwick_shard::{
     CommandBody, Entry, Feature, OrderWithFiles, Outcome, Rejection, SubmittedOrder, query,
 };
 use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::store::{ReadStore, Table};
-use bailiwick_types::{Name, RequestId, Role, Timestamp};
+use bailiwick_types::{Name, RequestId, RequestState, Role, Timestamp};
 
 use crate::orders::stocked;
 use crate::world::*;

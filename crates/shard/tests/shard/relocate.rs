@@ -2,9 +2,10 @@
 //! rules, and groups stay in their allowed regions.
 
 use bailiwick_shard::directory::{
-    ClusterView, CreateJurisdiction, DirectoryCommand, DirectoryCommandBody as Body,
-    DirectoryRejection, RelocateError, apply, description, relocate,
+    CreateJurisdiction, DirectoryCommand, DirectoryCommandBody as Body, DirectoryRejection,
+    RelocateError, apply, description, relocate,
 };
+use bailiwick_topology::ClusterView;
 use bailiwick_types::store::MemoryStore;
 use bailiwick_types::{ClusterId, CommandKey, Digest, NodeId, VaultNode};
 

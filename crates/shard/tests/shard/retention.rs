@@ -13,11 +13,10 @@ use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::vocabulary::IssuerKind;
 use bailiwick_shard::rejection::{HoldRejection, RetentionRejection};
-use bailiwick_shard::view::RequestState;
 use bailiwick_shard::{CommandBody, CommandVersion, Feature, Outcome, Rejection, query};
 use bailiwick_tlog::verify_inclusion;
 use bailiwick_types::store::{MemoryStore, ReadStore};
-use bailiwick_types::{HoldId, Minute, RequestId, Role, Timestamp};
+use bailiwick_types::{HoldId, Minute, RequestId, RequestState, Role, Timestamp};
 use proptest::prelude::*;
 
 use crate::changes;

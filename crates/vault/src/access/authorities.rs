@@ -7,10 +7,10 @@ use bailiwick_api::register::{
     ChangeByPasskey, ChangeConfirmed, ChangeProposed, ConfirmChange, HandInChange, ProposeChange,
     ReadRegister, RegisterPage, RegisteredAuthority, WaitingChange,
 };
+use bailiwick_daemon::clock;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::consent::ChangeStep;
 use bailiwick_envelope::proposal::PolicyTerms;
-use bailiwick_service::clock;
 use bailiwick_shard::rejection::ChangeRejection;
 use bailiwick_shard::version::SIGNED_COMMANDS;
 use bailiwick_shard::{

@@ -2,7 +2,8 @@
 //! jurisdiction.
 
 use bailiwick_api::Refusal;
-use bailiwick_api::cluster::{Accepted, Enrol, Enrolment, EnrolmentKind, Revoke};
+use bailiwick_api::cluster::{Accepted, Enrol, EnrolmentKind, Revoke};
+use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_shard::{CommandBody, Proof, query, view};
 use bailiwick_types::{Identity, PeerRole, RejectionCode, ShardId};
 

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use bailiwick_api::Refusal;
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_shard::query;
 use bailiwick_shard::view::DraftView;
 use bailiwick_types::store::{ReadStore, StoreError};

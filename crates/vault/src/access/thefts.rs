@@ -6,8 +6,8 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_client::calls;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft, TheftDeclaration, TheftPreview};
-use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, Feature, Proof, query};
 use bailiwick_types::{Name, ShardId};
 

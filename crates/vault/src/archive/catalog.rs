@@ -13,7 +13,7 @@ use std::ops::Range;
 use anyhow::{Context, bail, ensure};
 use bailiwick_service::backup_key::BackupKey;
 use bailiwick_service::config::BackupSection;
-use bailiwick_shard::directory::ClusterView;
+use bailiwick_topology::ClusterView;
 use bailiwick_types::{ClusterId, Jurisdiction, Region, ShardId, Timestamp};
 
 use super::increment::Increment;

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use bailiwick_service::backup_key::{self, BackupKey};
 use bailiwick_service::config::BackupSection;
-use bailiwick_shard::directory::{ClusterView, GroupEntry, JurisdictionEntry, JurisdictionState};
+use bailiwick_topology::{ClusterView, GroupEntry, JurisdictionEntry, JurisdictionState};
 use bailiwick_types::{Digest, GroupId, NodeId, Region, Timestamp};
 
 use super::catalog::Catalog;

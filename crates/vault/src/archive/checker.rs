@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use anyhow::Context;
 use bailiwick_consensus::GroupStatus;
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_types::GroupId;
 use bytes::Bytes;
 

@@ -3,8 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bailiwick_service::clock;
-use bailiwick_shard::directory::ClusterView;
+use bailiwick_daemon::clock;
+use bailiwick_topology::ClusterView;
 use bailiwick_types::{Region, ShardId};
 
 use super::name::{ObjectName, StoredFile};

@@ -8,8 +8,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use bailiwick_api::services::{BackupChecks, BackupStatus};
 use bailiwick_consensus::{GroupKind, GroupStatus};
-use bailiwick_service::clock;
-use bailiwick_service::exposition::Exposition;
+use bailiwick_daemon::clock;
+use bailiwick_daemon::exposition::Exposition;
 use bailiwick_types::{GroupId, ShardId, Timestamp};
 use prometheus_client::registry::Unit;
 

@@ -9,12 +9,13 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
 use bailiwick_consensus::{GroupKind, OfflineNode, Replay, SnapshotPosition};
+use bailiwick_daemon::{clock, files};
 use bailiwick_service::backup_key::BackupKey;
 use bailiwick_service::config::{BackupSection, VaultConfig};
-use bailiwick_service::{clock, files};
-use bailiwick_shard::directory::{self, ClusterView, GroupEntry, relocate};
+use bailiwick_shard::directory::{self, relocate};
 use bailiwick_shard::query;
 use bailiwick_storage::BackupFile;
+use bailiwick_topology::{ClusterView, GroupEntry};
 use bailiwick_types::{ClusterId, GroupId, NodeId, Region, ShardId, Timestamp, VaultNode};
 use bytes::Bytes;
 use futures::future::LocalBoxFuture;

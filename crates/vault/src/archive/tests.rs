@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use bailiwick_consensus::{Agreement, OtherReplica};
+use bailiwick_daemon::clock;
 use bailiwick_service::backup_key::{self, BackupKey};
-use bailiwick_service::clock;
 use bailiwick_service::config::BackupSection;
 use bailiwick_types::{ClusterId, GroupId, NodeId, ShardId, Timestamp};
 use bytes::Bytes;

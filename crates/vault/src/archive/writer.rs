@@ -13,8 +13,8 @@ use std::time::Duration;
 use anyhow::{Context, bail, ensure};
 use bailiwick_api::Refusal;
 use bailiwick_consensus::{Agreement, GroupStatus, LogEntries, SavedSnapshot, Space};
+use bailiwick_daemon::{clock, files};
 use bailiwick_service::config::BackupSection;
-use bailiwick_service::{clock, files};
 use bailiwick_types::{GroupId, NodeId, Region};
 use tokio::task::{AbortHandle, JoinSet};
 

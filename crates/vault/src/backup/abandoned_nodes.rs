@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::io;
 use std::path::Path;
 
-use bailiwick_service::files;
+use bailiwick_daemon::files;
 use bailiwick_types::NodeId;
 
 /// The name of the file in the data folder, which has a JSON list of node numbers. A missing file

@@ -12,9 +12,9 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use bailiwick_consensus::{GroupKind, OfflineError, OfflineNode, Survey};
+use bailiwick_daemon::data_lock::{DataLock, DataLockError};
 use bailiwick_envelope::continuation::{Continuation, TreeHead};
 use bailiwick_service::config::VaultConfig;
-use bailiwick_service::data_lock::{DataLock, DataLockError};
 use bailiwick_shard::{CommandBody, Feature, directory, query, rosters};
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{Digest, GroupId, Jurisdiction, NodeId, ShardId, Timestamp};

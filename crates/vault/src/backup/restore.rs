@@ -14,13 +14,14 @@
 use std::path::{Path, PathBuf};
 
 use bailiwick_consensus::{GroupKind, OfflineError, OfflineNode};
+use bailiwick_daemon::data_lock::{DataLock, DataLockError};
+use bailiwick_daemon::files;
 use bailiwick_envelope::continuation::{Continuation, TreeHead};
 use bailiwick_service::config::VaultConfig;
-use bailiwick_service::data_lock::{DataLock, DataLockError};
-use bailiwick_service::files;
 use bailiwick_shard::audit::ShardAudit;
-use bailiwick_shard::directory::{self, ClusterView, RelocateError, relocate};
+use bailiwick_shard::directory::{self, RelocateError, relocate};
 use bailiwick_shard::{query, record_loss};
+use bailiwick_topology::ClusterView;
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{
     ClusterId, Digest, GroupId, Jurisdiction, Name, NodeId, Region, Timestamp, VaultNode,

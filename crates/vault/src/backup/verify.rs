@@ -6,9 +6,10 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_consensus::snapshot_log_id;
 use bailiwick_shard::audit::{AuditError, ShardAudit};
-use bailiwick_shard::directory::{self, ClusterView};
+use bailiwick_shard::directory;
 use bailiwick_storage::{BackupError, BackupFile, SnapshotError, SnapshotReader};
 use bailiwick_tlog::SignedCheckpoint;
+use bailiwick_topology::ClusterView;
 use bailiwick_types::Digest;
 use bailiwick_types::store::{MemoryStore, StoreError, WriteStore};
 

@@ -8,9 +8,8 @@ use bailiwick_api::cluster::{
     Accepted, ClusterDescription, CreateJurisdiction, GroupDescription, Initialise,
 };
 use bailiwick_service::calls::READ_DIRECTORY;
-use bailiwick_shard::directory::{
-    self, ClusterView, DirectoryCommand, DirectoryCommandBody, DirectoryOutcome, GroupEntry,
-};
+use bailiwick_shard::directory::{self, DirectoryCommand, DirectoryCommandBody, DirectoryOutcome};
+use bailiwick_topology::{ClusterView, GroupEntry};
 use bailiwick_types::{CommandKey, GroupId, Name, NodeId};
 
 use crate::Vault;

@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
 use anyhow::{Context, bail, ensure};
-use bailiwick_service::files;
-use bailiwick_shard::directory::DiskId;
+use bailiwick_daemon::files;
+use bailiwick_topology::DiskId;
 use bailiwick_types::Digest;
 
 use crate::lock;

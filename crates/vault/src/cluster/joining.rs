@@ -14,7 +14,8 @@ use bailiwick_api::cluster::{Accepted, VersionsInForce};
 use bailiwick_api::placement::BeginNode;
 use bailiwick_client::calls;
 use bailiwick_shard::CommandVersion;
-use bailiwick_shard::directory::{DirectoryCommandBody, DiskId};
+use bailiwick_shard::directory::DirectoryCommandBody;
+use bailiwick_topology::DiskId;
 use bailiwick_types::{GroupId, Identity, NodeId, RejectionCode};
 
 use crate::Vault;

@@ -7,7 +7,7 @@ use std::time::Duration;
 use bailiwick_api::Refusal;
 use bailiwick_client::calls::{self, Call};
 use bailiwick_consensus::AskError;
-use bailiwick_shard::directory::{ClusterView, GroupEntry, JurisdictionEntry, JurisdictionState};
+use bailiwick_topology::{ClusterView, GroupEntry, JurisdictionEntry, JurisdictionState};
 use bailiwick_types::{GroupId, NodeId, VaultNode, codec};
 use serde::Serialize;
 use serde::de::DeserializeOwned;

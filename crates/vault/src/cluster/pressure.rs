@@ -5,7 +5,7 @@ use std::path::Path;
 
 use bailiwick_api::cluster::RefusingGroup;
 use bailiwick_consensus::Space;
-use bailiwick_service::disk_space::disk_space;
+use bailiwick_daemon::disk_space::disk_space;
 
 use crate::Vault;
 

@@ -6,8 +6,8 @@
 //! at the same time.
 
 use bailiwick_consensus::{GroupKind, GroupStatus};
-use bailiwick_service::health::{Health, HealthState, ServiceKind};
-use bailiwick_shard::directory::ClusterView;
+use bailiwick_daemon::health::{Health, HealthState, ServiceKind};
+use bailiwick_topology::ClusterView;
 use bailiwick_types::{ClusterId, GroupId, Name, NodeId};
 
 use crate::Vault;
@@ -129,7 +129,7 @@ fn wanted_voters(directory: &ClusterView) -> impl Iterator<Item = (GroupId, Stri
 #[cfg(test)]
 mod tests {
     use bailiwick_consensus::Lag;
-    use bailiwick_shard::directory::{Autopilot, GroupEntry};
+    use bailiwick_topology::{Autopilot, GroupEntry};
     use bailiwick_types::{ClusterId, ShardId};
 
     use super::*;

@@ -9,8 +9,8 @@ use bailiwick_api::request::ReadRequest;
 use bailiwick_api::services::{
     ConnectedService, JurisdictionNeeds, Obstacles, ReportAnswer, ServiceReport, Services,
 };
-use bailiwick_service::clock;
-use bailiwick_service::reporting::report_of;
+use bailiwick_daemon::clock;
+use bailiwick_daemon::reporting::report_of;
 use bailiwick_shard::query;
 use bailiwick_transport::{Operation, ServerHandle, allowed};
 use bailiwick_types::store::{ReadStore, StoreError};

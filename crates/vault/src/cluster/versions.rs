@@ -12,10 +12,9 @@ use arc_swap::ArcSwap;
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{Accepted, NodeCommands, VersionsInForce};
 use bailiwick_client::calls::{self, Call};
-use bailiwick_shard::directory::{
-    self, ClusterView, CommandVersions, DirectoryCommand, DirectoryCommandBody,
-};
+use bailiwick_shard::directory::{self, CommandVersions, DirectoryCommand, DirectoryCommandBody};
 use bailiwick_shard::{Command, CommandVersion, Feature};
+use bailiwick_topology::ClusterView;
 use bailiwick_types::{GroupId, Identity, Name, NodeId, RejectionCode};
 use bytes::Bytes;
 

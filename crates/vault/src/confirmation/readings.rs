@@ -6,13 +6,13 @@
 use std::ops::Range;
 
 use bailiwick_api::confirmations::{ConfirmationPage, LookUpConfirmations, TRACES_PER_SUBJECT};
-use bailiwick_api::numbers::{
-    DoubtfulEnding, NumberLink, NumberSpan, ReadNumberLinks, ReadNumberSpans, ReadPartDoubts,
-    StoredEnd,
-};
-use bailiwick_api::request::{LabelList, ListLabels};
-use bailiwick_api::search::{FindRecordPage, FoundRecords, ReadPartGaps};
+use bailiwick_api::numbers::{ReadNumberLinks, ReadNumberSpans, ReadPartDoubts};
+use bailiwick_api::request::ListLabels;
+use bailiwick_api::search::{FindRecordPage, ReadPartGaps};
+use bailiwick_envelope::ending::DoubtfulEnding;
+use bailiwick_envelope::evidence::{FoundRecords, LabelList};
 use bailiwick_envelope::leaf::OpenedLeaf;
+use bailiwick_envelope::numbers::{NumberLink, NumberSpan, StoredEnd};
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::search::{SearchGap, SearchToken};
 use bailiwick_envelope::sha256;

@@ -6,9 +6,8 @@ use std::time::Duration;
 
 use bailiwick_envelope::leaf::{LeafKind, OpenedLeaf};
 use bailiwick_shard::query;
-use bailiwick_shard::view::RequestState;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{RequestId, Timestamp};
+use bailiwick_types::{RequestId, RequestState, Timestamp};
 
 /// The longest time for which cosigning is postponed for leaves that no approver can act on yet.
 /// Nothing waits for their cosignatures.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::approver::EVENT_LEAVES;
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_shard::query;
 use bailiwick_storage::StoreView;
 use bailiwick_tlog::Checkpoint;

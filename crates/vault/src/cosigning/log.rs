@@ -4,8 +4,9 @@
 use std::collections::BTreeSet;
 
 use bailiwick_api::Refusal;
-use bailiwick_api::log::{LogPage, ProvenLeaf, ReadLog};
-use bailiwick_service::clock;
+use bailiwick_api::log::{LogPage, ReadLog};
+use bailiwick_daemon::clock;
+use bailiwick_envelope::evidence::ProvenLeaf;
 use bailiwick_shard::query;
 use bailiwick_storage::StoreView;
 use bailiwick_types::store::StoreError;

@@ -14,7 +14,7 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_tlog::{NoteSignature, NoteVerifier};
 use bailiwick_types::limits::{CHECKPOINT_AGE, STAMP_LEAD};
 use bailiwick_types::{Role, Slot, Timestamp};

@@ -10,7 +10,7 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use bailiwick_client::web::{Web, WebError};
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_service::config::WitnessSection;
 use bailiwick_shard::query;
 use bailiwick_tlog::cosignature::claimed_time;

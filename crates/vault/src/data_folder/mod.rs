@@ -18,9 +18,9 @@ use bailiwick_api::placement::{FolderReport, Violation};
 use bailiwick_consensus::{
     DAMAGE_NOTE, DROPPED_NOTE, FORMER_STORE, INCOMING_PREFIX, REGIONS_FILE, SPARE_FILE,
 };
-use bailiwick_service::files;
+use bailiwick_daemon::files;
 use bailiwick_shard::audit::ShardAudit;
-use bailiwick_shard::directory::{self, ClusterView};
+use bailiwick_shard::directory;
 use bailiwick_shard::ownership::{foreign_session, holds_session};
 use bailiwick_shard::query;
 use bailiwick_storage::wal::SET_ASIDE;
@@ -28,6 +28,7 @@ use bailiwick_storage::{
     RecordStore, RecordStoreOptions, SnapshotReader, StoreView, inspect_entries, is_segment_of,
     segment_owner,
 };
+use bailiwick_topology::ClusterView;
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{GroupId, NodeId, SessionId, ShardId};
 
@@ -51,7 +52,7 @@ const OWN_FILES: &[&str] = &[
     crate::DISK_FILE,
     crate::PUBLISHED,
     crate::DAMAGED_PUBLISHED,
-    bailiwick_service::revocations::KEPT_LISTS,
+    bailiwick_daemon::revocations::KEPT_LISTS,
 ];
 
 /// Why a data folder could not be checked.

@@ -10,9 +10,9 @@ use bailiwick_api::session::{
     ListCertificates, LoggedCertificate, ReadCertificates,
 };
 use bailiwick_client::calls;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::reserve::{AbsentMember, KeyReserve, ReserveSummary};
-use bailiwick_service::clock;
 use bailiwick_shard::{CertificatePlan, CommandBody, Feature, Outcome, query, view};
 use bailiwick_storage::StoreView;
 use bailiwick_types::store::{ReadStore, StoreError};

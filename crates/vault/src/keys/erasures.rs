@@ -3,8 +3,9 @@
 
 use bailiwick_api::Refusal;
 use bailiwick_api::erasure::{ErasurePage, ReadErasures};
-use bailiwick_api::evidence::{Evidence, PAGE_RECORDS, ReadHeld};
-use bailiwick_service::clock;
+use bailiwick_api::evidence::{PAGE_RECORDS, ReadHeld};
+use bailiwick_daemon::clock;
+use bailiwick_envelope::evidence::Evidence;
 use bailiwick_shard::{CommandBody, Feature, query};
 use bailiwick_types::{Identity, KeyId, ShardId};
 

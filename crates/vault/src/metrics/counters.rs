@@ -1,7 +1,7 @@
 //! The metrics that a vault updates as events happen: calls, stored records, and approvers'
 //! streams. The metrics of its groups, write-ahead log and stores are read at each scrape instead.
 
-use bailiwick_service::exposition::{OfJurisdiction, WordLabel, measured, registered};
+use bailiwick_daemon::exposition::{OfJurisdiction, WordLabel, measured, registered};
 use bailiwick_transport::Procedure;
 use bailiwick_types::{Jurisdiction, Role};
 use prometheus_client::encoding::EncodeLabelSet;

@@ -4,8 +4,8 @@
 use std::fmt::Error;
 
 use bailiwick_consensus::{GroupMeasures, GroupStatus, Host, LATENCY_BOUNDS_US, Latencies};
-use bailiwick_service::clock;
-use bailiwick_service::exposition::{Distribution, Exposition, Unlabelled};
+use bailiwick_daemon::clock;
+use bailiwick_daemon::exposition::{Distribution, Exposition, Unlabelled};
 use bailiwick_storage::{SYNC_LATENCY_BOUNDS_US, WalStatistics};
 use prometheus_client::registry::Unit;
 

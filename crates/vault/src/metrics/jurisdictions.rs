@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use std::fmt::Error;
 
 use bailiwick_consensus::{GroupKind, GroupStatus};
-use bailiwick_service::clock;
-use bailiwick_service::exposition::{Exposition, OfJurisdiction, Unlabelled};
+use bailiwick_daemon::clock;
+use bailiwick_daemon::exposition::{Exposition, OfJurisdiction, Unlabelled};
 use bailiwick_shard::query;
 use bailiwick_shard::query::{ShardOverview, overview};
-use bailiwick_shard::view::{RequestState, ShardInfo};
-use bailiwick_types::{Jurisdiction, ShardId};
+use bailiwick_shard::view::ShardInfo;
+use bailiwick_types::{Jurisdiction, RequestState, ShardId};
 use prometheus_client::registry::Unit;
 
 use super::retention;

@@ -10,7 +10,7 @@ mod retention;
 use std::fmt::Error;
 use std::sync::Arc;
 
-use bailiwick_service::exposition::{Exposition, OfJurisdiction, Unlabelled};
+use bailiwick_daemon::exposition::{Exposition, OfJurisdiction, Unlabelled};
 use bailiwick_transport::{RefusalReason, ServerHandle};
 use prometheus_client::collector::Collector;
 use prometheus_client::encoding::DescriptorEncoder;

@@ -5,8 +5,8 @@ use std::fmt::Error;
 use std::time::Duration;
 
 use bailiwick_consensus::{GroupKind, GroupStatus, Host};
-use bailiwick_service::clock;
-use bailiwick_service::exposition::{Exposition, OfJurisdiction};
+use bailiwick_daemon::clock;
+use bailiwick_daemon::exposition::{Exposition, OfJurisdiction};
 use bailiwick_shard::{RetentionView, query};
 use bailiwick_types::ShardId;
 use bailiwick_types::store::StoreError;

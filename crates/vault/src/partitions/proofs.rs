@@ -3,8 +3,8 @@
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::layout::Layout;
-use bailiwick_service::clock;
 use bailiwick_shard::version::HOME_PROOFS_SINCE;
 use bailiwick_shard::{HomeProof, SignedHold, query};
 use bailiwick_types::{HoldId, ShardId};

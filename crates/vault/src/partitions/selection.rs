@@ -3,19 +3,20 @@
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
-use bailiwick_api::evidence::{Ciphertexts, ReadCiphertext};
+use bailiwick_api::evidence::ReadCiphertext;
 use bailiwick_api::partition::{
-    CheckRelease, FreezePart, FrozenPart, Mirror, PartInputs, PartPage, PartRules, ReadPart,
-    ReadPartInputs,
+    CheckRelease, FreezePart, FrozenPart, Mirror, PartInputs, PartRules, ReadPart, ReadPartInputs,
 };
-use bailiwick_api::request::{RequestView, SubmitRequest};
+use bailiwick_api::request::SubmitRequest;
 use bailiwick_client::calls;
+use bailiwick_daemon::clock;
+use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::evidence::{Ciphertexts, PartPage};
 use bailiwick_envelope::extensions::RequestExtensions;
 use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::partition::KeptScope;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::selection::Selection;
-use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, Feature, FrozenParts, PartClaim, query};
 use bailiwick_types::{
     Category, Digest, Identity, KeyId, Name, RejectionCode, RequestId, RequestState, ShardId,

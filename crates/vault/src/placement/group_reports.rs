@@ -8,8 +8,8 @@
 use std::collections::BTreeMap;
 
 use bailiwick_consensus::GroupReport;
-use bailiwick_shard::directory::{ClusterView, GroupEntry};
 use bailiwick_shard::query;
+use bailiwick_topology::{ClusterView, GroupEntry};
 use bailiwick_types::{GroupId, NodeId};
 use futures::future::join_all;
 
@@ -110,7 +110,7 @@ impl Vault {
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_shard::directory::Autopilot;
+    use bailiwick_topology::Autopilot;
     use bailiwick_types::{ClusterId, ShardId};
 
     use super::*;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_consensus::{GroupKind, GroupSpec};
-use bailiwick_shard::directory::{ClusterView, GroupEntry};
+use bailiwick_topology::{ClusterView, GroupEntry};
 use bailiwick_types::{GroupId, NodeId};
 use tokio::time::Instant;
 

@@ -17,9 +17,10 @@ use bailiwick_client::calls::{self, Call};
 use bailiwick_consensus::{
     AdministerError, GroupReport, Judge, MemberReport, Step, Wanted, next_step,
 };
-use bailiwick_service::clock;
-use bailiwick_shard::directory::{Autopilot, ClusterView, DirectoryCommandBody, GroupEntry};
+use bailiwick_daemon::clock;
+use bailiwick_shard::directory::DirectoryCommandBody;
 use bailiwick_shard::{ResidencyRow, query};
+use bailiwick_topology::{Autopilot, ClusterView, GroupEntry};
 use bailiwick_transport::Procedure;
 use bailiwick_types::{GroupId, Identity, NodeId, RejectionCode};
 use futures::StreamExt;

@@ -8,16 +8,14 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::residency::Residency;
-use bailiwick_service::clock;
-use bailiwick_shard::directory::{
-    ChangeJurisdiction, ClusterView, DirectoryCommandBody, DirectoryRejection, GroupEntry,
-    JurisdictionEntry, JurisdictionState,
-};
+use bailiwick_shard::directory::{ChangeJurisdiction, DirectoryCommandBody, DirectoryRejection};
 use bailiwick_shard::{
     CommandBody, CommandVersion, Feature, Proof, ResidencyRow, ResidencyStatus, ResidencyStep,
     query,
 };
+use bailiwick_topology::{ClusterView, GroupEntry, JurisdictionEntry, JurisdictionState};
 use bailiwick_types::{GroupId, Jurisdiction, NodeId, Region, RejectionCode, ShardId};
 use futures::future::join_all;
 use tokio::time::{sleep, timeout};

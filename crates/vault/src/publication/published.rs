@@ -8,8 +8,8 @@ use std::sync::{Arc, Mutex};
 
 use anyhow::Context;
 use arc_swap::ArcSwap;
+use bailiwick_daemon::files;
 use bailiwick_envelope::SigningKey;
-use bailiwick_service::files;
 use bailiwick_tlog::cosignature::claimed_time;
 use bailiwick_tlog::{Checkpoint, Hash, SignedCheckpoint, sign_checkpoint};
 use bailiwick_types::{Jurisdiction, Timestamp};

@@ -9,7 +9,7 @@ use bailiwick_api::Refusal;
 use bailiwick_api::log::ReadPublication;
 use bailiwick_api::session::{Certificates, ReadCertificates};
 use bailiwick_client::calls;
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_service::config::PublicSection;
 use bailiwick_shard::{Feature, query};
 use bailiwick_tlog::{SignedCheckpoint, sign_checkpoint};

@@ -4,12 +4,12 @@
 use std::collections::BTreeSet;
 
 use bailiwick_api::Refusal;
-use bailiwick_api::numbers::{
-    DoubtfulEnding, EndingAcceptance, FindNumbers, ReadPartDoubts, ReportEndings,
-    UnconfirmedEndings, WaitingEnding,
-};
+use bailiwick_api::numbers::{FindNumbers, ReadPartDoubts, ReportEndings};
 use bailiwick_api::order::ReadOrder;
 use bailiwick_client::calls;
+use bailiwick_envelope::ending::{
+    DoubtfulEnding, EndingAcceptance, UnconfirmedEndings, WaitingEnding,
+};
 use bailiwick_shard::{CommandBody, CommandVersion, Feature, Outcome, Proof, query};
 use bailiwick_types::{Identity, PeerRole, RejectionCode, ShardId, Timestamp};
 

@@ -10,12 +10,13 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::confirmations::{ConfirmationPage, LookUpConfirmations};
 use bailiwick_api::request::{
-    FoundAccounts, LabelList, ListLabels, LogLookup, LogLookups, LookUp, LookUpAccounts,
+    FoundAccounts, ListLabels, LogLookup, LogLookups, LookUp, LookUpAccounts,
 };
 use bailiwick_client::calls;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::Encoder;
 use bailiwick_envelope::event::SNAPSHOT_CASE;
-use bailiwick_service::clock;
+use bailiwick_envelope::evidence::LabelList;
 use bailiwick_shard::{CommandBody, Feature};
 use bailiwick_transport::Operation;
 use bailiwick_types::{CommandKey, Identity, Minute, Name, ShardId};

@@ -4,13 +4,16 @@
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::numbers::{
-    AppendNumbers, AppendRanked, CountExpiringNumbers, EndNumbers, EndingKind, EndingOutcome,
-    EndingReceipt, ExpiringNumbers, FindNumbers, NumberLink, NumberSpan, ReadNumberLinks,
-    ReadNumberSpans, ReportEndings, StoredEnd,
+    AppendNumbers, AppendRanked, CountExpiringNumbers, EndNumbers, FindNumbers, ReadNumberLinks,
+    ReadNumberSpans, ReportEndings,
 };
 use bailiwick_api::partition::CheckRelease;
 use bailiwick_api::session::RecordsStored;
 use bailiwick_client::calls;
+use bailiwick_envelope::ending::{EndingKind, EndingReceipt};
+use bailiwick_envelope::numbers::{
+    EndingOutcome, ExpiringNumbers, NumberLink, NumberSpan, StoredEnd,
+};
 use bailiwick_shard::{CommandBody, Feature, Outcome, Proof, query};
 use bailiwick_types::{Name, RejectionCode, RequestId, ShardId};
 

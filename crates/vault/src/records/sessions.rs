@@ -5,8 +5,9 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
-use bailiwick_api::session::{OpenSession, ReadSession, SessionState};
-use bailiwick_service::clock;
+use bailiwick_api::session::{OpenSession, ReadSession};
+use bailiwick_daemon::clock;
+use bailiwick_envelope::session_state::SessionState;
 use bailiwick_shard::{CommandBody, query};
 use bailiwick_storage::StoreView;
 use bailiwick_types::store::{ReadStore, StoreError};

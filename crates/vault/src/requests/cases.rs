@@ -3,15 +3,14 @@
 //! The vault never decrypts an order.
 
 use bailiwick_api::Refusal;
-use bailiwick_api::order::{
-    Assess, DecidePanel, OrderForMember, ReadFilePart, ReadFiles, ReadOrder, SealedFile, StateCase,
-};
-use bailiwick_api::request::{Decide, LookAgain, RecallRequest, RequestView};
+use bailiwick_api::order::{Assess, DecidePanel, ReadFilePart, ReadFiles, ReadOrder, StateCase};
+use bailiwick_api::request::{Decide, LookAgain, RecallRequest};
+use bailiwick_daemon::clock;
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::assessment::AssessedDisposition;
-use bailiwick_envelope::order::COVER_NOTE_FILE;
+use bailiwick_envelope::case::{OrderForMember, RequestView};
+use bailiwick_envelope::order::{COVER_NOTE_FILE, SealedFile};
 use bailiwick_envelope::statement::{CaseStatement, Stated};
-use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, Feature, Outcome, Proof, query};
 use bailiwick_types::{Identity, RequestId, Role, ShardId, Slot};
 use bytes::Bytes;

@@ -4,9 +4,9 @@
 use bailiwick_api::Refusal;
 use bailiwick_api::coverage::{ProveBlock, ReadBlocksRoot};
 use bailiwick_api::evidence::{IndexPage, PAGE_RECORDS, ReadEvidence, ReadPeriodIndex};
+use bailiwick_daemon::packed_evidence::PackedEvidence;
 use bailiwick_envelope::coverage::BlockProof;
 use bailiwick_envelope::evidence::ProvenLeaf;
-use bailiwick_service::packed_evidence::PackedEvidence;
 use bailiwick_shard::query;
 use bailiwick_types::{Identity, RejectionCode, ShardId};
 

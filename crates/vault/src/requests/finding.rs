@@ -2,8 +2,8 @@
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cases::{CASES_PAGE, FoundCases, ReadHistory, SEARCH_WORDS, SearchCases};
+use bailiwick_daemon::clock;
 use bailiwick_envelope::leaf::OpenedLeaf;
-use bailiwick_service::clock;
 use bailiwick_shard::query::{self, CaseQuery};
 use bailiwick_types::Identity;
 use bailiwick_types::limits::TEXT_BYTES;

@@ -5,10 +5,11 @@ use std::slice;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::request::{
-    FindNamed, FindRequests, ListRequests, ReadRequest, RequestList, RequestSummary, RequestView,
+    FindNamed, FindRequests, ListRequests, ReadRequest, RequestList, RequestSummary,
 };
+use bailiwick_daemon::clock;
 use bailiwick_envelope::approval::Decision;
-use bailiwick_service::clock;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_shard::query;
 use bailiwick_types::limits::{SCOPE_LINES, TEXT_BYTES};
 use bailiwick_types::{Identity, PeerRole, RequestId, RequestState, Role, ShardId, Slot};

@@ -7,19 +7,19 @@ use std::time::Duration;
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::evidence::{
-    AppendRelease, Ciphertexts, MemberAnswer, MemberAnswered, PAGE_RECORDS, Partials,
-    ReadCiphertext, ReadEvidence, ReadPartials,
+    AppendRelease, MemberAnswer, MemberAnswered, PAGE_RECORDS, Partials, ReadCiphertext,
+    ReadEvidence, ReadPartials,
 };
 use bailiwick_api::order::ReadOrder;
-use bailiwick_api::request::{AcknowledgeDelivery, Freeze, LogAnswer, RequestView};
-use bailiwick_api::search::{
-    FindRecordPage, FindRecords, FoundRecords, ReadPartGaps, RecordOfToken,
-};
+use bailiwick_api::request::{AcknowledgeDelivery, Freeze, LogAnswer};
+use bailiwick_api::search::{FindRecordPage, FindRecords, ReadPartGaps};
 use bailiwick_client::calls;
+use bailiwick_daemon::clock;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::details::SealedDetails;
+use bailiwick_envelope::evidence::{Ciphertexts, FoundRecords, RecordOfToken};
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::search::SearchGap;
-use bailiwick_service::clock;
 use bailiwick_shard::{
     CommandBody, Feature, MemberRefusal, Outcome, Proof, Rejection, query, view,
 };

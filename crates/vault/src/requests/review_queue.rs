@@ -1,14 +1,14 @@
 //! Serves the review queue, which lists the open requests with their deadlines and the people that
 //! each is waiting for.
 
-use bailiwick_api::order::{Awaited, PendingStep};
 use bailiwick_api::queue::{
     LegalCategory, Needed, OfficePage, OfficeQueue, QUEUE_PAGE, QueueEntry, QueuePage, ReviewQueue,
     Seat,
 };
 use bailiwick_api::{Refusal, compat};
+use bailiwick_daemon::clock;
+use bailiwick_envelope::case::{Awaited, PendingStep};
 use bailiwick_policy::next_step;
-use bailiwick_service::clock;
 use bailiwick_shard::office_queue::{OfficeQuery, office_queue};
 use bailiwick_shard::query;
 use bailiwick_shard::queue::{self, QueuePlace, QueueQuery};

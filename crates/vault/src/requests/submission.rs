@@ -4,8 +4,9 @@
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::order::SubmitFilePart;
-use bailiwick_api::request::{RequestView, SubmitRequest, SubmitWithFiles};
+use bailiwick_api::request::{SubmitRequest, SubmitWithFiles};
 use bailiwick_client::calls;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::extensions::RequestExtensions;
 use bailiwick_envelope::found::FOUND_FILE;
 use bailiwick_envelope::layout::Layout;

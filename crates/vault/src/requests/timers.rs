@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_shard::{CommandBody, query};
 use bailiwick_types::{GroupId, ShardId};
 

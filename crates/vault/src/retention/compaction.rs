@@ -9,8 +9,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_consensus::ReadError;
-use bailiwick_service::clock;
-use bailiwick_service::disk_space::disk_space;
+use bailiwick_daemon::clock;
+use bailiwick_daemon::disk_space::disk_space;
 use bailiwick_shard::query;
 use bailiwick_types::{GroupId, ShardId};
 use tokio::time::Instant;

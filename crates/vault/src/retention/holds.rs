@@ -5,7 +5,7 @@ use bailiwick_api::Refusal;
 use bailiwick_api::hold::{
     DecideHold, DecideHoldByPasskey, Hold, HoldPage, HoldStep, HoldView, ReadHolds, WhichHolds,
 };
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_shard::{CommandBody, Entry, HoldRow, query};
 use bailiwick_types::{HoldId, Identity, ShardId, Timestamp};
 

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_shard::{CommandBody, CommandVersion, Outcome, query};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{GroupId, Quarter, ShardId, Timestamp};

@@ -7,8 +7,8 @@ use bailiwick_api::account::{
 };
 use bailiwick_api::hold::{EraseSubject, Erased};
 use bailiwick_client::calls;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::preservation::ErasureReceipt;
-use bailiwick_service::clock;
 use bailiwick_shard::{CommandBody, Feature, Outcome, Proof, TOMBSTONES_SINCE, query};
 use bailiwick_types::{Name, ShardId, Timestamp};
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use bailiwick_api::Refusal;
 use bailiwick_api::snapshot::SaveSnapshot;
 use bailiwick_consensus::{SavedSnapshot, SnapshotPosition};
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_shard::{directory, query};
 use bailiwick_storage::StoreView;
 use bailiwick_tlog::SignedCheckpoint;

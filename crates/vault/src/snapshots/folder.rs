@@ -11,10 +11,10 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use bailiwick_api::placement::{FolderReport, Violation};
+use bailiwick_daemon::files;
 use bailiwick_service::config::SnapshotsSection;
-use bailiwick_service::files;
-use bailiwick_shard::directory::ClusterView;
 use bailiwick_storage::BackupFile;
+use bailiwick_topology::ClusterView;
 use bailiwick_types::{NodeId, Region, ShardId};
 
 use super::temporary::Temporary;
@@ -349,8 +349,8 @@ impl Vault {
 mod tests {
     use std::time::SystemTime;
 
-    use bailiwick_shard::directory::{Autopilot, GroupEntry, JurisdictionEntry, JurisdictionState};
     use bailiwick_storage::BackupEncoder;
+    use bailiwick_topology::{Autopilot, GroupEntry, JurisdictionEntry, JurisdictionState};
     use bailiwick_types::{ClusterId, Digest, GroupId, Jurisdiction, Timestamp};
 
     use super::*;

@@ -17,7 +17,7 @@ mod temporary;
 
 use std::sync::atomic::AtomicU64;
 
-use bailiwick_service::exposition::{measured, registered};
+use bailiwick_daemon::exposition::{measured, registered};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::Gauge;

@@ -7,8 +7,8 @@ use std::path::PathBuf;
 use std::sync::Mutex;
 
 use bailiwick_consensus::{GroupKind, GroupStatus};
-use bailiwick_service::clock;
-use bailiwick_service::exposition::Exposition;
+use bailiwick_daemon::clock;
+use bailiwick_daemon::exposition::Exposition;
 use prometheus_client::registry::Unit;
 
 use super::folder::file_age;

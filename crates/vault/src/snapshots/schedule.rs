@@ -9,8 +9,8 @@ use std::time::{Duration, SystemTime};
 
 use anyhow::Context;
 use bailiwick_consensus::{GroupKind, SavedSnapshot};
+use bailiwick_daemon::files::sync_folder;
 use bailiwick_service::config::SnapshotsSection;
-use bailiwick_service::files::sync_folder;
 use bailiwick_types::ShardId;
 
 use super::file::{FilePieces, PIECE_BYTES};

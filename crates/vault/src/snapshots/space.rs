@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use bailiwick_service::disk_space::disk_space;
+use bailiwick_daemon::disk_space::disk_space;
 
 /// The space that even the smallest snapshot leaves free: two segments of the write-ahead log.
 const RESERVE_BYTES: u64 = 32 << 20;

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_service::files;
+use bailiwick_daemon::files;
 use bailiwick_types::GroupId;
 
 /// A guard that deletes some files when it is dropped, if they exist.

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{BACKEND, COLLEAGUE, Layout};
+use bailiwick_devcluster::layout::{BACKEND, COLLEAGUE, Layout};
 use bailiwick_tests::development::Development;
 use serde_json::{Value, json};
 

@@ -4,10 +4,10 @@
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::connect;
-use bailiwick_cli::dev::layout::{BACKEND, COLLEAGUE};
-use bailiwick_cli::dev::people::officer;
-use bailiwick_cli::profile::Profile;
+use bailiwick_casework::profile::Profile;
+use bailiwick_commands::connect;
+use bailiwick_devcluster::layout::{BACKEND, COLLEAGUE};
+use bailiwick_devcluster::people::officer;
 use bailiwick_tests::development::Development;
 use bailiwick_tests::failed;
 use bailiwick_tests::https::HttpsClient;

@@ -8,10 +8,10 @@
 use std::path::Path;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::{CLERK, COLLEAGUE};
-use bailiwick_cli::dev::mail::{MailedOrder, RECORDS};
-use bailiwick_cli::dev::mailbox::{self, authenticated};
-use bailiwick_cli::dev::people::{NEW_COURT, PANEL};
+use bailiwick_devcluster::layout::{CLERK, COLLEAGUE};
+use bailiwick_devcluster::mail::{MailedOrder, RECORDS};
+use bailiwick_devcluster::mailbox::{self, authenticated};
+use bailiwick_devcluster::people::{NEW_COURT, PANEL};
 use bailiwick_tests::development::Development;
 use bailiwick_tests::eventually;
 use base64::prelude::{BASE64_STANDARD, Engine};

@@ -10,8 +10,8 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_cli::dev::layout::Layout;
-use bailiwick_cli::dev::mailbox;
+use bailiwick_devcluster::layout::Layout;
+use bailiwick_devcluster::mailbox;
 use bailiwick_tests::pages::repository;
 use bailiwick_tests::{Group, ending, eventually, process_with_argument, signal};
 use serde_json::Value;

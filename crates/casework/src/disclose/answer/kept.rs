@@ -4,7 +4,7 @@ use std::path::Path;
 
 use bailiwick_answer::confirmations::separate;
 use bailiwick_answer::package::AnswerRecord;
-use bailiwick_service::failure::{Failure, ForFile};
+use bailiwick_daemon::failure::{Failure, ForFile};
 
 /// The contents and path of a file of opened records.
 pub struct Kept<'a> {

@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_answer::cover::{Cover, Lookup};
 use bailiwick_answer::package::AnswerRecord;
-use bailiwick_api::request::RequestView;
 use bailiwick_client::{Cluster, TrustFile};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::letter_case::is_uuid;
-use bailiwick_service::failure::Failure;
 use bailiwick_threshold::Identifier;
 use bailiwick_types::{Category, Minute};
 

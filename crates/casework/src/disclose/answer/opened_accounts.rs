@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use bailiwick_answer::package::AccountName;
-use bailiwick_service::failure::Failure;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_threshold::{OpenedAccounts, PseudonymKey, pseudonym};
 use serde::Deserialize;
 

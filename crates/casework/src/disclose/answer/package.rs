@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use bailiwick_answer::package::{File, MANIFEST};
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::create_private_folder;
 use bailiwick_envelope::sha256;
-use bailiwick_service::failure::{Failure, ForFile};
-use bailiwick_service::files::create_private_folder;
 use bailiwick_types::Digest;
 
 use crate::disclose::encryption::AuthorityCertificate;

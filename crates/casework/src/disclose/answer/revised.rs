@@ -6,13 +6,14 @@ use std::path::{Path, PathBuf};
 use bailiwick_answer::confirmations::separate;
 use bailiwick_answer::package::{AnswerRecord, MANIFEST};
 use bailiwick_answer::{Heading, Language};
-use bailiwick_api::request::RequestView;
 use bailiwick_client::Cluster;
 use bailiwick_client::compat::try_log_answer;
+use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::optional;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::sha256;
 use bailiwick_envelope::theft::DeclaredTheft;
-use bailiwick_service::failure::{Failure, ForFile, OrFail};
-use bailiwick_service::files::optional;
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Digest, Timestamp};
 use serde::{Deserialize, Serialize};
 

@@ -24,7 +24,7 @@ pub(super) fn profile(folder: &Path) -> Profile {
         recipient_key = \"desk-1.key\"\n\
         [tls]\ncertificate = \"a\"\nkey = \"b\"\nauthorities = \"c\"\n";
     let key = folder.join("desk-1.key");
-    bailiwick_service::files::write_secret(&key, &recipient().to_bytes()).unwrap();
+    bailiwick_daemon::files::write_secret(&key, &recipient().to_bytes()).unwrap();
     Profile::parse(text, folder).unwrap()
 }
 

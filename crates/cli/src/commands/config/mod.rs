@@ -5,22 +5,23 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_approver::config::ApproverConfig;
 use bailiwick_casework::profile::Profile;
 use bailiwick_commands::options::GlobalOptions;
-use bailiwick_commands::output::{Output, note};
-use bailiwick_commands::runtime;
+use bailiwick_commands::output::Output;
 use bailiwick_commands::setup::{NodesFile, check_retention};
 use bailiwick_commands::trust_check;
 use bailiwick_console::ConsoleConfig;
+use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy, chain};
+use bailiwick_daemon::joined::complete;
+use bailiwick_daemon::runtime;
+use bailiwick_daemon::terminal::note;
 use bailiwick_desk::DeskConfig;
 use bailiwick_devcluster::layout::Layout;
 use bailiwick_disclosure::TrustFile;
 use bailiwick_edge::config::EdgeConfig;
+use bailiwick_keyholder::config::ApproverConfig;
 use bailiwick_policy::{Policy, Register};
 use bailiwick_service::config::VaultConfig;
-use bailiwick_service::failure::{Failure, ForFile, WithRemedy, chain};
-use bailiwick_service::joined::complete;
 use bailiwick_witness::WitnessConfig;
 use clap::{Subcommand, ValueEnum};
 

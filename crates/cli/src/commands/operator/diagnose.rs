@@ -3,10 +3,11 @@
 
 use std::path::{Path, PathBuf};
 
+use bailiwick_commands::connect;
 use bailiwick_commands::options::GlobalOptions;
 use bailiwick_commands::output::Output;
-use bailiwick_commands::{connect, runtime};
-use bailiwick_service::failure::{Failure, WithRemedy};
+use bailiwick_daemon::failure::{Failure, WithRemedy};
+use bailiwick_daemon::runtime;
 use clap::Args;
 
 use crate::diagnosis::bundle::Bundle;

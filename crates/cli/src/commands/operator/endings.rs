@@ -1,13 +1,14 @@
 //! `bailiwick operator endings`: shows or accepts the endings of phone numbers that were over the
 //! daily budget.
 
-use bailiwick_api::numbers::UnconfirmedEndings;
 use bailiwick_client::{calls, partitions};
 use bailiwick_commands::confirmation::ensure_yes;
 use bailiwick_commands::options::{GlobalOptions, instant};
+use bailiwick_daemon::clock;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::authorisation::Action;
-use bailiwick_service::clock;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_envelope::ending::UnconfirmedEndings;
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
 use clap::Args;
 

@@ -3,7 +3,8 @@
 
 use bailiwick_commands::confirmation::ensure_yes;
 use bailiwick_commands::options::GlobalOptions;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::Jurisdiction;
 use clap::Args;
 

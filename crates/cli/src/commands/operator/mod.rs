@@ -20,7 +20,8 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_commands::bootstrap::{self, BootstrapOptions};
 use bailiwick_commands::options::GlobalOptions;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::Jurisdiction;
 use clap::Subcommand;
 

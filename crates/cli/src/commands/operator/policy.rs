@@ -4,7 +4,8 @@ use std::path::PathBuf;
 
 use bailiwick_commands::options::GlobalOptions;
 use bailiwick_commands::setup::read_new_policy;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::Jurisdiction;
 use clap::Subcommand;
 

@@ -2,12 +2,12 @@
 
 use std::path::PathBuf;
 
-use bailiwick_commands::data_folder::keeping_owner;
 use bailiwick_commands::output::{Output, listed};
+use bailiwick_daemon::clock;
+use bailiwick_daemon::data_folder::keeping_owner;
+use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_desk::{DeskBackup, DeskConfig};
 use bailiwick_service::backup_key::BackupKey;
-use bailiwick_service::clock;
-use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_types::Digest;
 use clap::Args;
 

@@ -4,7 +4,8 @@
 use bailiwick_api::cluster::EnrolmentKind;
 use bailiwick_commands::confirmation::{ConfirmOptions, confirm_or_stop};
 use bailiwick_commands::options::GlobalOptions;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Jurisdiction, Name};
 use clap::{Args, Subcommand};
 

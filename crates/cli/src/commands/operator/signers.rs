@@ -3,9 +3,10 @@
 
 use bailiwick_client::signing::read_root;
 use bailiwick_commands::options::GlobalOptions;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::signers::Right;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Jurisdiction, Name, ShardId};
 
 /// Runs `bailiwick operator signers`.

@@ -6,11 +6,12 @@ use bailiwick_client::{Cluster, calls, partitions};
 use bailiwick_commands::confirmation::ensure_yes;
 use bailiwick_commands::options::{GlobalOptions, instant};
 use bailiwick_commands::output::{counted, listed};
+use bailiwick_daemon::clock;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::joined::MemberFolder;
 use bailiwick_envelope::authorisation::Action;
 use bailiwick_envelope::theft::{Sender, Theft};
-use bailiwick_service::clock;
-use bailiwick_service::failure::{Failure, OrFail};
-use bailiwick_service::joined::MemberFolder;
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Jurisdiction, Name, ShardId};
 use clap::{Args, ValueEnum};
 

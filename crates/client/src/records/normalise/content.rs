@@ -17,7 +17,8 @@
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::rank::{EventTime, Rank};
 use bailiwick_envelope::record::{IpRecord, PhoneRecord, Plaintext};
-use bailiwick_envelope::{HashTag, MacTag, Message, SecretDigests, hash, hash_each};
+use bailiwick_envelope::{HashTag, MacTag, hash, hash_each};
+use bailiwick_hashing::{Message, SecretDigests};
 use bailiwick_threshold::{Prf, RecordToSeal};
 use bailiwick_types::{Category, RecordId, SubjectPseudonym, Timestamp};
 use std::net::IpAddr;

@@ -6,8 +6,9 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bailiwick_api::cluster::Accepted;
-use bailiwick_api::session::{OpenSession, ReadSession, SessionState};
+use bailiwick_api::session::{OpenSession, ReadSession};
 use bailiwick_envelope::schedule::WEEK;
+use bailiwick_envelope::session_state::SessionState;
 use bailiwick_threshold::{
     Sealer, SessionError, SessionParameters, open_searchable_session, open_session,
 };

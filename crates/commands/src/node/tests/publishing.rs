@@ -4,11 +4,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_ceremony::SealedBundle;
-use bailiwick_service::files::{read_secret, read_signing_key};
-use bailiwick_service::publishing::UploadState;
-use bailiwick_service::publishing::confirmation::Confirmation;
-use bailiwick_service::publishing::fetching::is_subscribed;
-use bailiwick_service::publishing::shelf::Shelf;
+use bailiwick_daemon::files::{read_secret, read_signing_key};
+use bailiwick_daemon::publishing::UploadState;
+use bailiwick_daemon::publishing::confirmation::Confirmation;
+use bailiwick_daemon::publishing::fetching::is_subscribed;
+use bailiwick_daemon::publishing::shelf::Shelf;
 use bailiwick_threshold::DecapsulationKey;
 use tokio::sync::watch;
 

@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use bailiwick_service::joined::recoveries::REQUEST_WAIT_FILE;
-use bailiwick_service::trust_source::TrustSource;
+use bailiwick_daemon::joined::recoveries::REQUEST_WAIT_FILE;
+use bailiwick_daemon::trust_source::TrustSource;
 
 use super::*;
 

@@ -14,13 +14,13 @@ use bailiwick_casework::files;
 use bailiwick_casework::order_file::not_read;
 use bailiwick_casework::profile::Profile;
 use bailiwick_casework::search::needs_search;
+use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_envelope::sha256;
 use bailiwick_intake::{
     Aim, Assumption, Document, Draft, Missing, Objection, Part, ReadError, Received, Template,
     assess, template,
 };
 use bailiwick_policy::{OrderRefusal, Policy};
-use bailiwick_service::failure::{Failure, ForFile};
 use bailiwick_types::{Digest, Jurisdiction, Name, RequestId};
 use clap::Args;
 use serde::Serialize;

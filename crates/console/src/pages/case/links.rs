@@ -2,7 +2,7 @@
 //! addresses to accounts, and decides which further questions they must answer.
 
 use bailiwick_answer::Language;
-use bailiwick_casework::review::links::{LinkFinding, LinkReport};
+use bailiwick_daemon::review::links::{LinkFinding, LinkReport};
 use bailiwick_envelope::request::Purpose;
 
 use super::facts::Fact;

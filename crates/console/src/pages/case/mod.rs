@@ -20,7 +20,7 @@ use bailiwick_api::console::CaseFile;
 use bailiwick_api::desk::OfRequest;
 use bailiwick_casework::lookup::CaseReply;
 use bailiwick_casework::mail::note::MailNote;
-use bailiwick_casework::review::links::LinkReport;
+use bailiwick_daemon::review::links::LinkReport;
 
 use super::desk::lookup::{describe_account, describe_loss};
 use super::{Shell, page};

@@ -4,9 +4,9 @@ use bailiwick_answer::Language;
 use bailiwick_api::cases::{CaseEvent, CaseHistory};
 use bailiwick_api::console::{CaseFile, ObjectionDetail};
 use bailiwick_api::desk::OfRequest;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::AttributedText;
-use bailiwick_service::clock;
 
 use super::facts::{Value, instant};
 use crate::visit::Visit;

@@ -4,10 +4,10 @@
 use std::sync::Arc;
 
 use bailiwick_answer::Language;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::sha256;
 use bailiwick_policy::Order;
-use bailiwick_service::clock;
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::tests::{assert_says, dropped, signed};

@@ -6,10 +6,9 @@ use std::sync::Arc;
 
 use bailiwick_api::desk::OrderPackage;
 use bailiwick_casework::found::FoundFile;
-use bailiwick_casework::mail::superseded;
 pub(super) use bailiwick_casework::mail::with_attachments;
 use bailiwick_envelope::order::attachments_digest;
-use bailiwick_intake::{ReadError, Received};
+use bailiwick_intake::{ReadError, Received, superseded};
 use bailiwick_policy::Order;
 use bailiwick_types::{Digest, Jurisdiction};
 use serde_json::{Map, Value};

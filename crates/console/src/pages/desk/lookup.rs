@@ -2,8 +2,9 @@
 
 use bailiwick_answer::Language;
 use bailiwick_api::desk::{AskedHoldings, OfficeDetail, RecordPlaces};
-use bailiwick_casework::lookup::{AccountRecords, LookupReply};
-use bailiwick_casework::plan::Holdings;
+use bailiwick_casework::lookup::LookupReply;
+use bailiwick_client::holdings::Holdings;
+use bailiwick_daemon::review::account_records::AccountRecords;
 use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Digest, Jurisdiction, Minute};
 use futures::future::join_all;

@@ -11,13 +11,14 @@ use axum::http::StatusCode;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_api::desk::OrderSummary;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::sha256;
 use bailiwick_intake::input;
 use bailiwick_policy::vocabulary::Priority;
 use bailiwick_policy::{Order, is_same_reference};
-use bailiwick_sandbox::{SealFailure, find_seal};
-use bailiwick_service::clock;
+use bailiwick_sandbox::find_seal;
+use bailiwick_types::seal::SealFailure;
 use bailiwick_types::{Digest, Jurisdiction, Timestamp};
 
 use super::arrival;

@@ -4,11 +4,11 @@
 use axum::response::Response;
 use bailiwick_api::console::Possible;
 use bailiwick_api::desk::{OfRequest, RequestDetail, SignerDetail};
+use bailiwick_daemon::clock;
 use bailiwick_envelope::approval::{Decision, DecisionSignature, checklist_digest};
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::{Canonical, IdentityKey};
-use bailiwick_service::clock;
 use bailiwick_types::{RequestState, Slot};
 
 use super::case_page::incomplete;

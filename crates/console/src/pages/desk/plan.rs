@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use bailiwick_api::desk::{AskedHoldings, OfficeDetail};
 use bailiwick_casework::plan::{Action, Demand, Lookups, Options, SearchFinding, Warning, plan};
 use bailiwick_casework::tasks::{CaseTasks, Duty};
+use bailiwick_daemon::clock;
 use bailiwick_policy::Order;
-use bailiwick_service::clock;
 use bailiwick_types::{Digest, Jurisdiction};
 
 use super::draft::{DraftStatus, OrderDraft};

@@ -13,10 +13,10 @@ use bailiwick_api::edge::FieldError;
 use bailiwick_casework::holds::coverage::HOLDS_OF_ORDER;
 use bailiwick_casework::holds::found::HoldFound;
 use bailiwick_casework::plan::{Action, Demand, Lookups, Options, Plan, Warning, plan};
+use bailiwick_daemon::clock;
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_envelope::{Canonical, sha256};
 use bailiwick_intake::Draft;
-use bailiwick_service::clock;
 use bailiwick_types::account::{has_mark, number_or_address, plain, unmarked};
 use bailiwick_types::{Category, Digest, Jurisdiction, RejectionCode, Timestamp};
 

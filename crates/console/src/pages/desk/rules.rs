@@ -4,9 +4,9 @@
 
 use bailiwick_answer::Language;
 use bailiwick_api::console::CaseFile;
+use bailiwick_daemon::clock;
 use bailiwick_intake::{Objection, assess, assess_order};
 use bailiwick_policy::{Order, OutcomeKind, Reason};
-use bailiwick_service::clock;
 use bailiwick_types::{Jurisdiction, RequestState};
 
 use super::draft::{DraftStatus, OrderDraft};

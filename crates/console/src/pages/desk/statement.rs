@@ -5,6 +5,7 @@ use axum::extract::multipart::{Multipart, MultipartRejection};
 use axum::response::Response;
 use bailiwick_answer::Language;
 use bailiwick_api::desk::{OfRequest, OrderPackage, RequestDetail, SignerDetail, TaskKind};
+use bailiwick_daemon::clock;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::case::{Awaited, Correction, PendingStep};
 use bailiwick_envelope::request::Purpose;
@@ -12,7 +13,6 @@ use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::OrderValidation;
 use bailiwick_policy::emergency::paper_validation;
 use bailiwick_policy::register::typed_contact_digest;
-use bailiwick_service::clock;
 use bailiwick_types::RequestState;
 
 use super::upload::{UploadedForm, receive};

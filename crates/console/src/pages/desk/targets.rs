@@ -7,9 +7,9 @@
 use std::net::IpAddr;
 
 use bailiwick_answer::Language;
-use bailiwick_casework::target::Reading;
 use bailiwick_casework::target_line::{TargetLine, TimeProblem};
 use bailiwick_casework::time_zone::Zone;
+use bailiwick_client::normalise::target::Reading;
 use bailiwick_intake::Draft;
 use bailiwick_policy::connection::{Connection, format_time};
 use bailiwick_types::account::marked;

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use bailiwick_answer::Language;
 use bailiwick_casework::entry::sign_order;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::SigningKey;
 use bailiwick_service::access::AccessRole;
-use bailiwick_service::clock;
 use serde_json::json;
 
 use super::upload::DISCARDED;

@@ -6,7 +6,7 @@ use bailiwick_casework::mail::messages::FilingAction::{
 };
 use bailiwick_casework::mail::messages::MessageState::{self, Suggested, Unread, Unsorted};
 use bailiwick_casework::mail::service::words;
-use bailiwick_casework::mail::superseded;
+use bailiwick_intake::superseded;
 
 use super::*;
 use crate::mail::filing::FilingError;

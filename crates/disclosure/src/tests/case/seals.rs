@@ -93,7 +93,7 @@ fn a_seal_can_stand_for_an_officers_signature() {
 /// failure lets a call-back take the seal's place.
 #[test]
 fn a_failed_verification_is_not_taken_for_a_missing_seal() {
-    use bailiwick_signature::SealFailure::{Crashed, Pending};
+    use bailiwick_types::seal::SealFailure::{Crashed, Pending};
 
     for (accepts_calls, file, expected) in [
         (false, "crashes the verifier", Some(Crashed)),

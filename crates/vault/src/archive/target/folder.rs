@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use anyhow::Context;
-use bailiwick_service::files;
+use bailiwick_daemon::files;
 use bytes::Bytes;
 use tokio::sync::{Semaphore, oneshot};
 

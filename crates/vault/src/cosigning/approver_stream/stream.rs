@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::approver::{Answer, Attend, EVENT_LEAVES, EVENT_SESSIONS, Event};
+use bailiwick_daemon::clock;
 use bailiwick_envelope::leaf::OpenedLeaf;
-use bailiwick_service::clock;
 use bailiwick_shard::query;
 use bailiwick_tlog::{Checkpoint, Hash};
 use bailiwick_transport::{StreamReceiver, StreamSender};

@@ -4,10 +4,11 @@ use std::time::{Duration, Instant};
 
 use bailiwick_client::{CallFailure, SendError, calls};
 use bailiwick_commands::confirmation::ConfirmOptions;
-use bailiwick_commands::output::note;
 use bailiwick_consensus::GroupReport;
-use bailiwick_service::failure::{Failure, FailureKind};
-use bailiwick_shard::directory::{ClusterView, DirectoryCommandBody};
+use bailiwick_daemon::failure::{Failure, FailureKind};
+use bailiwick_daemon::terminal::note;
+use bailiwick_shard::directory::DirectoryCommandBody;
+use bailiwick_topology::ClusterView;
 use bailiwick_types::{GroupId, Name, NodeId, Region, VaultNode};
 use clap::Args;
 use serde::Serialize;

@@ -10,8 +10,9 @@ use bailiwick_client::calls;
 use bailiwick_commands::confirmation::ConfirmOptions;
 use bailiwick_commands::output::listed;
 use bailiwick_consensus::{Agreement, ReplicaComparison};
-use bailiwick_service::failure::{Failure, OrFail, chain};
-use bailiwick_shard::directory::ClusterView;
+use bailiwick_daemon::failure::{Failure, chain};
+use bailiwick_service::failure::OrFail;
+use bailiwick_topology::ClusterView;
 use bailiwick_transport::limits::DEADLINE_CEILING;
 use bailiwick_types::{Digest, GroupId, Jurisdiction, NodeId, ShardId, VaultNode};
 use bailiwick_vault::calls::READ_REPLICAS;
@@ -153,7 +154,7 @@ impl Admin<'_> {
             Err(error) => {
                 let name = group_name(view, group.id);
                 let error = chain(&error);
-                bailiwick_commands::output::note(&format!(
+                bailiwick_daemon::terminal::note(&format!(
                     "{name}: could not compare the contents: {error}"
                 ));
                 None

@@ -5,10 +5,11 @@ use std::time::{Duration, Instant};
 
 use bailiwick_client::{CallFailure, SendError, calls};
 use bailiwick_commands::confirmation::ConfirmOptions;
-use bailiwick_commands::output::note;
+use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::authorisation::Action;
 use bailiwick_envelope::partition::PARTITIONS;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_shard::directory::DirectoryCommandBody;
 use bailiwick_types::{Jurisdiction, ShardId};
 use bailiwick_vault::calls::READ_RESIDENCY;

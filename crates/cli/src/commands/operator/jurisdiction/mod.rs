@@ -13,11 +13,11 @@ use bailiwick_client::{CallFailure, calls};
 use bailiwick_commands::confirmation::ConfirmOptions;
 use bailiwick_commands::options::GlobalOptions;
 use bailiwick_commands::setup::{command_key, read_new_policy};
+use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::residency::Residency;
-use bailiwick_service::failure::{Failure, OrFail};
-use bailiwick_shard::directory::{
-    ChangeJurisdiction, ClusterView, DirectoryCommandBody, JurisdictionEntry, JurisdictionState,
-};
+use bailiwick_service::failure::OrFail;
+use bailiwick_shard::directory::{ChangeJurisdiction, DirectoryCommandBody};
+use bailiwick_topology::{ClusterView, JurisdictionEntry, JurisdictionState};
 use bailiwick_types::{Jurisdiction, Region, RejectionCode, ShardId, Timestamp};
 use clap::{Args, Subcommand};
 use serde::Serialize;

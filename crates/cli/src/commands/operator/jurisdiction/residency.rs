@@ -4,11 +4,13 @@
 use std::time::{Duration, Instant};
 
 use bailiwick_client::SendError;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::authorisation::Action;
 use bailiwick_envelope::residency::Residency;
-use bailiwick_service::failure::{Failure, OrFail};
+use bailiwick_service::failure::OrFail;
 use bailiwick_shard::ResidencyRow;
-use bailiwick_shard::directory::{ClusterView, DirectoryRejection, JurisdictionEntry};
+use bailiwick_shard::directory::DirectoryRejection;
+use bailiwick_topology::{ClusterView, JurisdictionEntry};
 use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
 use bailiwick_vault::calls::{CHANGE_RESIDENCY, FOLLOW_RESIDENCY, READ_RESIDENCY};
 

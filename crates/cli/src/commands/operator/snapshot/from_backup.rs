@@ -2,13 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_commands::output::{Output, note};
-use bailiwick_commands::runtime::block_on;
+use bailiwick_commands::output::Output;
+use bailiwick_daemon::data_lock::DataLock;
+use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy};
+use bailiwick_daemon::files;
+use bailiwick_daemon::runtime::block_on;
+use bailiwick_daemon::terminal::note;
 use bailiwick_service::backup_key::BackupKey;
 use bailiwick_service::config::{BackupSection, VaultConfig};
-use bailiwick_service::data_lock::DataLock;
-use bailiwick_service::failure::{Failure, ForFile, WithRemedy};
-use bailiwick_service::files;
 use bailiwick_types::{ClusterId, Timestamp};
 use bailiwick_vault::archive::{Retrieval, Scope, Source, WORK_FOLDER};
 use bailiwick_vault::backup::RestoreOptions;

@@ -11,15 +11,15 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use bailiwick_api::snapshot::SaveSnapshot;
-use bailiwick_approver::config::ApproverConfig;
 use bailiwick_casework::files::write_new;
 use bailiwick_client::Cluster;
 use bailiwick_client::snapshot::{SnapshotFailure, cosigned, receive};
 use bailiwick_commands::options::GlobalOptions;
-use bailiwick_commands::output::{Output, listed, note};
-use bailiwick_service::failure::{
-    Failure, FailureKind, ForFile, OrFail, ToFailure, WithRemedy, chain,
-};
+use bailiwick_commands::output::{Output, listed};
+use bailiwick_daemon::failure::{Failure, FailureKind, ForFile, WithRemedy, chain};
+use bailiwick_daemon::terminal::note;
+use bailiwick_keyholder::config::ApproverConfig;
+use bailiwick_service::failure::{OrFail, ToFailure};
 use bailiwick_shard::audit::RowId;
 use bailiwick_types::{Digest, Jurisdiction, NodeId, RejectionCode, ShardId};
 use bailiwick_vault::backup::{

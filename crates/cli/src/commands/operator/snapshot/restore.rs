@@ -4,12 +4,13 @@
 use std::path::PathBuf;
 
 use bailiwick_commands::confirmation::ensure_yes;
-use bailiwick_commands::data_folder::keeping_owner;
-use bailiwick_commands::output::{Output, note};
+use bailiwick_commands::output::Output;
 use bailiwick_commands::setup::NodesFile;
+use bailiwick_daemon::data_folder::keeping_owner;
+use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy, chain};
+use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::continuation::Continuation;
 use bailiwick_service::config::VaultConfig;
-use bailiwick_service::failure::{Failure, ForFile, WithRemedy, chain};
 use bailiwick_types::{Jurisdiction, NodeId};
 use bailiwick_vault::backup::{
     self, KnownCheckpoints, LogFault, RestoreError, RestoreOptions, RestorePlan,

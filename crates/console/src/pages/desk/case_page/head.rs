@@ -2,7 +2,7 @@
 
 use bailiwick_api::desk::ArrivalDetail;
 use bailiwick_casework::tasks::{CaseTasks, Duty};
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_types::Digest;
 
 use super::part::ShownRequest;

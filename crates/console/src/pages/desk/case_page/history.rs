@@ -2,7 +2,7 @@
 //! history, oldest first.
 
 use bailiwick_api::desk::{OfRequest, RequestDetail};
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_types::Timestamp;
 use futures::future::join_all;
 

@@ -9,9 +9,9 @@ use bailiwick_api::cases::OrderCase;
 use bailiwick_api::desk::{KeptOrder, RequestDetail, SignerDetail};
 use bailiwick_casework::mail::messages::{Conversation, EnteredHold};
 use bailiwick_casework::mail::{CaseMail, NewMail};
+use bailiwick_daemon::clock;
 use bailiwick_envelope::case::{Correction, PendingStep};
 use bailiwick_envelope::statement::Stated;
-use bailiwick_service::clock;
 use bailiwick_types::{Digest, HoldId, RequestId, RequestState};
 use serde_json::json;
 

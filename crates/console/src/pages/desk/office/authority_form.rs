@@ -6,10 +6,10 @@ use std::str::FromStr;
 use axum::extract::Query;
 use axum::response::Response;
 use bailiwick_casework::register::change;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::consent::{ChangeStep, PasskeyConsent};
 use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory, IssuerKind};
 use bailiwick_policy::{AuthorityEntry, OfficerEntry};
-use bailiwick_service::clock;
 use bailiwick_types::{Jurisdiction, Name, Timestamp};
 use serde::Deserialize;
 

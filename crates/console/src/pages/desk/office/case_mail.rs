@@ -17,9 +17,9 @@ use bailiwick_casework::disclose::encryption::AuthorityCertificate;
 use bailiwick_casework::mail::parcel::Parcel;
 use bailiwick_casework::mail::{CaseMail, MAILED_FILE_BYTES, NewMail};
 use bailiwick_casework::whole_order::enclosures::LETTER;
+use bailiwick_daemon::clock;
+use bailiwick_daemon::files::optional;
 use bailiwick_policy::vocabulary::EncryptionForm;
-use bailiwick_service::clock;
-use bailiwick_service::files::optional;
 use bailiwick_types::{Digest, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
 

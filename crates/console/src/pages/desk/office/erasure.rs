@@ -6,10 +6,10 @@ use bailiwick_answer::Language;
 use bailiwick_answer::heading::PlainLetter;
 use bailiwick_api::desk::{AskedHoldings, ErasureReceipts, OfficeDetail, SignedErasure};
 use bailiwick_casework::erasure::CASE;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::passkey::Assertion;
 use bailiwick_envelope::preservation::ErasureReceipt;
-use bailiwick_service::clock;
 use bailiwick_types::{Category, Jurisdiction, Timestamp, account};
 
 use super::sheet::{Form, FormInput, Link, NO_HINT, Part, Row, Sheet};

@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 use axum::extract::Query;
 use axum::response::Response;
 use bailiwick_api::desk::{HoldCase, HoldCases, HoldDetail, HoldLink, Nothing, OfHold};
+use bailiwick_daemon::clock;
 use bailiwick_envelope::hold::{HoldAction, HoldOrder, SignedHoldDecision};
-use bailiwick_service::clock;
 use bailiwick_types::{Jurisdiction, RequestId, Timestamp};
 use serde::Deserialize;
 

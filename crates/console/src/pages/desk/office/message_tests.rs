@@ -8,7 +8,7 @@ use bailiwick_casework::mail::messages::{
     Conversation, Filing, FilingAction, FilingResult, Message, MessageState, OrderChange,
     SenderCheck,
 };
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_types::{Digest, RequestId, Timestamp};
 
 use crate::testing::{World, name};

@@ -5,12 +5,12 @@ use axum::extract::Query;
 use axum::response::Response;
 use bailiwick_api::desk::{AuthorityRecord, ChangeDetail, OfChange, Pending, RegisterDetail};
 use bailiwick_casework::register::file_section_with;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::consent::{ChangeStep, PasskeyConsent};
 use bailiwick_envelope::proposal::Change;
 use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory, EncryptionForm};
 use bailiwick_policy::{AuthorityEntry, OfficerEntry};
-use bailiwick_service::clock;
 use bailiwick_types::{Jurisdiction, Name};
 use serde::Deserialize;
 

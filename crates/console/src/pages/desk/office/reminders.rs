@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use bailiwick_api::desk::{HoldCase, HoldDetail, Pending};
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_types::{Jurisdiction, Timestamp};
 
 use super::holds::{WAITING, asked_by, is_active, offers, path};

@@ -4,7 +4,7 @@ use axum::extract::Query;
 use axum::response::Response;
 use bailiwick_answer::archive::{Entry, archive};
 use bailiwick_api::desk::QuarterReport;
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_types::Quarter;
 
 use super::erasure::join_jurisdictions;

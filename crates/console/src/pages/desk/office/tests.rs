@@ -12,6 +12,7 @@ use bailiwick_api::desk::{
 };
 use bailiwick_casework::erasure::signer;
 use bailiwick_casework::register::change;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::consent::{ChangeStep, PasskeyConsent};
 use bailiwick_envelope::hold::{HoldAction, HoldStatement, SignedHoldDecision};
 use bailiwick_envelope::preservation::ErasureReceipt;
@@ -20,7 +21,6 @@ use bailiwick_envelope::{Canonical, IdentityKey, SigningKey};
 use bailiwick_policy::AuthorityEntry;
 use bailiwick_policy::vocabulary::{AuthorityStatus, DataCategory, IssuerKind};
 use bailiwick_service::access::AccessRole;
-use bailiwick_service::clock;
 use bailiwick_types::{Digest, HoldId, Jurisdiction, RequestId, Role, SubjectPseudonym};
 
 use super::signing::decode_canonical;
@@ -554,7 +554,7 @@ async fn the_yearly_sheet_says_what_it_lacks_before_it_is_downloaded() {
         ..Default::default()
     };
     world.office.answer("/v1/yearly-reports", &built);
-    let year = bailiwick_types::Quarter::of(bailiwick_service::clock::now()).year();
+    let year = bailiwick_types::Quarter::of(bailiwick_daemon::clock::now()).year();
     let path = format!("/report/yearly?year={year}&service=%3Cb%3EChat");
     let page = world.get(&path, &ada).await;
     for text in [

@@ -8,9 +8,9 @@ use bailiwick_answer::Language;
 use bailiwick_answer::heading::PlainLetter;
 use bailiwick_api::desk::{HoldCases, HoldDetail, Nothing, PlaceHold};
 use bailiwick_casework::mail::Stationery;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::sha256;
 use bailiwick_policy::vocabulary::IssuerKind;
-use bailiwick_service::clock;
 use bailiwick_types::account::{has_mark, number_or_address};
 use bailiwick_types::{Digest, Jurisdiction, Name};
 

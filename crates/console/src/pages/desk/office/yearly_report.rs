@@ -3,7 +3,7 @@
 use axum::extract::Query;
 use axum::response::Response;
 use bailiwick_casework::yearly_report::{WantedYear, YearlyReport};
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_types::Quarter;
 
 use super::erasure::join_jurisdictions;

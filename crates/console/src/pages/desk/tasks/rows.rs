@@ -6,7 +6,7 @@ use std::time::Duration;
 use bailiwick_api::desk::RequestDetail;
 use bailiwick_api::packages::PackageLine;
 use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty, TodoList, Urgency};
-use bailiwick_service::clock;
+use bailiwick_daemon::clock;
 use bailiwick_types::{Jurisdiction, Name, Slot, Timestamp};
 
 use crate::moments;
