@@ -270,10 +270,11 @@ class Backfill(Case):
 
 
 class Callbacks(Case):
-    def load(self, auth: object) -> dict[str, Any]:
+    def load(self, auth: object, *application_services: str) -> dict[str, Any]:
         """Loads the module without its senders, and returns the callbacks that it registers."""
         api = mock.Mock(worker_name=None, defer_to_thread=asyncio.to_thread)
         api._hs.get_auth.return_value = auth
+        api._hs.config.appservice.app_service_config_files = application_services
         with mock.patch.object(Sender, "start"):
             Bailiwick(self.config, api)
         return {name: value for call in api.method_calls for name, value in call.kwargs.items()}
@@ -282,9 +283,10 @@ class Callbacks(Case):
         self.assertRaisesRegex(ConfigError, "reports a ban as the user's own", self.load, object())
 
     def test_a_bridges_login_is_not_the_users(self) -> None:
+        self.assertRaisesRegex(ConfigError, "bridges: list", self.load, mock.Mock(InternalAuth), "irc.yaml")
         self.config = Config.parse({**self.edge.settings, "bridges": "192.0.2.8"})
         self.queue = Queue(Path(self.config.queue, "master.sqlite3"), 3)
-        on_login = self.load(mock.Mock(InternalAuth))["check_login_for_spam"]
+        on_login = self.load(mock.Mock(InternalAuth), "irc.yaml")["check_login_for_spam"]
         for address in "192.0.2.8", "192.0.2.1":
             asyncio.run(on_login("@a:x", None, None, [(None, address)]))
         self.send()

@@ -42,6 +42,8 @@ class Bailiwick:
                 "The Bailiwick module cannot run with Matrix Authentication Service. That service reports a ban as the "
                 "user's own deactivation, so a ban would erase the user's records. Synapse would also see no logins."
             )
+        if api._hs.config.appservice.app_service_config_files and not config.bridges.split():
+            raise ConfigError("bridges: list your application services' IP addresses, or they would count as users'.")
         self._api = api
         self._is_wanted = config.is_wanted
         self._queue = _open_queue(config, api.worker_name or "master")
