@@ -10,11 +10,11 @@ use std::time::Duration;
 use bailiwick_types::Timestamp;
 
 use crate::cover::{AddressSearch, AddressUse};
+use crate::formatting::{continued, format_account, format_instant};
 use crate::language::Language;
 use crate::language::Text;
-use crate::package::AnswerRecord;
 use crate::pdf::Document;
-use crate::readable::{continued, format_account, format_instant};
+use crate::record::AnswerRecord;
 use crate::record_words::{describe_event, format_time};
 use crate::texts::attribution as text;
 

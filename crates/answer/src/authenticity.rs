@@ -4,12 +4,12 @@
 //! its clauses about how records were made cover only those that were stored promptly.
 
 use bailiwick_types::Jurisdiction;
-use serde::{Deserialize, Serialize};
 
+pub use crate::cover::CertificateText;
 use crate::cover::Cover;
 use crate::language::Language;
 use crate::language::Text;
-use crate::package::AnswerRecord;
+use crate::record::AnswerRecord;
 use crate::storage;
 use crate::texts::authenticity as text;
 
@@ -29,22 +29,6 @@ const US_PROMPT_RECORDS: [Text; 4] = [
 /// The penalty that 18 U.S.C. § 3505(c)(2) requires, and the declaration of 28 U.S.C. § 1746. The
 /// penalty depends on the law of the place of signing, so the signatory has to fill it in.
 const US_DECLARATION: [Text; 2] = [text::US_DECLARATION_1, text::US_DECLARATION_2];
-
-/// The text that one state's courts expect in a certificate of authenticity.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields, default)]
-pub struct CertificateText {
-    /// The title, if it is not the usual one.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub title: Option<String>,
-    /// Numbered statements about the signatory and the provider.
-    pub statements: Vec<String>,
-    /// Clauses about how the records were made. They cover only the records that were stored
-    /// within two hours and are not marked as possibly forged, and are left out if there are none.
-    pub prompt_records: Vec<String>,
-    /// The paragraphs above the signature, such as an oath.
-    pub declaration: Vec<String>,
-}
 
 impl CertificateText {
     /// Returns the provider's own text for an answer, or else the built-in one for the state that

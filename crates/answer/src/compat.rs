@@ -1,7 +1,7 @@
 //! The words with which a package's field `account` says that the account is unknown. Packages of
 //! earlier releases have only these words, and released programs look for them.
 
-use crate::package::{AccountName, AnswerRecord};
+use crate::record::{AccountName, AnswerRecord};
 
 /// The prefix of the account field if the account is unknown. An identifier in parentheses follows
 /// it, to distinguish the subject from others.

@@ -7,26 +7,9 @@
 use std::collections::BTreeMap;
 
 use bailiwick_types::Timestamp;
-use serde::{Deserialize, Serialize};
 
-use crate::package::AnswerRecord;
-
-/// The last confirmation of a phone number in an answer, if that is not also the first.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LastConfirmation {
-    /// The exact instant, in UTC.
-    #[serde(rename = "last_confirmed_at")]
-    pub at: String,
-    /// The id of its record.
-    #[serde(rename = "last_record")]
-    pub record: String,
-    /// The start of the period in which the vaults stored that record, in UTC.
-    #[serde(rename = "last_stored_from", skip_serializing_if = "Option::is_none")]
-    pub stored_from: Option<String>,
-    /// The end of that period, in UTC.
-    #[serde(rename = "last_stored_until", skip_serializing_if = "Option::is_none")]
-    pub stored_until: Option<String>,
-}
+use crate::record::AnswerRecord;
+pub use crate::record::LastConfirmation;
 
 impl AnswerRecord {
     /// Returns the record of the number's last confirmation, if that is not this record.

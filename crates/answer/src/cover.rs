@@ -6,10 +6,9 @@ use bailiwick_envelope::search::SearchGap;
 use bailiwick_types::{Category, Jurisdiction, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::authenticity::CertificateText;
-use crate::elsewhere::FormerHolder;
 use crate::last_address::LastAddressSearch;
-use crate::links::Links;
+use crate::link_facts::Links;
+use crate::record::{AnswerRecord, FormerHolder};
 use crate::retention::RetentionLimit;
 
 /// The details of the order that an answer states in addition to its heading and records. Unknown
@@ -69,6 +68,29 @@ pub struct Cover {
     /// The provider's own text for that state's certificate, which replaces the built-in one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate_text: Option<CertificateText>,
+}
+
+impl AnswerRecord {
+    /// Returns whether a lost report could have changed the start or the end of this phone number.
+    pub(crate) fn has_uncertain_period(&self, cover: &Cover) -> bool {
+        self.is_phone() && !cover.losses.is_empty()
+    }
+}
+
+/// The text that one state's courts expect in a certificate of authenticity.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct CertificateText {
+    /// The title, if it is not the usual one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub title: Option<String>,
+    /// Numbered statements about the signatory and the provider.
+    pub statements: Vec<String>,
+    /// Clauses about how the records were made. They cover only the records that were stored
+    /// within two hours and are not marked as possibly forged, and are left out if there are none.
+    pub prompt_records: Vec<String>,
+    /// The paragraphs above the signature, such as an oath.
+    pub declaration: Vec<String>,
 }
 
 /// An IP address in an order, and the accounts to which a search for it led.

@@ -4,49 +4,11 @@
 //! The look-up proves only the minute of that confirmation. The sentences therefore never say that
 //! the earlier number ended then or lasted until then, and they name no jurisdiction.
 
-use serde::{Deserialize, Serialize};
-
 use crate::language::Language;
-use crate::package::AnswerRecord;
+use crate::record::AnswerRecord;
+pub use crate::record::{Elsewhere, FormerHolder};
 use crate::texts::elsewhere as text;
 pub(crate) use crate::texts::elsewhere::HOLDER_NOT_CHECKED;
-
-/// The result of looking up a record's account in the other jurisdictions and under its other pseudonyms.
-/// Times are whole minutes in UTC. An IP record has a result only if a phone number led to its account.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Elsewhere {
-    /// A minute in which the account confirmed a number again, which may have been the same one.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub confirmed_again: Option<String>,
-    /// Whether a backend or an edge that has been declared stolen may have sent that confirmation.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub confirmed_again_suspect: bool,
-    /// Whether that confirmation or a later one would rule the account out, but was stored after the order.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub confirmed_again_late: bool,
-    /// The end that the record's own jurisdiction knows, if it is later than that confirmation.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub at_most_until: Option<String>,
-    /// The minute from which the account is known to have had the number without a break, if a
-    /// confirmation elsewhere may or may not have interrupted it before.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub unbroken_from: Option<String>,
-    /// Whether an earlier confirmation may belong to the number's period, so that `from` is only the
-    /// latest possible start.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub may_start_earlier: bool,
-    /// Whether the account can have several pseudonyms, and those could not be looked up.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub period_not_checked: bool,
-    /// Whether some jurisdiction could not be asked.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub not_asked_elsewhere: bool,
-    /// The order's numbers that led to the account, although it may no longer have had them. Only
-    /// saved records have this, because a package does not link the account to those numbers.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub former_holder: Vec<FormerHolder>,
-}
 
 impl Elsewhere {
     /// Describes the end of a phone number if the account confirmed a number again.
@@ -75,19 +37,6 @@ impl Elsewhere {
         let minute = self.confirmed_again.as_ref()?;
         Some(mark(minute, self.confirmed_again_suspect, language))
     }
-}
-
-/// An account that a search found by a phone number, and that confirmed a number in another
-/// jurisdiction before the order's period.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FormerHolder {
-    /// The number in the order.
-    pub number: String,
-    /// The minute of the later confirmation, in UTC.
-    pub confirmed_again: String,
-    /// Whether a theft that was declared after the records were opened puts that minute in doubt.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub suspect: bool,
 }
 
 impl FormerHolder {

@@ -5,14 +5,13 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use bailiwick_envelope::approval::RefusalCode;
-use bailiwick_types::{Jurisdiction, Timestamp};
+use bailiwick_types::{Jurisdiction, Name, Timestamp};
 
 use crate::failed_rule::FailedRule;
-use crate::impossibility::Certificate;
+use crate::formatting::name_search;
 use crate::language::Language;
 use crate::language::Text;
 use crate::limits::Limits;
-use crate::readable::name_search;
 use crate::reasons::reason;
 use crate::texts::grounds as text;
 
@@ -196,6 +195,27 @@ impl Grounds {
         let examined = language.of(text::EXAMINED_ORDER_UNDER_PROVISIONS);
         let cited = translate_citation(cited, language);
         format!("{duty} {examined} {}.", cited.trim_end_matches('.'))
+    }
+}
+
+/// The type of European order that a form responds to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Certificate {
+    /// A European Production Order (EPOC).
+    Production,
+    /// A European Preservation Order (EPOC-PR).
+    Preservation,
+}
+
+impl Certificate {
+    /// Returns the certificate type for an instrument, given its name in policies. Returns `None`
+    /// for any other instrument.
+    pub fn of(instrument: &Name) -> Option<Self> {
+        match instrument.as_str() {
+            "european-production-order" => Some(Self::Production),
+            "european-preservation-order" => Some(Self::Preservation),
+            _ => None,
+        }
     }
 }
 

@@ -5,8 +5,8 @@ use std::time::Duration;
 use bailiwick_types::{Jurisdiction, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use crate::formatting::format_minute;
 use crate::language::Language;
-use crate::readable::format_minute;
 use crate::texts::last_address as text;
 
 /// When and where the last addresses of a request's accounts were looked for.

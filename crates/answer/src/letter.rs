@@ -3,11 +3,11 @@
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::search::SearchGap;
 
+use crate::formatting::name_search;
 use crate::grounds::Grounds;
 use crate::heading::Heading;
 use crate::language::Language;
 use crate::language::Text;
-use crate::readable::name_search;
 use crate::texts::letter as text;
 pub(crate) use crate::texts::letter::{COVERED, SHARED_ADDRESS};
 use crate::unsearched;

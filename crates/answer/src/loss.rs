@@ -4,8 +4,8 @@
 //! none.
 
 use crate::cover::Period;
+use crate::formatting::format_minute;
 use crate::language::Language;
-use crate::readable::format_minute;
 use crate::texts::loss as text;
 
 /// The further statements of a document that a loss can make false.

@@ -18,13 +18,14 @@ use serde::{Deserialize, Serialize};
 
 #[doc(hidden)]
 pub use crate::compat::NOT_KNOWN;
-use crate::confirmations::{self, LastConfirmation};
+use crate::confirmations;
 use crate::cover::{Cover, Period};
-use crate::doubt::DoubtfulEnd;
-use crate::elsewhere::{self, Elsewhere};
+use crate::elsewhere;
 use crate::heading::Heading;
 use crate::language::Language;
 use crate::order::print_package;
+pub use crate::readable::ListedFile;
+pub use crate::record::{AccountName, AnswerRecord};
 use crate::{repetitions, users};
 
 /// The identifier of the package format that this version writes.
@@ -33,107 +34,6 @@ pub const FORMAT: &str = "bailiwick-answer-1";
 pub const MANIFEST: &str = "manifest.json";
 /// The means of delivery that a manifest states if the provider names none.
 const DELIVERY: &str = "electronic files, sent by the provider to the authority";
-
-/// The name under which a package lists a subject.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum AccountName {
-    /// The id of the subject's account, or the name by which the request knows the subject.
-    Known(String),
-    /// A search found the subject, but not their account. The name tells them from other subjects.
-    Unknown(String),
-}
-
-/// A disclosed record, in the form in which the authority receives it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct AnswerRecord {
-    /// The account that the record belongs to, or the person's pseudonym if the account is unknown.
-    #[serde(default)]
-    pub account: String,
-    /// The name that tells the subject from others, if a search found them but not their account.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub unidentified_subject: Option<String>,
-    /// The phone numbers or IP addresses in the order by which the subject was found. Absent if the
-    /// order names accounts.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub found_by: Option<String>,
-    /// `phone` or `ip`.
-    pub kind: String,
-    /// The phone number with its leading `+`, or the IP address.
-    pub value: String,
-    /// The source port, when it is known.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub port: Option<u16>,
-    /// For an IP record, the protocol: `tcp` or `udp`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub transport: Option<String>,
-    /// For an IP record, the type of event during which the address was seen.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub event: Option<String>,
-    /// The exact instant, in UTC.
-    pub at: String,
-    /// For an IP record, the possible error of the clock, in milliseconds.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub accuracy_ms: Option<u32>,
-    /// The confirmation from which the phone number is on record without a break, in UTC.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub from: Option<String>,
-    /// Until when the phone number is on record in this jurisdiction. If `from` is set, but neither
-    /// this field nor `at_least_until`, no end was reported.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub until: Option<String>,
-    /// Until when the number is certainly on record, if its end is not known. If the
-    /// account confirmed a number again elsewhere, this is the minute of its last confirmation here.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub at_least_until: Option<String>,
-    /// A reported end that is not relied on. For a phone number, it is the time `at_least_until`,
-    /// unless the account had confirmed a number again before it.
-    #[serde(flatten)]
-    pub doubt: Option<DoubtfulEnd>,
-    /// The start of the period in which the vaults stored the record, in UTC. Absent if that is
-    /// not known, as for records that an earlier release opened.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub stored_from: Option<String>,
-    /// The end of the period in which the vaults stored the record, in UTC.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub stored_until: Option<String>,
-    /// Whether a backend or an edge that has been declared stolen may have sent the record.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub suspect: bool,
-    /// The result of asking the other jurisdictions about the account.
-    #[serde(flatten)]
-    pub elsewhere: Elsewhere,
-    /// The record's id.
-    pub record: String,
-    /// For a phone number in a package, its last confirmation, if `at` is an earlier one.
-    #[serde(flatten)]
-    pub last_confirmation: Option<LastConfirmation>,
-    /// The minute in which the record's account was deleted. Later records under the same id belong
-    /// to a new account.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub account_deleted_at: Option<String>,
-    /// The minute in which an earlier account with the same id was deleted, unless that was before
-    /// the request's period.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub earlier_account_deleted_at: Option<String>,
-}
-
-impl AnswerRecord {
-    /// Returns whether this is the record of a phone number.
-    pub(crate) fn is_phone(&self) -> bool {
-        self.kind == "phone"
-    }
-
-    /// Returns whether a lost report could have changed the start or the end of this phone number.
-    pub(crate) fn has_uncertain_period(&self, cover: &Cover) -> bool {
-        self.is_phone() && !cover.losses.is_empty()
-    }
-
-    /// Returns whether this is an IPv4 address without a port, which other people may have used at
-    /// the same time.
-    pub(crate) fn may_be_shared(&self) -> bool {
-        self.kind == "ip" && self.port.is_none() && !self.value.contains(':')
-    }
-}
 
 /// A record as `records.json` lists it.
 #[derive(Serialize)]
@@ -160,17 +60,6 @@ pub struct File {
     pub name: &'static str,
     /// The file's contents.
     pub bytes: Vec<u8>,
-}
-
-/// A file as the manifest lists it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ListedFile {
-    /// The file's name.
-    pub name: String,
-    /// The file's length in bytes.
-    pub bytes: u64,
-    /// The file's SHA-256 hash, as 64 hexadecimal digits.
-    pub sha256: String,
 }
 
 /// The contents of a package's `manifest.json`, which lists the package's other files with their

@@ -3,22 +3,24 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bailiwick_types::{Category, Timestamp};
+use bailiwick_types::Category;
+use serde::{Deserialize, Serialize};
 
-use crate::authenticity::CertificateText;
-use crate::cover::{Cover, Lookup, Period};
+use crate::cover::{CertificateText, Cover, Lookup, Period};
+use crate::formatting::{
+    continued, format_account, format_briefly, format_instant, format_minute, name_search,
+};
 use crate::grounds::translate_citation;
 use crate::heading::{BLANK, Heading};
 use crate::language::Language;
 use crate::language::Text;
 use crate::last_address::format_cutoff;
-use crate::package::{AccountName, AnswerRecord, ListedFile};
 use crate::pdf::{Cell, Document, Paragraph};
+use crate::record::AnswerRecord;
 use crate::record_words::{UNKNOWN, describe_end, describe_event, format_time};
 use crate::storage::format_storage;
 use crate::texts::annex as text;
 pub(crate) use crate::texts::annex::ESCAPES;
-use crate::texts::denial;
 use crate::texts::last_address;
 use crate::users;
 
@@ -299,6 +301,17 @@ impl Annex<'_> {
     }
 }
 
+/// A file as the manifest lists it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListedFile {
+    /// The file's name.
+    pub name: String,
+    /// The file's length in bytes.
+    pub bytes: u64,
+    /// The file's SHA-256 hash, as 64 hexadecimal digits.
+    pub sha256: String,
+}
+
 /// Returns the order's facts, each with its label.
 pub(crate) fn order_facts(
     heading: &Heading,
@@ -328,46 +341,6 @@ pub(crate) fn order_facts(
 
 /// The number of records of each account and kind.
 type Counts<'a> = BTreeMap<(&'a str, &'a str), usize>;
-
-/// Formats an account for the letter. An unknown account is described in the letter's language.
-pub(crate) fn format_account(account: &str, language: Language) -> String {
-    let unknown = language.of(text::ACCOUNT_NOT_KNOWN);
-    match AccountName::from_listed(account) {
-        AccountName::Unknown(subject) => format!("{unknown} ({subject})"),
-        AccountName::Known(account) => account,
-    }
-}
-
-/// Returns the subject of a sentence which says that nothing was found. Records can be stored and
-/// deleted at any time, so such a sentence is true only of one search.
-pub(crate) fn name_search(searched_at: Option<Timestamp>, language: Language) -> String {
-    match searched_at {
-        Some(at) => denial::search_of(language, &format_minute(at.minute().start())),
-        None => language.of(denial::SEARCH).to_owned(),
-    }
-}
-
-/// Returns the heading with which a section goes on after a page break.
-pub(crate) fn continued(heading: &str, language: Language) -> String {
-    let remark = language.of(text::CONTINUED);
-    format!("{heading} ({remark})")
-}
-
-/// Formats an RFC 3339 time in UTC for people, without the `T` and the `Z`.
-pub(crate) fn format_instant(text: &str) -> String {
-    text.trim_end_matches('Z').replacen('T', " ", 1)
-}
-
-/// Formats an RFC 3339 time in UTC for people, without its seconds if they are zero.
-pub(crate) fn format_briefly(text: &str) -> String {
-    let text = format_instant(text);
-    text.strip_suffix(":00").unwrap_or(&text).to_owned()
-}
-
-/// Formats a time for people, without its seconds if they are zero.
-pub(crate) fn format_minute(at: Timestamp) -> String {
-    format_briefly(&at.to_string())
-}
 
 pub(crate) fn format_period(period: Period) -> String {
     format!(

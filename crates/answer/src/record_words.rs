@@ -1,9 +1,9 @@
 //! Words the details of one record. The first page of a letter and its annexes both use them.
 
 use crate::cover::Cover;
+use crate::formatting::{format_briefly, format_instant};
 use crate::language::Language;
-use crate::package::AnswerRecord;
-use crate::readable::{format_briefly, format_instant};
+use crate::record::AnswerRecord;
 use crate::texts::order_summary::SEMICOLON;
 use crate::texts::record as text;
 pub(crate) use crate::texts::record::UNKNOWN;

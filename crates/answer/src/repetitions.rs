@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::package::AnswerRecord;
+use crate::record::AnswerRecord;
 
 /// Keeps one of each set of identical logins, in the place of the first. It prefers a copy that no
 /// thief can have sent, and then the one that was stored first.

@@ -4,7 +4,7 @@
 use crate::cover::Cover;
 use crate::language::Language;
 use crate::letter::SHARED_ADDRESS;
-use crate::package::AnswerRecord;
+use crate::record::AnswerRecord;
 use crate::texts::reservations as text;
 
 /// Returns the reservations about a record, each as whole sentences.

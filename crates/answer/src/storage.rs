@@ -9,9 +9,9 @@ use std::time::Duration;
 use bailiwick_types::Timestamp;
 
 use crate::cover::Period;
+use crate::formatting::format_minute;
 use crate::language::Language;
-use crate::package::AnswerRecord;
-use crate::readable::format_minute;
+use crate::record::AnswerRecord;
 use crate::texts::storage as text;
 
 /// The longest delay that the certificate calls "at or near the time". A time of storage is known

@@ -1,9 +1,9 @@
 //! Tells the users of an account id apart. Once an account is deleted, somebody else can get its id,
 //! so an answer never lists the records from before and after a deletion as those of one person.
 
+use crate::formatting::format_briefly;
 use crate::language::Language;
-use crate::package::AnswerRecord;
-use crate::readable::format_briefly;
+use crate::record::AnswerRecord;
 use crate::texts::users as text;
 pub(crate) use crate::texts::users::DIFFERENT_PEOPLE;
 

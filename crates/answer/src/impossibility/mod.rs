@@ -8,35 +8,15 @@
 mod wording;
 
 use bailiwick_envelope::approval::RefusalCode;
-use bailiwick_types::{Name, Timestamp};
+use bailiwick_types::Timestamp;
 
+pub use crate::grounds::Certificate;
 use crate::grounds::Grounds;
 use crate::heading::{BLANK, Heading, underline};
 use crate::language::Language;
 use wording::Text;
 
 use crate::texts::impossibility as text;
-
-/// The type of European order that a form responds to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Certificate {
-    /// A European Production Order (EPOC).
-    Production,
-    /// A European Preservation Order (EPOC-PR).
-    Preservation,
-}
-
-impl Certificate {
-    /// Returns the certificate type for an instrument, given its name in policies. Returns `None`
-    /// for any other instrument.
-    pub fn of(instrument: &Name) -> Option<Self> {
-        match instrument.as_str() {
-            "european-production-order" => Some(Self::Production),
-            "european-preservation-order" => Some(Self::Preservation),
-            _ => None,
-        }
-    }
-}
 
 /// The contents of the Annex III form, apart from its heading.
 #[derive(Clone, Debug, PartialEq, Eq)]

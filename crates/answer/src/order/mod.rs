@@ -22,11 +22,12 @@ use bailiwick_types::{Category, Jurisdiction, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::cover::{AddressUse, Cover, Period};
+use crate::formatting::format_account;
 use crate::heading::Heading;
 use crate::language::Language;
 use crate::link_doubts::LinkDoubts;
-use crate::package::{AnswerRecord, ListedFile};
-use crate::readable::format_account;
+use crate::readable::ListedFile;
+use crate::record::AnswerRecord;
 use crate::retention::RetentionLimit;
 
 pub use letter::print;

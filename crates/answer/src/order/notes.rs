@@ -15,9 +15,9 @@ use super::{Outcome, Part, Status, words};
 use crate::language::Language;
 use crate::letter::MAY_LACK_RECORDS;
 use crate::loss::{self, Statements};
-use crate::package::AnswerRecord;
 use crate::pdf::Paragraph;
 use crate::readable::format_period;
+use crate::record::AnswerRecord;
 use crate::retention::RetentionLimit;
 use crate::unsearched;
 

@@ -15,7 +15,7 @@ use bailiwick_types::{Category, Jurisdiction, Timestamp};
 
 use super::{Enclosure, Matches, Outline, Part, SearchReport, Status, Target};
 use crate::cover::{AddressUse, Period};
-use crate::package::AnswerRecord;
+use crate::record::AnswerRecord;
 
 /// One statement about a target. A number that follows `part` is a position in [`Outline::parts`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

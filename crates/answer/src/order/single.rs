@@ -7,7 +7,8 @@ use super::{Enclosure, Outline, Part, Status, Target};
 use crate::cover::Cover;
 use crate::heading::Heading;
 use crate::language::Language;
-use crate::package::{AnswerRecord, ListedFile};
+use crate::readable::ListedFile;
+use crate::record::AnswerRecord;
 
 /// The jurisdiction of the only part if the cover names none. The letter has a blank in its place.
 const STAND_IN: &str = "AQ";
