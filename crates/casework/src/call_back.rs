@@ -11,9 +11,6 @@ use bailiwick_types::{Jurisdiction, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-#[doc(hidden)]
-pub use crate::compat::awaits_call_by;
-
 /// The context of the call-back for one request.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct CallPlan {
@@ -62,6 +59,16 @@ pub fn needs_call_by(steps: &[PendingStep], caller: &Name) -> bool {
     steps.iter().any(|step| {
         matches!(step, PendingStep::Correction(Correction::CallBack(clerk), _) if clerk != caller)
     })
+}
+
+/// Works like [`needs_call_by`], for the lines of a request's `waits_for`.
+#[doc(hidden)]
+pub fn awaits_call_by(waits_for: &[String], caller: &Name) -> bool {
+    let steps: Vec<PendingStep> = waits_for
+        .iter()
+        .filter_map(|line| PendingStep::from_words(line))
+        .collect();
+    needs_call_by(&steps, caller)
 }
 
 /// Returns the call that a caller of `contact` must know about, given the other requests of an order.

@@ -1,14 +1,13 @@
-//! Finds out what a cluster with vaults of an earlier release cannot do, and reads the sentences
-//! that released programs pass.
+//! Finds out what a cluster with vaults of an earlier release cannot do.
 
 use bailiwick_api::cluster::VersionsInForce;
 use bailiwick_api::order::ReadOrder;
 use bailiwick_client::large_files::submit_large_file;
 use bailiwick_client::{CallFailure, Cluster, SendError, calls};
-use bailiwick_envelope::case::{PendingStep, RequestView};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_policy::intake_note::IntakeNote;
-use bailiwick_types::{Category, Jurisdiction, Name, ShardId};
+use bailiwick_types::{Category, Jurisdiction, ShardId};
 
 /// The first command version in which approvers can assess a request that has ended.
 const READING_ENDED_ORDERS: u16 = 12;
@@ -98,15 +97,6 @@ fn has_version(
         Err(SendError::TooOld(_) | SendError::Failed(CallFailure::NotAuthorised(_))) => Ok(false),
         Err(error) => Err(error.into()),
     }
-}
-
-/// Works like [`crate::call_back::needs_call_by`], for the lines of a request's `waits_for`.
-pub fn awaits_call_by(waits_for: &[String], caller: &Name) -> bool {
-    let steps: Vec<PendingStep> = waits_for
-        .iter()
-        .filter_map(|line| PendingStep::from_words(line))
-        .collect();
-    crate::call_back::needs_call_by(&steps, caller)
 }
 
 #[cfg(test)]

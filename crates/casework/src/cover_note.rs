@@ -32,18 +32,18 @@ use bailiwick_policy::order::OrderScope;
 use bailiwick_policy::{IntakeFindings, Order};
 use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::{DecapsulationKey, Identifier, PseudonymKey, hpke, named_pseudonym};
-use bailiwick_types::account::{stored, unmarked};
 use bailiwick_types::{Category, Digest, RejectionCode, RequestId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::answer_limits::AnswerLimits;
+use crate::certificate_file::is_for_encryption;
 use crate::compat::accepts_extensions;
 use crate::confirmations::Confirmations;
 use crate::connections;
 use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::People;
-use crate::disclose::encryption::is_for_encryption;
 use crate::entry::Entered;
+use crate::letter_case::one_spelling;
 use crate::link_notes::LinkNotes;
 
 /// A note is padded to a multiple of this length, which would otherwise show the vaults whether an
@@ -543,13 +543,6 @@ fn info(request: RequestId, is_guarded: bool) -> Vec<u8> {
     HpkeTag::Documents.info(|e| {
         e.text(kind).bytes(request.as_bytes());
     })
-}
-
-/// Returns the canonical spelling of an account. Its records may be stored under several spellings,
-/// but an answer lists them under one.
-pub(crate) fn one_spelling(account: &str) -> String {
-    let account = unmarked(account);
-    stored(account).map_or_else(|_| account.to_owned(), Into::into)
 }
 
 #[cfg(test)]

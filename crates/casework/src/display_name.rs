@@ -4,9 +4,9 @@
 //! It therefore never selects an address or a key, and pages show the logged id beside a title that
 //! does not match it.
 
+use bailiwick_policy::searchable;
 use bailiwick_types::Name;
-
-use crate::review::cases::unaccented;
+use unicode_normalization::UnicodeNormalization;
 
 /// Returns the name by which letters address an authority: its title, or else its id in words.
 pub fn display_name(id: &Name, title: Option<&str>) -> String {
@@ -46,6 +46,11 @@ fn plain_letters(text: &str) -> String {
         .replace("AE", "A")
         .replace("OE", "O")
         .replace("UE", "U")
+}
+
+/// Returns the searchable form of a name without its accents, so that `Creteil` finds `Créteil`.
+pub fn unaccented(text: &str) -> String {
+    searchable(&text.nfd().collect::<String>())
 }
 
 #[cfg(test)]

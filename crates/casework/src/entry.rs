@@ -10,7 +10,7 @@
 //! attached. If the policy has instruments, an unsigned emergency order is rejected at entry unless
 //! both policies accept it, because it would wait for reviewers who cannot approve it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bailiwick_answer::links::FitCounts;
@@ -25,19 +25,23 @@ use bailiwick_envelope::{Canonical, SigningKey};
 use bailiwick_policy::emergency::EmergencyEvidence;
 use bailiwick_policy::vocabulary::Priority;
 use bailiwick_policy::{ErrorCause, IntakeFindings, Order, OrderRefusal, Policy};
-use bailiwick_threshold::{PseudonymKey, named_pseudonym};
-use bailiwick_types::account;
+use bailiwick_threshold::{Identifier, PseudonymKey, named_pseudonym};
+use bailiwick_types::account::{self, AccountError};
 use bailiwick_types::limits::REQUEST_LIFETIME;
-use bailiwick_types::{Category, Digest, Name, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Digest, Minute, Name, SubjectPseudonym, Timestamp};
 
 use super::answer_limits::AnswerLimits;
 use super::found::{AccountCounts, LateEnd};
-use super::last_address::whole_window;
 use super::plan::Demand;
-use super::search;
 
 /// The default limit on the number of records that a request may disclose.
 pub const CAP: u32 = 100;
+
+/// The maximum lifetime of a search request, in days: ten for the enforcing authority, and four for
+/// the review. A longer lifetime would exclude more records, because their keys must outlast the
+/// search.
+pub(crate) const SEARCH_DAYS: u64 = 14;
+
 /// The number of seconds in a day.
 const DAY: u64 = 86_400;
 
@@ -258,7 +262,7 @@ impl Entry<'_> {
     pub fn prepare(self, ask: &EnterRequest) -> Result<Entered, OrderRefusal> {
         let order = self.read(ask)?;
         let accounts = accounts(&order, ask)?;
-        search::check_accounts(&accounts)?;
+        check_accounts(&accounts)?;
         let subjects = accounts
             .iter()
             .map(|account| named_pseudonym(self.pseudonyms, account));
@@ -473,7 +477,7 @@ pub(super) fn window(
 fn latest_end(now: Timestamp, purpose: Purpose) -> Timestamp {
     let lifetime = match purpose {
         Purpose::Identify | Purpose::History => REQUEST_LIFETIME,
-        Purpose::Search => Duration::from_secs(search::DAYS * DAY),
+        Purpose::Search => Duration::from_secs(SEARCH_DAYS * DAY),
     };
     Timestamp::from_seconds(now.seconds() / DAY * DAY).plus(lifetime)
 }
@@ -550,6 +554,42 @@ fn findings(ask: &EnterRequest) -> Result<Vec<u8>, OrderRefusal> {
     } else {
         Err(refuse(RefusalCode::ManifestErrors, "findings", "too long"))
     }
+}
+
+/// Returns the line for all of a subject's addresses before `end`.
+pub(crate) fn whole_window(subject: SubjectPseudonym, end: Minute) -> ScopeLine {
+    ScopeLine {
+        subject,
+        categories: vec![Category::Ip],
+        from: Minute(0),
+        to: end,
+    }
+}
+
+/// Rejects a phone number or IP address where an account is required. The error suggests a search,
+/// since the policy allows it.
+fn check_accounts(subjects: &[String]) -> Result<(), OrderRefusal> {
+    match kinds(subjects).first() {
+        None => Ok(()),
+        Some(kind) => {
+            let reason = AccountError::of_identifier(*kind);
+            let remedy = "find whose it is with `bailiwick request search`";
+            Err(no_account(&format!("{reason}: {remedy}")))
+        }
+    }
+}
+
+/// Returns the kinds of the phone numbers and IP addresses among `subjects`. Accounts are ignored.
+pub(super) fn kinds(subjects: &[String]) -> BTreeSet<Category> {
+    subjects
+        .iter()
+        .filter_map(|subject| Some(Identifier::parse(subject)?.category()))
+        .collect()
+}
+
+pub(super) fn no_account(reason: &str) -> OrderRefusal {
+    refuse(RefusalCode::ServiceNotCovered, "scope.subjects", reason)
+        .because(ErrorCause::NotAnAccount)
 }
 
 #[cfg(test)]

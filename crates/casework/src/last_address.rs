@@ -29,8 +29,7 @@ use bailiwick_types::{Category, Jurisdiction, Minute, ShardId, SubjectPseudonym}
 use futures::future::{BoxFuture, join_all};
 
 use crate::confirmations::ConfirmationLookup;
-use crate::entry::Entered;
-use crate::submission::SubmissionError;
+use crate::entry::{Entered, whole_window};
 
 /// How long to wait for another jurisdiction.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -163,13 +162,23 @@ impl Entered {
     }
 }
 
+/// The reason why [`fit_request`] failed.
+pub(crate) enum FitError {
+    /// The request's own vaults did not answer.
+    Lookup(CallFailure),
+    /// A vault is too old to look for last addresses.
+    TooOld,
+    /// The order has opened another minute of an account, or still may.
+    SecondMinute,
+}
+
 /// Makes each window of IP addresses begin with its account's newest minute, if the order asks for
 /// the last address. `key` is the pseudonym key of the request's jurisdiction.
 pub(crate) async fn fit_request(
     lookup: ConfirmationLookup<'_>,
     entered: &mut Entered,
     key: &PseudonymKey,
-) -> Result<(), SubmissionError> {
+) -> Result<(), FitError> {
     let Some((cutoff, own_end)) = entered
         .ordered_last_address()
         .zip(entered.last_address_end())
@@ -184,14 +193,14 @@ pub(crate) async fn fit_request(
     let accounts = with_found_people(named.clone(), &request.scope, key);
 
     let earlier = entries_in(lookup, here, (request, cutoff), &accounts);
-    let mut earlier = earlier.await.map_err(SubmissionError::Lookup)?;
+    let mut earlier = earlier.await.map_err(FitError::Lookup)?;
     earlier.extend(entries_elsewhere(lookup, &others, entered, cutoff).await);
     let entries = earlier.iter().map(|(view, _)| view);
     let end = end_of_order(cutoff, (here, own_end), entries);
 
     let own = match ask(lookup, (here, key), &accounts, end).await {
-        Err(SendError::TooOld(_)) => return Err(SubmissionError::LastAddressTooOld),
-        own => own.map_err(|error| SubmissionError::Lookup(error.into()))?,
+        Err(SendError::TooOld(_)) => return Err(FitError::TooOld),
+        own => own.map_err(|error| FitError::Lookup(error.into()))?,
     };
     let mut unasked = Unasked::default();
     // A person whom a search has found has a pseudonym only here.
@@ -207,7 +216,7 @@ pub(crate) async fn fit_request(
             view.request.jurisdiction == here && view.request.generation < request.generation;
         let may_open = !view.releases.is_empty() || (view.state.is_open() && !is_superseded);
         if may_open && found.has_other_minute(&view.request, accounts) {
-            return Err(SubmissionError::SecondMinute);
+            return Err(FitError::SecondMinute);
         }
     }
 
@@ -358,14 +367,4 @@ async fn ask(
         }
     }
     Ok(minutes)
-}
-
-/// Returns the line for all of a subject's addresses before `end`.
-pub(crate) fn whole_window(subject: SubjectPseudonym, end: Minute) -> ScopeLine {
-    ScopeLine {
-        subject,
-        categories: vec![Category::Ip],
-        from: Minute(0),
-        to: end,
-    }
 }

@@ -10,6 +10,7 @@ use bailiwick_client::intake::Intake;
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_threshold::{PseudonymKey, named_pseudonym};
+use bailiwick_types::account::{stored, unmarked};
 
 use crate::entry::Entered;
 
@@ -67,6 +68,13 @@ fn extend_scope(
         }
     }
     scope.sort();
+}
+
+/// Returns the canonical spelling of an account. Its records may be stored under several spellings,
+/// but an answer lists them under one.
+pub(crate) fn one_spelling(account: &str) -> String {
+    let account = unmarked(account);
+    stored(account).map_or_else(|_| account.to_owned(), Into::into)
 }
 
 #[cfg(test)]

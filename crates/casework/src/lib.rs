@@ -41,6 +41,7 @@
 
 pub mod answer_limits;
 pub mod call_back;
+mod certificate_file;
 pub mod comparison;
 mod compat;
 pub mod confirmations;
@@ -48,6 +49,7 @@ pub mod connections;
 pub mod correspondence;
 pub mod cover_note;
 pub mod custody;
+mod declared_thefts;
 pub mod disclose;
 pub mod display_name;
 pub mod entered_before;

@@ -16,9 +16,6 @@ use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Category, Jurisdiction, RequestState, ShardId, SubjectPseudonym, Timestamp};
 use futures::future::{join_all, try_join_all};
 
-use crate::connections::address_span;
-use crate::correspondence::OrderSaid;
-
 /// How long a caller that can go on without the losses waits for them.
 pub const READ_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -47,18 +44,6 @@ impl Inquiry {
         Self::since(lines.iter().map(earliest).min().unwrap_or_default())
     }
 
-    /// Describes a statement about an order that no request has answered.
-    pub fn of_order(order: &OrderSaid) -> Self {
-        let scope = order.scope.as_ref();
-        let logins = scope.filter(|scope| {
-            !scope.kinds.contains(&Category::Phone) && scope.last_address.is_none()
-        });
-        Self::since(logins.map_or(Timestamp(0), |scope| scope.from.minute().start())).with_targets(
-            &order.targets,
-            scope.map(|scope| address_span(scope).0.start()),
-        )
-    }
-
     /// Describes the selection of a request that was entered at `logged_at`.
     pub fn of_request(request: &DisclosureRequest, logged_at: Timestamp) -> Self {
         let subjects = request.scope.iter().map(|line| line.subject);
@@ -69,7 +54,7 @@ impl Inquiry {
         }
     }
 
-    fn since(earliest: Timestamp) -> Self {
+    pub(crate) fn since(earliest: Timestamp) -> Self {
         Self {
             earliest,
             asked_at: bailiwick_client::now(),

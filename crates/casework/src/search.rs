@@ -22,23 +22,14 @@ use bailiwick_types::limits::{SCOPE_LINES, SELECTION_RECORDS};
 use bailiwick_types::{Category, Jurisdiction, Minute, Name, SubjectPseudonym, Timestamp};
 
 use super::entry::{
-    CAP, Entered, Entry, RequestOptions, accounts, refuse, reversed_window, window,
+    CAP, Entered, Entry, RequestOptions, accounts, kinds, no_account, refuse, reversed_window,
+    window,
 };
 use super::found::{AccountCounts, SearchTotals};
 use super::missing_searches::MissingSearches;
 
-/// The maximum lifetime of a search request, in days: ten for the enforcing authority, and four for
-/// the review. A longer lifetime would exclude more records, because their keys must outlast the
-/// search.
-pub const DAYS: u64 = 14;
-
-/// Returns the kinds of the phone numbers and IP addresses among `subjects`. Accounts are ignored.
-fn kinds(subjects: &[String]) -> BTreeSet<Category> {
-    subjects
-        .iter()
-        .filter_map(|subject| Some(Identifier::parse(subject)?.category()))
-        .collect()
-}
+/// The maximum lifetime of a search request, in days.
+pub const DAYS: u64 = super::entry::SEARCH_DAYS;
 
 /// Returns whether `subjects` includes a phone number or IP address, so that a search must precede
 /// the request. `policies` are those of the jurisdictions that could be searched.
@@ -95,19 +86,6 @@ pub fn is_same_search(earlier: &Order, later: &Order) -> bool {
         && searched(earlier) == searched(later)
 }
 
-/// Rejects a phone number or IP address where an account is required. The error suggests a search,
-/// since the policy allows it.
-pub(super) fn check_accounts(subjects: &[String]) -> Result<(), OrderRefusal> {
-    match kinds(subjects).first() {
-        None => Ok(()),
-        Some(kind) => {
-            let reason = AccountError::of_identifier(*kind);
-            let remedy = "find whose it is with `bailiwick request search`";
-            Err(no_account(&format!("{reason}: {remedy}")))
-        }
-    }
-}
-
 /// Rejects a recipient that may not receive search results. The approvers would refuse such a
 /// search too, but only after it was entered.
 pub fn check_recipient(trust: &JurisdictionTrust, recipient: &Name) -> Result<(), Problem> {
@@ -118,11 +96,6 @@ pub fn check_recipient(trust: &JurisdictionTrust, recipient: &Name) -> Result<()
     } else {
         Err(Problem::input("recipient", "not_for_searches", reason))
     }
-}
-
-fn no_account(reason: &str) -> OrderRefusal {
-    refuse(RefusalCode::ServiceNotCovered, "scope.subjects", reason)
-        .because(ErrorCause::NotAnAccount)
 }
 
 /// Returns the scope lines that open the logins by which people were found. Each reaches from a

@@ -27,8 +27,8 @@ use bailiwick_types::{Category, Jurisdiction, Minute, Name, SubjectPseudonym, Ti
 use futures::future::{BoxFuture, OptionFuture, join, join_all};
 use serde::{Deserialize, Serialize};
 
-use crate::cover_note::one_spelling;
 use crate::entry::Entered;
+use crate::letter_case::one_spelling;
 
 pub(crate) use proofs::ask_for_traces;
 use split::Split;

@@ -15,12 +15,14 @@ use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_policy::order::OrderScope;
 use bailiwick_threshold::{Identifier, PseudonymKey, named_pseudonym};
 use bailiwick_types::account::{named, plain, unmarked};
-use bailiwick_types::{Category, Jurisdiction, RejectionCode, RequestState, SubjectPseudonym};
+use bailiwick_types::{
+    Category, Jurisdiction, RejectionCode, RequestState, SubjectPseudonym, Timestamp,
+};
 
 use super::OrderSaid;
 use super::accounts::subjects;
 use crate::connections::address_span;
-use crate::disclose::thefts::may_lack_records;
+use crate::declared_thefts::may_lack_records;
 use crate::losses::{Inquiry, has_result};
 use crate::same_case::others_of_case;
 
@@ -265,6 +267,20 @@ fn classify(view: &RequestView, other: &RequestView) -> OtherParts {
         OtherParts::Ended
     } else {
         OtherParts::Absent
+    }
+}
+
+impl Inquiry {
+    /// Describes a statement about an order that no request has answered.
+    pub fn of_order(order: &OrderSaid) -> Self {
+        let scope = order.scope.as_ref();
+        let logins = scope.filter(|scope| {
+            !scope.kinds.contains(&Category::Phone) && scope.last_address.is_none()
+        });
+        Self::since(logins.map_or(Timestamp(0), |scope| scope.from.minute().start())).with_targets(
+            &order.targets,
+            scope.map(|scope| address_span(scope).0.start()),
+        )
     }
 }
 

@@ -32,12 +32,13 @@ use bailiwick_policy::ErrorCause;
 use bailiwick_policy::vocabulary::EncryptionForm;
 use bailiwick_types::{Digest, Timestamp};
 use x509_parser::extensions::KeyUsage;
-use x509_parser::pem::Pem;
 use x509_parser::prelude::{FromDer, X509Certificate};
 use yasna::models::{ObjectIdentifier, TaggedDerValue};
 use yasna::tags::TAG_INTEGER;
 use yasna::{DERWriter, DERWriterSeq, Tag, construct_der};
 use zeroize::Zeroizing;
+
+use crate::certificate_file::first_certificate;
 
 pub(super) const DATA: &[u64] = &[1, 2, 840, 113_549, 1, 7, 1];
 const ENVELOPED_DATA: &[u64] = &[1, 2, 840, 113_549, 1, 7, 3];
@@ -140,7 +141,8 @@ impl AuthorityCertificate {
     }
 
     fn read(file: &[u8], now: Timestamp) -> Result<Self, CertificateError> {
-        Self::from_der(&first_certificate(file)?, Some(now))
+        let der = first_certificate(file).ok_or(CertificateError::Malformed)?;
+        Self::from_der(&der, Some(now))
     }
 
     fn from_der(der: &[u8], now: Option<Timestamp>) -> Result<Self, CertificateError> {
@@ -370,56 +372,6 @@ pub(crate) fn is_enveloped(file: &[u8]) -> bool {
     // The outer sequence's tag and length take two to six bytes.
     file.starts_with(&[0x30])
         && (2..=6).any(|at| file.get(at..).is_some_and(|rest| rest.starts_with(&kind)))
-}
-
-/// Returns whether a file is a certificate whose key usage allows encryption. Signing certificates
-/// and certificate authorities do not qualify.
-pub(crate) fn is_for_encryption(file: &[u8]) -> bool {
-    // Skip large files. A certificate has a few kilobytes, while a scanned order has megabytes.
-    let der = (file.len() <= 64 << 10)
-        .then(|| first_certificate(file).ok())
-        .flatten()
-        .unwrap_or_default();
-    X509Certificate::from_der(&der).is_ok_and(|(_, certificate)| {
-        let encrypts = |usage: &KeyUsage| {
-            usage.key_encipherment() || usage.data_encipherment() || usage.key_agreement()
-        };
-        !certificate.is_ca()
-            && matches!(certificate.key_usage(), Ok(Some(usage)) if encrypts(usage.value))
-    })
-}
-
-/// Returns the first certificate in a PEM or DER file, as DER.
-fn first_certificate(file: &[u8]) -> Result<Vec<u8>, CertificateError> {
-    let first = Pem::iter_from_buffer(up_to_first(file))
-        .find(|block| !matches!(block, Ok(block) if block.label != "CERTIFICATE"));
-    match first {
-        Some(Ok(block)) => Ok(block.contents),
-        // The PEM reader also fails on DER input, which is recognised by its leading `SEQUENCE`
-        // tag.
-        Some(Err(_)) if !file.starts_with(&[0x30, 0x82]) => Err(CertificateError::Malformed),
-        _ => Ok(file.to_vec()),
-    }
-}
-
-/// Truncates a file after its first certificate, even if that certificate is damaged. The PEM
-/// reader skips a block whose first line it does not recognise, and would then pick the next
-/// certificate, which is often the issuer's.
-fn up_to_first(file: &[u8]) -> &[u8] {
-    // Some editors put a byte order mark before the first line.
-    let file = file.strip_prefix(b"\xef\xbb\xbf").unwrap_or(file);
-    let ends = |line: &[u8]| {
-        let has = |words: &[u8]| line.windows(words.len()).any(|part| part == words);
-        has(b"-END ") && has(b"CERTIFICATE-")
-    };
-    let mut length = 0;
-    for line in file.split_inclusive(|byte| *byte == b'\n') {
-        length += line.len();
-        if ends(line) {
-            break;
-        }
-    }
-    &file[..length]
 }
 
 pub(super) fn sequence(fill: impl FnOnce(&mut DERWriterSeq<'_>)) -> Vec<u8> {

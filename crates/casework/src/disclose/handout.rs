@@ -16,8 +16,8 @@ use super::encryption::AuthorityCertificate;
 use super::file_list::{NamedFile, SIGNATURE};
 use super::kept_packages::zipped;
 use super::signer::AnswerSigner;
+use crate::disclose::findings::{FINDINGS, Findings};
 use crate::profile::Profile;
-use crate::whole_order::enclosures::{FINDINGS, Findings};
 
 /// How answers to one authority are signed and encrypted.
 pub struct Handout {

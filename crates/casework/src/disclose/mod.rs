@@ -7,6 +7,7 @@ pub mod deliveries;
 pub mod doubts;
 pub mod encryption;
 pub mod file_list;
+pub(crate) mod findings;
 pub mod handout;
 pub mod in_force;
 pub mod kept_packages;

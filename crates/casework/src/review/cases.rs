@@ -13,9 +13,9 @@ use bailiwick_service::http::Problem;
 use bailiwick_types::limits::TEXT_BYTES;
 use bailiwick_types::{Jurisdiction, Name, RequestId, RequestState, ShardId, Timestamp};
 use futures::future::join_all;
-use unicode_normalization::UnicodeNormalization;
 
 use super::views;
+pub use crate::display_name::unaccented;
 
 /// The default number of requests in a page.
 const PAGE: u32 = 50;
@@ -186,11 +186,6 @@ impl Search {
         list.requests = page.iter().map(views::unsignable).collect();
         list
     }
-}
-
-/// Returns the searchable form of a name without its accents, so that `Creteil` finds `Créteil`.
-pub fn unaccented(text: &str) -> String {
-    searchable(&text.nfd().collect::<String>())
 }
 
 fn place_text(view: &RequestView) -> String {

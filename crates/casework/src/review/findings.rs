@@ -9,7 +9,7 @@ use bailiwick_envelope::extensions::RequestProperties;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::ShardId;
 
-use crate::disclose::thefts::{ask_partition, may_have_hidden};
+use crate::declared_thefts::{ask_partition, may_have_hidden};
 
 /// Returns whether a request says that it has findings, or follows a search and was entered during a
 /// theft of which intake could not know yet.

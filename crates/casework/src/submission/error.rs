@@ -7,6 +7,7 @@ use bailiwick_service::failure::ToFailure;
 use bailiwick_types::RequestId;
 
 use super::warning::Warning;
+use crate::last_address::FitError;
 
 /// The reason why [`submit`](super::submit) failed.
 #[derive(Debug)]
@@ -50,6 +51,16 @@ pub enum ClosingStep {
     RecallEarlier,
     /// Withdrawing the requests that were entered before the order was signed.
     WithdrawUnsigned,
+}
+
+impl From<FitError> for SubmissionError {
+    fn from(error: FitError) -> Self {
+        match error {
+            FitError::Lookup(failure) => Self::Lookup(failure),
+            FitError::TooOld => Self::LastAddressTooOld,
+            FitError::SecondMinute => Self::SecondMinute,
+        }
+    }
 }
 
 impl From<SubmissionError> for Failure {

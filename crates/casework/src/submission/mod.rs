@@ -35,7 +35,7 @@ use futures::future::BoxFuture;
 use crate::confirmations::ConfirmationLookup;
 use crate::cover_note::{BoundNote, CoverNote};
 use crate::custody::check_marks;
-use crate::disclose::thefts::ask_partition;
+use crate::declared_thefts::ask_partition;
 use crate::entered_before::{EnteredBefore, complete, withdraw_unsigned};
 use crate::entry::Entered;
 use crate::intake_notes::send_note;

@@ -12,7 +12,7 @@ use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_types::{Category, RequestState, SubjectPseudonym};
 
 use super::{OrderRequest, SearchSummary, Target, WholeOrder};
-use crate::disclose::thefts::ask_partitions;
+use crate::declared_thefts::ask_partitions;
 
 /// The facts from the vaults that can put a link in doubt.
 #[derive(Clone, Debug, Default)]

@@ -2,37 +2,21 @@
 
 use std::path::Path;
 
-use bailiwick_answer::cover::Cover;
 use bailiwick_answer::order::{Enclosure, Outline, Part, print};
 use bailiwick_answer::package::{MANIFEST, Manifest};
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::files::optional;
 use bailiwick_envelope::sha256;
 use bailiwick_policy::is_same_reference;
-use serde::{Deserialize, Serialize};
 
-use crate::disclose::answer::{Origin, Package};
+use crate::disclose::answer::Package;
 use crate::disclose::encryption::AuthorityCertificate;
 use crate::disclose::file_list::{FileList, NamedFile};
+use crate::disclose::findings::{FINDINGS, Findings, RECORDS};
 use crate::disclose::handout::Handout;
 
-/// The file in which a package that is kept for a console has its [`Findings`].
-pub(crate) const FINDINGS: &str = "findings.json";
 /// The name of the letter, unless it is encrypted.
 pub const LETTER: &str = "answer.pdf";
-/// The file in which a package has its records.
-pub(crate) const RECORDS: &str = "records.json";
-
-/// The facts that a package's letter states beside its records.
-#[derive(Clone, Serialize, Deserialize)]
-pub(crate) struct Findings {
-    pub(crate) cover: Cover,
-    /// The certificate to which the package is encrypted, in DER.
-    pub(crate) certificate: Option<Vec<u8>>,
-    /// The facts with which a kept package is written again after a theft.
-    #[serde(default)]
-    pub(crate) origin: Option<Origin>,
-}
 
 /// The letter that answers a whole order, while its enclosures are collected.
 pub struct OrderLetter<'a> {

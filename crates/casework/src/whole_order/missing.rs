@@ -20,7 +20,7 @@ use super::is_void;
 use crate::correspondence::OrderSaid;
 use crate::correspondence::coverage::pseudonyms;
 use crate::custody::{add_last_addresses, own_keys, remove_replaced};
-use crate::last_address::whole_window;
+use crate::entry::whole_window;
 use crate::profile::{Profile, policies, pseudonym_key};
 
 const NOT_CHECKED: &str = "could not find out whether the order concerns other jurisdictions";

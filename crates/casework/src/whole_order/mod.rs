@@ -37,9 +37,9 @@ use crate::comparison::is_compared;
 use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::subjects;
 use crate::correspondence::coverage::{Coverage, is_covered_by, pseudonyms};
-use crate::cover_note::one_spelling;
 use crate::found::{FoundError, FoundFile};
 use crate::letter::Draft;
+use crate::letter_case::one_spelling;
 
 pub use doubts::DoubtfulEvents;
 pub use missing::MissingRequests;

@@ -11,10 +11,10 @@ use bailiwick_types::Digest;
 
 use crate::disclose::encryption::AuthorityCertificate;
 use crate::disclose::file_list::{NamedFile, SIGNATURE};
+use crate::disclose::findings::{FINDINGS, Findings};
 use crate::disclose::handout::Handout;
 use crate::disclose::kept_packages::{ABOUT, ENCRYPTED, PackageDetails};
 use crate::files::write_new;
-use crate::whole_order::enclosures::{FINDINGS, Findings};
 
 /// A package in memory that has not been written to disk yet.
 pub struct Package<'a> {

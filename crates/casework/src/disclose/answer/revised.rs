@@ -18,9 +18,10 @@ use bailiwick_types::{Digest, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::Package;
+use crate::declared_thefts::{may_have_hidden, read_declared};
 use crate::disclose::encryption::AuthorityCertificate;
-use crate::disclose::thefts::{Thefts, may_have_hidden, read_declared};
-use crate::whole_order::enclosures::{FINDINGS, Findings, RECORDS};
+use crate::disclose::findings::{FINDINGS, Findings, RECORDS};
+use crate::disclose::thefts::Thefts;
 
 /// The further facts that are needed to write a kept package again.
 #[derive(Clone, Serialize, Deserialize)]
