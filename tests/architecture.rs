@@ -263,6 +263,12 @@ fn the_modules_of_the_ceremony_do_not_import_each_other_in_a_cycle() {
     assert_no_import_cycle("ceremony", ["bundle", "roster"]);
 }
 
+#[test]
+fn the_modules_of_a_case_do_not_import_each_other_in_a_cycle() {
+    assert_no_import_cycle("casework", ["search", "entry"]);
+    assert_no_import_cycle("answer", ["package", "order"]);
+}
+
 /// A group's cosigners depend on its seats and on its leader, and both of those ask who the cosigners are.
 #[test]
 fn only_a_vaults_cosigning_is_part_of_an_import_cycle() {
@@ -291,18 +297,22 @@ fn assert_no_import_cycle(package: &str, known: [&str; 2]) {
     }
 }
 
-/// Returns the top-level modules that each top-level module of a crate imports.
+/// Returns the top-level modules that each top-level module of a crate imports. Folders of tests
+/// and the fixtures that tests share do not count.
 fn module_imports(package: &str) -> Arrows {
     let folder = root().join("crates").join(package).join("src");
     let mut code: BTreeMap<String, String> = BTreeMap::new();
     for file in sources(&folder) {
         let path = file.strip_prefix(&folder).unwrap().with_extension("");
         let module = path.iter().next().unwrap().to_str().unwrap();
+        if path.parent().unwrap().ends_with("tests") {
+            continue;
+        }
         // A link in a comment is not an import.
         let mut text: String = std::fs::read_to_string(&file)
             .unwrap()
             .split_inclusive('\n')
-            .filter(|line| !line.trim_start().starts_with("//"))
+            .filter(|line| !line.trim_start().starts_with("//") && !line.contains("::tests::"))
             .collect();
         if path == Path::new(module) || path == Path::new(module).join("mod") {
             text = text.replace("super::", "crate::");
