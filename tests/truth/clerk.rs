@@ -144,6 +144,32 @@ impl Clerk<'_> {
         Ok(true)
     }
 
+    /// Works like [`Self::approve`], but has the reviewers refuse where the order is not searched.
+    pub(crate) fn review_search(&self, search: &Request) -> Result<bool> {
+        if self
+            .order
+            .searched
+            .contains(&self.order.place(&search.place)?)
+        {
+            return self.approve(search);
+        }
+        self.state_after(search, &["received", "triage", "incomplete"])?;
+        self.refuse_request(search)?;
+        Ok(false)
+    }
+
+    fn refuse_request(&self, request: &Request) -> Result<()> {
+        // A reviewer's refusal takes the request to the rights panel.
+        for (person, body) in [("anna", "review"), ("gina", "panel"), ("hugo", "panel")] {
+            self.run(
+                person,
+                &format!("{body} refuse {request} --code overbroad --yes"),
+            )?;
+        }
+        self.state_after(request, &["in-review", "escalated"])?;
+        Ok(())
+    }
+
     /// Plays the court. Returns the file of the signed order, and the options with which it is entered.
     fn sign(&self) -> Result<(String, String)> {
         let order = self.order;
@@ -227,7 +253,7 @@ impl Clerk<'_> {
             );
         }
         for search in &searches {
-            if self.approve(search)? {
+            if self.review_search(search)? {
                 let file = self.file(&format!("{}.found", search.place));
                 self.run("desk-1", &format!("disclose search {search} --out {file}"))?;
                 found += &format!(" --found {file}");
@@ -285,14 +311,7 @@ impl Clerk<'_> {
         }
         let early_letter = Some(self.letter(any, &whole, "early.pdf")?);
         for request in waiting {
-            // A reviewer's refusal takes the request to the rights panel.
-            for (person, body) in [("anna", "review"), ("gina", "panel"), ("hugo", "panel")] {
-                self.run(
-                    person,
-                    &format!("{body} refuse {request} --code overbroad --yes"),
-                )?;
-            }
-            self.state_after(request, &["in-review", "escalated"])?;
+            self.refuse_request(request)?;
         }
         Ok(Answer {
             packages: Vec::new(),

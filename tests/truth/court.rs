@@ -32,6 +32,7 @@ pub(crate) fn invent(story: &Story, changed_today: &[usize], random: &mut Random
             true => court.about_numbers(),
             false => court.about_doubtful_ends(true),
         });
+        orders.push(court.with_refused_search(is_odd));
     } else {
         orders.extend([
             court.about_numbers(),
@@ -58,16 +59,18 @@ pub(crate) fn invent(story: &Story, changed_today: &[usize], random: &mut Random
 impl Court<'_> {
     fn order(&mut self, window: Window) -> Order {
         let next = *self.random.pick(&[Stage::Late, Stage::Late, Stage::Orders]);
+        let places: &[Place] = if self.story.world.searches_abroad {
+            &["DE", "FR"]
+        } else {
+            &["DE"]
+        };
         Order {
             reference: String::new(),
             issued_at: self.story.world.during(next).from - HOUR,
             is_cautious: self.random.percent(40),
             forum: "DE",
-            places: if self.story.world.searches_abroad {
-                &["DE", "FR"]
-            } else {
-                &["DE"]
-            },
+            places,
+            searched: places,
             targets: Vec::new(),
             asks_for_logins: false,
             window,
@@ -370,6 +373,23 @@ impl Court<'_> {
             candidates.extend(self.numbers_around(order.window));
         }
         self.fill(&mut order, candidates, 10);
+        order
+    }
+
+    /// The reviewers in FR refuse the search, so the answer rests on the one in DE.
+    fn with_refused_search(&mut self, is_typed: bool) -> Order {
+        let rush = &self.story.rushes[self.random.index(3)];
+        let (from, to) = (rush.start, rush.start + 50 * MINUTE);
+        let mut order = Order {
+            searched: &["DE"],
+            targets: self.accounts(1, "FR", &[]),
+            asks_for_logins: true,
+            is_typed,
+            ..self.order(Window { from, to })
+        };
+        let (numbers, addresses) = (self.numbers_around(order.window), self.addresses(rush));
+        self.fill(&mut order, numbers, 5);
+        self.fill(&mut order, addresses, 10);
         order
     }
 

@@ -115,6 +115,8 @@ pub(crate) struct Order {
     pub(crate) forum: Place,
     /// The jurisdictions that disclose to that court.
     pub(crate) places: &'static [Place],
+    /// The jurisdictions that carry out the order's search. The reviewers of the others refuse it.
+    pub(crate) searched: &'static [Place],
     pub(crate) targets: Vec<Target>,
     pub(crate) asks_for_logins: bool,
     pub(crate) window: Window,
@@ -137,6 +139,10 @@ impl Order {
 
     pub(crate) fn needs_search(&self) -> bool {
         self.targets.iter().any(Target::needs_search)
+    }
+
+    pub(crate) fn has_refused_search(&self, target: &Target) -> bool {
+        target.needs_search() && self.searched != self.places
     }
 
     /// Returns the target that a letter names in this way. It may write a UUID as it is stored.
@@ -365,7 +371,8 @@ impl Order {
                 holding.end = End::Open;
             }
             let holding = &holding;
-            let is_replaced = world.shows_takeover(holding, self.window.from, self.issued_at);
+            let is_replaced =
+                world.shows_takeover(holding, self.searched, self.window.from, self.issued_at);
             // A record from after the order does not displace an earlier one.
             let is_lost = holding.lost_at() <= self.window.from
                 && !world
@@ -374,7 +381,8 @@ impl Order {
                     .flat_map(|other| &other.holdings)
                     .any(|next| {
                         holding.end == End::Unreported(next.start())
-                            && world.is_compared(holding, next)
+                            && next.number == holding.number
+                            && self.searched.contains(&next.place)
                             && self.doubts(world, next.stored)
                             && !self.doubts(world, holding.stored)
                     });
@@ -399,13 +407,15 @@ impl Order {
             Target::Number(number) => account
                 .holdings
                 .iter()
-                .filter(|holding| holding.number == *number && self.places.contains(&holding.place))
+                .filter(|holding| {
+                    holding.number == *number && self.searched.contains(&holding.place)
+                })
                 .filter_map(of_holding)
                 .collect(),
             Target::Address { address, .. } => account
                 .logins
                 .iter()
-                .filter(|login| login.address == *address && self.places.contains(&login.place))
+                .filter(|login| login.address == *address && self.searched.contains(&login.place))
                 .filter(|login| window.widened().contains(login.at))
                 .filter_map(of_login)
                 .collect(),

@@ -42,7 +42,8 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
         );
         let mut approved = None;
         for search in &searches {
-            if office.vouch_and_approve(search)? {
+            office.vouch(search)?;
+            if clerk.review_search(search)? {
                 clerk.state_after(search, &UNRELEASED)?;
                 approved = Some(search);
             }
@@ -58,7 +59,8 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
     }
     let mut packages = Vec::new();
     for request in &requests {
-        if office.vouch_and_approve(request)? {
+        office.vouch(request)?;
+        if clerk.approve(request)? {
             packages.push(office.open(request)?);
         }
     }
@@ -267,8 +269,8 @@ impl<'a> Office<'a> {
         Ok(requests)
     }
 
-    /// Signs the statements that a request needs, and has it approved if it reaches the reviewers.
-    fn vouch_and_approve(&mut self, request: &Request) -> Result<bool> {
+    /// Signs the statements that a request needs.
+    fn vouch(&mut self, request: &Request) -> Result<()> {
         match self
             .clerk
             .state_after(request, &["received", "triage"])?
@@ -281,7 +283,7 @@ impl<'a> Office<'a> {
             "no-data" => state(&mut self.noah, request, "compared")?,
             _ => {}
         }
-        self.clerk.approve(request)
+        Ok(())
     }
 
     /// Sends a form that a request's page shows once the approvers have released their shares.

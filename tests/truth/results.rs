@@ -10,7 +10,7 @@ use crate::orders::{Fit, Link, Target, Use};
 use crate::record::{Doubt, Fact, Record, StatedEnd, User};
 use crate::records::{Judge, Links};
 use crate::sentences::{Claim, Notes, Sentence};
-use crate::tally::Class;
+use crate::tally::{Case, Class};
 use crate::time::{self, DAY, MINUTE, Time, iso, long_date, minute};
 use crate::timeline::Stage;
 use crate::world::{Account, End, Holding, KEPT_IN_DE, Place};
@@ -89,7 +89,9 @@ impl Results {
                             .iter()
                             .any(|login| !order.places.contains(&login.place))
                 };
-                order.is_refused && !is_early || named.any(is_abroad)
+                order.is_refused && !is_early
+                    || order.has_refused_search(target)
+                    || named.any(is_abroad)
             }
             "Still open" => is_early,
             "Not searched" => {
@@ -154,6 +156,11 @@ impl Results {
             let is_answered = is_at_home || !labels.is_empty() && !has_data;
             let text = format!("the letter has only {labels:?} for {target:?}");
             judge.require(is_answered, Class::Letters, &[], &text);
+            if order.has_refused_search(target) {
+                let is_stated = labels.iter().any(|label| label == "Refused");
+                judge.require(is_stated, Class::Withheld, &[], &text);
+                judge.meet(Case::RefusedSearch, &target.subject());
+            }
             let kept_from = judge.world.during(Stage::Orders).from - KEPT_IN_DE;
             if is_at_home && order.forum == "DE" && order.window_of(target).from < kept_from {
                 let claims = [Claim::KeptAddresses, Claim::KeptNumbers];
@@ -244,6 +251,11 @@ impl Results {
                     is_late,
                     says(Claim::StoredAfterOrder),
                     "the link was stored after the order",
+                ),
+                (
+                    order.has_refused_search(target),
+                    says(Claim::MissingSearch),
+                    "a search was refused",
                 ),
                 (is_forged, says(Claim::ForgedLink), "the link may be forged"),
                 (
@@ -380,7 +392,9 @@ impl<'a, 'b> Row<'a, 'b> {
                 let place = order.place(place)?;
                 let is_used = matches!(target, Target::Address { .. })
                     && !order.users(world, target, place).contains(&0);
-                let is_true = !is_used && !self.judge.has_data(target, place);
+                let is_true = order.searched.contains(&place)
+                    && !is_used
+                    && !self.judge.has_data(target, place);
                 (is_true && is_searched(at)?, Class::NoData)
             }
             (Claim::Users, [count]) => {
@@ -569,6 +583,7 @@ impl<'a, 'b> Row<'a, 'b> {
                 )
             }
             (Claim::DifferentPeople, _) => (!self.truth()?.deletions.is_empty(), Class::User),
+            (Claim::MissingSearch, _) => (order.has_refused_search(target), Class::Outcome),
             (Claim::Failure, _) => (false, Class::Outcome),
             _ => bail!("the test cannot check {claim:?} with {values:?}"),
         })

@@ -62,6 +62,8 @@ pub(crate) enum Case {
     AddressWithoutPeriod,
     /// Two jurisdictions have records of the same number or address.
     TwoJurisdictions,
+    /// One of two jurisdictions refuses to search.
+    RefusedSearch,
 }
 
 #[derive(Debug, Default)]

@@ -316,17 +316,19 @@ impl World {
         holding.start() < window.widened().to && window.widened().from <= latest_end
     }
 
-    /// Returns whether a search sees a holding's number in another holding.
-    pub(crate) fn is_compared(&self, holding: &Holding, other: &Holding) -> bool {
-        other.number == holding.number && (other.place == holding.place || self.searches_abroad)
-    }
-
-    /// Returns whether the records that were stored before `known_at` show a search that another
-    /// holding had taken this one's number over by the minute before `at`.
-    pub(crate) fn shows_takeover(&self, holding: &Holding, at: Time, known_at: Time) -> bool {
+    /// Returns whether the records that were stored in `searched` before `known_at` show that
+    /// another holding had taken this one's number over by the minute before `at`.
+    pub(crate) fn shows_takeover(
+        &self,
+        holding: &Holding,
+        searched: &[Place],
+        at: Time,
+        known_at: Time,
+    ) -> bool {
         self.accounts.iter().any(|account| {
             account.holdings.iter().any(|next| {
-                self.is_compared(holding, next)
+                next.number == holding.number
+                    && searched.contains(&next.place)
                     && self.must_keep_holding(account, next)
                     && self.during(next.stored).to < known_at
                     && minute(holding.last_confirmation()) < minute(next.start())
