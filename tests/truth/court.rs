@@ -47,6 +47,7 @@ pub(crate) fn invent(story: &Story, changed_today: &[usize], random: &mut Random
             court.about_accounts("FR", true, false),
             court.about_one_target(),
             court.about_preserved(),
+            court.about_known_limits(),
         ]);
     }
     for (index, order) in orders.iter_mut().enumerate() {
@@ -222,6 +223,29 @@ impl Court<'_> {
                 to,
             })
         }
+    }
+
+    /// Asks about the numbers of accounts whose move is forgotten, or whose id has two spellings.
+    fn about_known_limits(&mut self) -> Order {
+        let world = &self.story.world;
+        let (from, to) = (world.now - 10 * MINUTE, world.now);
+        let mut order = Order {
+            asks_for_logins: true,
+            ..self.order(Window { from, to })
+        };
+        let mut candidates = Vec::new();
+        for account in &world.accounts {
+            let holdings = account.holdings.iter().filter(|holding| {
+                let is_forgotten = holding.has_moved_before(order.window)
+                    && world.proof_of_move(account, holding).is_none();
+                holding.place == "DE"
+                    && world.may_overlap(account, holding, order.window)
+                    && (is_forgotten || account.has_two_spellings)
+            });
+            candidates.extend(holdings.map(|holding| Target::Number(holding.number.clone())));
+        }
+        self.fill(&mut order, candidates, 10);
+        order
     }
 
     /// Asks about numbers, or their accounts, whose end is a move, late, over the budget or

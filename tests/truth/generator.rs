@@ -465,6 +465,14 @@ impl Generator<'_> {
                 account.name.starts_with("user-"),
             )
         });
+        // The second one moves before its deletion, and the hold must keep the number that it had.
+        let has_old_number = |index: &usize| {
+            let current = world.accounts[*index].current();
+            current.is_some_and(|holding| holding.last_confirmation() < first_day)
+        };
+        if let Some(offset) = chosen.iter().skip(1).position(has_old_number) {
+            chosen.swap(1, 1 + offset);
+        }
         chosen.truncate(PRESERVED);
         for event in events.iter_mut() {
             if chosen.contains(&event.account) && event.at < first_day {
@@ -550,6 +558,10 @@ impl Generator<'_> {
                     .percent(75)
                     .then(|| self.random.between(1024, 65_535) as u16);
                 self.log_in(account, self.address(index), port, at);
+            }
+            if self.story.world.accounts[account].has_two_spellings {
+                let at = self.story.world.now - 5 * MINUTE;
+                self.log_in(account, self.address(12), None, at);
             }
         }
     }

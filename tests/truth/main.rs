@@ -52,7 +52,7 @@ use crate::orders::Order;
 use crate::random::Random;
 use crate::record::Record;
 use crate::records::{Judge, Links};
-use crate::tally::{Class, Tally, count};
+use crate::tally::{Class, Limit, Tally, count};
 use crate::timeline::Stage;
 
 /// How many statements the two seeds of a default run must have.
@@ -109,6 +109,15 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
         total.statements >= wanted.unwrap_or(STATEMENTS),
         "too few statements were checked"
     );
+    if (first_seed, wanted) == (1, None) {
+        let met: Vec<Limit> = count(&total.limits).into_keys().collect();
+        let known = [
+            Limit::NumberAfterMove,
+            Limit::FormerHolder,
+            Limit::OtherLetterCase,
+        ];
+        assert_eq!(met, known, "the run did not meet every known limit");
+    }
     Ok(())
 }
 

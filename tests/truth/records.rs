@@ -431,10 +431,7 @@ impl Judge<'_> {
             let is_due = holding.place == place
                 && (holding.overlaps(order.window) || is_ended_late)
                 && world.must_keep_holding(account, holding);
-            if !is_due
-                || false_numbers.contains(&holding.number.as_str())
-                || self.is_other_case(account, &spellings, false)
-            {
+            if !is_due || false_numbers.contains(&holding.number.as_str()) {
                 continue;
             }
             let starts = world.possible_starts(account, holding);
@@ -462,7 +459,9 @@ impl Judge<'_> {
                 holding.number,
                 iso(holding.start())
             );
-            self.require(stated_confirmation.is_some(), Class::Withheld, names, &text);
+            let is_allowed =
+                stated_confirmation.is_some() || self.is_other_case(account, &spellings, false);
+            self.require(is_allowed, Class::Withheld, names, &text);
             let kept = world.kept_confirmations(account, holding);
             let latest = kept.into_iter().rfind(|at| *at < order.window.to);
             if let Some((stated, latest)) = stated_confirmation.zip(latest) {

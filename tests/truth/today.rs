@@ -29,7 +29,7 @@ impl Backend<'_> {
         for (position, index) in preserved.iter().copied().enumerate() {
             let place = *self.random.pick(&["DE", "FR"]);
             if position < 2 {
-                if position == 1 && self.random.percent(75) {
+                if position == 1 {
                     self.move_unreported(index)?;
                 } else if self.random.percent(60) {
                     self.change_number_unseen(index, place);
