@@ -296,10 +296,6 @@ impl Court<'_> {
                 .targets
                 .iter()
                 .all(|other| !other.subject().eq_ignore_ascii_case(&target.subject()));
-            // The policy lets an address stand for one person, whatever the number of its uses.
-            if is_choice && target.uses().len() > 1 {
-                continue;
-            }
             if order.targets.len() < count && is_new && !(is_choice && choices == 2) {
                 choices += usize::from(is_choice);
                 order.targets.push(target);
@@ -396,6 +392,20 @@ impl Court<'_> {
             order.targets = self.accounts(2, "DE", &[]);
             candidates.extend(self.numbers_around(order.window));
         }
+        // A letter counts the users of an address if none of them had the order's port.
+        let world = &self.story.world;
+        let counted = candidates
+            .iter()
+            .find(|target| order.has_user_in_two_places(world, target));
+        if let Some(Target::Address { address, uses }) = counted {
+            order.targets.push(Target::Address {
+                address: *address,
+                uses: vec![Use {
+                    port: Some(1),
+                    ..uses[0]
+                }],
+            });
+        }
         self.fill(&mut order, candidates, 10);
         order
     }
@@ -435,7 +445,7 @@ impl Court<'_> {
 
 impl Order {
     /// Returns which of the things that make an answer hard apply to a target.
-    fn difficulties(&self, world: &World, target: &Target) -> [bool; 10] {
+    fn difficulties(&self, world: &World, target: &Target) -> [bool; 11] {
         let possible = self.possible(world, target);
         let has_holding = |test: &dyn Fn(&Account, &Holding) -> bool| {
             possible.iter().any(|(account, _)| {
@@ -455,6 +465,7 @@ impl Order {
         [
             possible.len() > 1,
             self.is_in_two_places(world, target),
+            self.has_user_in_two_places(world, target),
             has_holding(&|account, holding| {
                 holding.has_moved_before(self.window)
                     && world.proof_of_move(account, holding).is_none()

@@ -27,6 +27,9 @@ pub(crate) enum Kind {
     Package(Place),
 }
 
+/// The words that precede the only jurisdiction that a letter covers.
+const COVERED: &str = "the records that we keep in the following jurisdiction:";
+
 /// The marks of a time of storage, and the words with which the certificate counts such records.
 const STORAGE_MARKS: [(&str, &str); 3] = [
     (" (stored later)", "by an import from another system:"),
@@ -206,14 +209,14 @@ impl<'b> Reader<'_, 'b> {
             "Account" => self.account = joined(value),
             "Accounts found" => {
                 let target = self.address()?;
-                let users = order.users(world, target, self.place()?);
+                let users = order.users(world, target, &[self.place()?]);
                 let is_true = users.contains(&value.parse()?);
                 self.judge
                     .check_target(is_true, Class::Summary, target, line);
             }
             "Of these, with other ports" => {
                 let target = self.address()?;
-                let users = order.users(world, target, self.place()?);
+                let users = order.users(world, target, &[self.place()?]);
                 let fits = order.fits(world, target, self.place()?);
                 let is_true = value.parse::<usize>()? + fits.start() <= *users.end();
                 self.judge
@@ -436,6 +439,11 @@ impl<'b> Reader<'_, 'b> {
                 has_number && self.place.is_none(),
                 "or kept it after a move.",
             ),
+            // A package's counts and denials are true only within its jurisdiction.
+            (
+                matches!(self.kind, Kind::Package(_)) && self.place.is_none(),
+                COVERED,
+            ),
             (has_default, "are also the defaults"),
         ] {
             let text = format!("the letter lacks `{sentence}`");
@@ -479,10 +487,7 @@ impl<'b> Reader<'_, 'b> {
                 self.judge.check(is_true, class, &[], &text);
             }
         }
-        if let Some(place) = after(
-            prose,
-            "the records that we keep in the following jurisdiction:",
-        ) {
+        if let Some(place) = after(prose, COVERED) {
             let text = format!("the letter covers {place}");
             let is_true = self.kind == Kind::Package(order.place(place)?);
             self.judge.check(is_true, Class::Summary, &[], &text);

@@ -244,20 +244,20 @@ impl Order {
         accounts.flat_map(move |account| places.iter().map(move |place| (account, *place)))
     }
 
-    /// Returns how many accounts had a target in a jurisdiction, with any port and at any time of the
+    /// Returns how many accounts had a target in any of `places`, with any port and at any time of the
     /// period: from those whose records the provider must have, to those whose records it may have.
     pub(crate) fn users(
         &self,
         world: &World,
         target: &Target,
-        place: Place,
+        places: &[Place],
     ) -> RangeInclusive<usize> {
         let count = |is_certain: bool| {
             let has_link = |account: &&Account| {
                 let mut links = self
                     .links(world, account, target, Use::default())
                     .into_iter();
-                links.any(|link| link.place == place && (link.is_certain || !is_certain))
+                links.any(|link| places.contains(&link.place) && (link.is_certain || !is_certain))
             };
             world.accounts.iter().filter(has_link).count()
         };
@@ -266,8 +266,14 @@ impl Order {
 
     /// Returns whether two jurisdictions may have records of a number or an address.
     pub(crate) fn is_in_two_places(&self, world: &World, target: &Target) -> bool {
-        let has_users = |place: &&Place| *self.users(world, target, place).end() > 0;
+        let has_users = |place: &&Place| *self.users(world, target, &[**place]).end() > 0;
         self.places.iter().filter(has_users).count() > 1
+    }
+
+    /// Returns whether one account certainly had a target in two jurisdictions.
+    pub(crate) fn has_user_in_two_places(&self, world: &World, target: &Target) -> bool {
+        let count = |places: &[Place]| *self.users(world, target, places).start();
+        count(self.places) < self.places.chunks(1).map(count).sum::<usize>()
     }
 
     /// Returns the accounts that an answer may name for a target.

@@ -391,26 +391,23 @@ impl<'a, 'b> Row<'a, 'b> {
             (Claim::NobodyFound, [at, place]) => {
                 let place = order.place(place)?;
                 let is_used = matches!(target, Target::Address { .. })
-                    && !order.users(world, target, place).contains(&0);
+                    && !order.users(world, target, &[place]).contains(&0);
                 let is_true = order.searched.contains(&place)
                     && !is_used
                     && !self.judge.has_data(target, place);
                 (is_true && is_searched(at)?, Class::NoData)
             }
             (Claim::Users, [count]) => {
-                let users = self
-                    .results
-                    .places
-                    .iter()
-                    .map(|place| order.users(world, target, place));
-                let (least, most) = users.fold((0, 0), |(least, most), users| {
-                    (least + users.start(), most + users.end())
-                });
-                ((least..=most).contains(&count.parse()?), Class::Summary)
+                if order.has_user_in_two_places(world, target) {
+                    self.judge
+                        .meet(Case::UserInTwoJurisdictions, &target.subject());
+                }
+                let users = order.users(world, target, &self.results.places);
+                (users.contains(&count.parse()?), Class::Summary)
             }
             // Each jurisdiction counts its own accounts.
             (Claim::Matches, [count]) | (Claim::FitCount, [_, count, _]) => {
-                let (count, mut places) = (count.parse()?, order.places.iter());
+                let (count, mut places) = (count.parse()?, self.results.places.iter());
                 let is_true = places.any(|place| order.fits(world, target, place).contains(&count));
                 (is_true && count > 0, Class::Summary)
             }

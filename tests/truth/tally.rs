@@ -62,6 +62,8 @@ pub(crate) enum Case {
     AddressWithoutPeriod,
     /// Two jurisdictions have records of the same number or address.
     TwoJurisdictions,
+    /// A letter counts an address's users, one of whom used it in two jurisdictions.
+    UserInTwoJurisdictions,
     /// One of two jurisdictions refuses to search.
     RefusedSearch,
 }
