@@ -164,12 +164,12 @@ mod tests {
         let vault = "bailiwick_node::vault::cosigning::driver";
         let pin = "bailiwick_node::wrapping::pin";
         let desk = "bailiwick_node::desk::orders";
-        let status = "bailiwick_commands::status";
+        let status = "bailiwick_cli::commands::status";
         for (filter, expected) in [
             ("info", &[][..]),
             ("debug", &[vault, pin, desk, status]),
             ("bailiwick_node=debug,info", &[vault, pin, desk]),
-            ("bailiwick_keyholder::wrapping=debug,info", &[pin]),
+            ("bailiwick_approver::wrapping=debug,info", &[pin]),
             ("bailiwick_cli", &[status]),
             ("bailiwick_node::vault::cosigning=debug,info", &[vault]),
             (
