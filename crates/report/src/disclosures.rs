@@ -98,6 +98,7 @@ impl LoggedSteps<'_> {
 ///
 /// # Errors
 /// [`DisclosuresError`], as there.
+#[doc(hidden)]
 pub fn check_disclosures(
     log: &[OpenedLeaf],
     quarter: &Range<u64>,

@@ -150,11 +150,8 @@ impl EdgeClient {
         })
     }
 
-    /// Checks 1 to 1,000 reports that an account no longer has its phone number, without storing
-    /// them. Each result has either the jurisdiction or an error, and never a record.
-    ///
-    /// # Errors
-    /// As [`EdgeClient::check`].
+    /// Superseded by [`Self::check_named_endings`].
+    #[doc(hidden)]
     pub fn check_endings<'a>(
         &'a self,
         endings: &'a bailiwick_api::edge::PutEndings,
@@ -168,11 +165,8 @@ impl EdgeClient {
         })
     }
 
-    /// Records that 1 to 1,000 accounts no longer have their phone numbers, and returns one result
-    /// for each, in order. The call can safely be sent again after any failure.
-    ///
-    /// # Errors
-    /// As [`EdgeClient::put`]; status 404 from an edge of an earlier release.
+    /// Superseded by [`Self::end_named_numbers`].
+    #[doc(hidden)]
     pub fn end_numbers<'a>(
         &'a self,
         endings: &'a bailiwick_api::edge::PutEndings,
@@ -186,7 +180,8 @@ impl EdgeClient {
         })
     }
 
-    /// Works like [`EdgeClient::check_endings`], for endings that may name their numbers.
+    /// Checks 1 to 1,000 reports that an account no longer has its phone number, without storing
+    /// them. Each result has either the jurisdiction or an error, and never a record.
     ///
     /// # Errors
     /// As [`EdgeClient::check`].
@@ -203,10 +198,11 @@ impl EdgeClient {
         })
     }
 
-    /// Works like [`EdgeClient::end_numbers`], for endings that may name their numbers.
+    /// Records that 1 to 1,000 accounts no longer have their phone numbers, and returns one result
+    /// for each, in order. The call can safely be sent again after any failure.
     ///
     /// # Errors
-    /// As [`EdgeClient::end_numbers`].
+    /// As [`EdgeClient::put`]; status 404 from an edge of an earlier release.
     pub fn end_named_numbers<'a>(
         &'a self,
         endings: &'a bailiwick_api::edge::PutNamedEndings,

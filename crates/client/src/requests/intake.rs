@@ -230,13 +230,8 @@ impl Intake {
         Box::pin(submitted.map_ok(|(view, _)| view))
     }
 
-    /// Submits a request like [`Intake::submit`], with the files that came with its order. Also
-    /// returns the number of files that the vaults keep, which is 0 on vaults of earlier releases.
-    ///
-    /// # Errors
-    /// Returns [`CallFailure`]. On vaults of earlier releases, this also fails for an order that no
-    /// officer signed, or that names phone numbers or addresses. Approvers would permanently refuse
-    /// such an order without its files.
+    /// Superseded by [`Self::submit_extended`].
+    #[doc(hidden)]
     pub fn submit_with_files(
         &self,
         request: DisclosureRequest,
@@ -256,11 +251,14 @@ impl Intake {
         ))
     }
 
-    /// Submits a request like [`Intake::submit_with_files`], with the list of extensions to which it
-    /// is bound, if it has one.
+    /// Submits a request like [`Intake::submit`], with the files that came with its order, and with
+    /// the list of extensions to which it is bound, if it has one. Also returns the number of files
+    /// that the vaults keep, which is 0 on vaults of earlier releases.
     ///
     /// # Errors
-    /// Returns [`CallFailure`], also if there is a list and a vault runs an earlier release.
+    /// Returns [`CallFailure`]. Vaults of earlier releases accept no list. If they keep no files,
+    /// this also fails for an order that no officer signed, or that names phone numbers or
+    /// addresses. Approvers would permanently refuse such an order without its files.
     pub fn submit_extended(
         &self,
         (request, extensions): (DisclosureRequest, Option<RequestExtensions>),

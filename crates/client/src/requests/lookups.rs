@@ -12,12 +12,8 @@ use crate::cluster::CallFailure;
 use crate::intake::Intake;
 
 impl Intake {
-    /// Returns the indices of those accounts in `lines` that have records of the requested kinds on
-    /// the requested days. The lookup is logged once, but each account counts towards the daily
-    /// limit on lookups.
-    ///
-    /// # Errors
-    /// [`CallFailure`].
+    /// Superseded by [`Self::accounts_with_records_under`].
+    #[doc(hidden)]
     pub fn accounts_with_records<'a>(
         &'a self,
         jurisdiction: Jurisdiction,
@@ -32,8 +28,12 @@ impl Intake {
         ))
     }
 
-    /// Works like [`Self::accounts_with_records`], but also looks under the later keys in `key`. The
-    /// `lines` name first pseudonyms. The vaults get only [a hash](crate::case_hash) of the case.
+    /// Returns the indices of those accounts in `lines` that have records of the requested kinds on
+    /// the requested days. The lookup is logged once, but each account counts towards the daily
+    /// limit on lookups.
+    ///
+    /// The `lines` name first pseudonyms, and the lookup also covers the later keys in `key`. The
+    /// vaults get only [a hash](crate::case_hash) of the case.
     ///
     /// # Errors
     /// [`CallFailure`], also if `key` lacks a later key.

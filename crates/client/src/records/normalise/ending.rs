@@ -34,11 +34,8 @@ pub struct NormalisedEnding {
 
 bailiwick_types::debug_as!(NormalisedEnding as ending: "NormalisedEnding({}, redacted)", ending.custody);
 
-/// Validates a backend's report that an account no longer has its phone number, and chooses the
-/// jurisdiction that the report belongs to.
-///
-/// # Errors
-/// Returns a [`FieldError`] that names the first invalid field. Its message lists the others.
+/// Superseded by [`normalise_named_ending`].
+#[doc(hidden)]
 pub fn normalise_ending(
     input: EndingInput,
     rules: &Rules,
@@ -50,11 +47,13 @@ pub fn normalise_ending(
     normalise_named_ending(named, rules, now)
 }
 
-/// Works like [`normalise_ending`], for an ending that may name its number or a record.
+/// Validates a backend's report that an account no longer has its phone number, and chooses the
+/// jurisdiction that the report belongs to.
 ///
 /// # Errors
-/// As [`normalise_ending`]. An empty `number` or `id` is an error, because the ending would otherwise
-/// end whichever number the account has.
+/// Returns a [`FieldError`] that names the first invalid field. Its message lists the others.
+/// An empty `number` or `id` is an error, because the ending would otherwise end whichever number
+/// the account has.
 pub fn normalise_named_ending(
     input: NamedEndingInput,
     rules: &Rules,
