@@ -52,11 +52,11 @@ pub enum CodecError {
 /// [`CodecError::TooLong`] if the encoding is longer than [`DECODE_LIMIT`]. This is checked here
 /// because bincode ignores its own limit when it encodes.
 pub fn encode<T: Serialize + ?Sized>(value: &T) -> Result<Vec<u8>, CodecError> {
-    let bytes = bincode::serde::encode_to_vec(value, CONFIGURATION).map_err(CodecError::Encode)?;
-    if bytes.len() > DECODE_LIMIT {
-        Err(CodecError::TooLong(bytes.len()))
-    } else {
-        Ok(bytes)
+    // Most rows and replies fit. An empty vector would be reallocated four times on the way there.
+    let mut bytes = Vec::with_capacity(128);
+    match bincode::serde::encode_into_std_write(value, &mut bytes, CONFIGURATION) {
+        Ok(length) if length > DECODE_LIMIT => Err(CodecError::TooLong(length)),
+        written => written.map(|_| bytes).map_err(CodecError::Encode),
     }
 }
 
