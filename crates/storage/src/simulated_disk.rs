@@ -126,7 +126,7 @@ impl Content {
 }
 
 /// One file's content. Names and handles refer to it by number.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Inode {
     /// The content that reads see.
     content: Content,
@@ -137,6 +137,7 @@ struct Inode {
 }
 
 /// One change to a file that no sync has covered yet.
+#[derive(Clone)]
 enum Change {
     Write { offset: usize, bytes: Vec<u8> },
     Length(usize),
@@ -168,7 +169,7 @@ impl Change {
     }
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct State {
     inodes: BTreeMap<u64, Inode>,
     names: BTreeMap<String, u64>,
@@ -188,7 +189,7 @@ struct State {
 }
 
 /// SplitMix64: enough randomness to choose which sectors survive.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Random(u64);
 
 impl Random {
@@ -352,6 +353,14 @@ impl SimulatedDisk {
         let mut state = self.lock();
         state.names.remove(path);
         state.durable_names.remove(path);
+    }
+
+    /// Returns a separate disk in the same state, including the changes that are not synced.
+    pub fn fork(&self) -> Self {
+        Self {
+            state: Arc::new(Mutex::new(self.lock().clone())),
+            bound_to: None,
+        }
     }
 
     /// Returns a separate disk with what would survive a power cut now.

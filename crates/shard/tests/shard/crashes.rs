@@ -112,16 +112,13 @@ fn a_crash_at_every_write_of_a_periods_end_loses_nothing() {
     let writes = disk.operations() - first;
     assert!(writes > commands.len() as u64, "{writes}");
     for cut in 0..writes {
-        for is_power in [false, true] {
-            let (disk, store) = prepared(&states[0]);
-            disk.fail_power_after(cut);
-            let done = go_on(&store, commands);
-            drop(store);
-            if is_power {
-                disk.crash_torn();
-            } else {
-                disk.kill_process();
-            }
+        let (disk, store) = prepared(&states[0]);
+        disk.fail_power_after(cut);
+        let done = go_on(&store, commands);
+        drop(store);
+        for crash in [SimulatedDisk::kill_process, SimulatedDisk::crash_torn] {
+            let disk = disk.fork();
+            crash(&disk);
             let store = open(&disk);
             let found = dump(&store.read());
             // The interrupted command must be applied either completely or not at all.
@@ -132,8 +129,11 @@ fn a_crash_at_every_write_of_a_periods_end_loses_nothing() {
             let Some(under_way) = under_way else {
                 panic!("neither {done} commands nor one more, after {cut} of {writes} writes");
             };
-            let rest = &commands[done + under_way..];
-            assert_eq!(go_on(&store, rest), rest.len());
+            // A restarted vault also applies the rest of its log before its next checkpoint.
+            for (stamp, command) in &commands[done + under_way..] {
+                store.write(|rows| apply(rows, *stamp, command)).unwrap();
+            }
+            store.checkpoint().unwrap();
             assert_eq!(Some(&dump(&store.read())), states.last());
         }
     }
