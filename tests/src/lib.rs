@@ -24,6 +24,7 @@ pub mod scrape;
 pub mod scripts;
 pub mod sealing;
 pub mod shared;
+mod size;
 pub mod socket;
 pub mod thieves;
 
@@ -67,6 +68,7 @@ use bailiwick_types::{
 use crate::scrape::Scrape;
 
 pub use crate::processes::{Group, Pause, ending, process_with_argument, signal, write_script};
+pub use crate::size::Size;
 
 /// The number of ports that one test cluster reserves.
 const SPAN: u16 = 70;
@@ -110,25 +112,26 @@ async fn started(
     except: &[&str],
     prepare: impl Fn(&Path) -> anyhow::Result<()>,
 ) -> anyhow::Result<Running> {
-    blank_cluster_of(usual_committee(), binary, except, prepare).await
+    blank_cluster_of(Size::Full, usual_committee(), binary, except, prepare).await
 }
 
-/// Works like [`prepared_blank_cluster`], but with committees of the given size and without the
+/// Works like [`prepared_blank_cluster`], but with the given size and committees, and without the
 /// services in `except`.
 ///
 /// # Errors
 /// Fails in the same cases as [`cluster`], or with the error of `prepare`.
 pub async fn blank_cluster_of(
+    size: Size,
     committee: Threshold,
     binary: &str,
     except: &[&str],
     prepare: impl Fn(&Path) -> anyhow::Result<()>,
 ) -> anyhow::Result<Running> {
-    let mut running = Running::with_second_authority(build(binary, committee)?)?;
+    let mut running = Running::with_second_authority(build(binary, size, committee)?)?;
     prepare(running.root())?;
     if running.stage.start(except).await.is_err() {
         // Another program may have just taken a port, so try once more on other ports.
-        running = Running::with_second_authority(build(binary, committee)?)?;
+        running = Running::with_second_authority(build(binary, size, committee)?)?;
         prepare(running.root())?;
         running.stage.start(except).await.map_err(failed)?;
     }
@@ -149,6 +152,28 @@ pub async fn prepared_cluster(
     Ok(running)
 }
 
+/// Works like [`prepared_cluster`], for a cluster of the given size.
+///
+/// # Errors
+/// Fails in the same cases as [`cluster`], or with the error of `prepare`.
+pub async fn cluster_of(
+    size: Size,
+    binary: &str,
+    prepare: impl Fn(&Path) -> anyhow::Result<()>,
+) -> anyhow::Result<Running> {
+    let mut running = blank_cluster_of(size, usual_committee(), binary, &[], prepare).await?;
+    running.stage.set_up(|_| {}).await.map_err(failed)?;
+    Ok(running)
+}
+
+/// Starts and sets up a cluster that serves only France.
+///
+/// # Errors
+/// Fails in the same cases as [`cluster`].
+pub async fn french_cluster(binary: &str) -> anyhow::Result<Running> {
+    cluster_of(Size::France, binary, |_| Ok(())).await
+}
+
 /// Starts a cluster whose first jurisdiction has the given number of partitions.
 ///
 /// # Errors
@@ -166,7 +191,7 @@ pub async fn prepared_partitioned_cluster(
     partitions: u16,
     prepare: impl Fn(&Path) -> anyhow::Result<()>,
 ) -> anyhow::Result<Running> {
-    cluster_with_partitions_in(binary, 0, partitions, prepare).await
+    cluster_with_partitions_in(Size::Full, binary, 0, partitions, prepare).await
 }
 
 /// Works like [`prepared_partitioned_cluster`], for the jurisdiction at index `place` of the layout.
@@ -174,12 +199,13 @@ pub async fn prepared_partitioned_cluster(
 /// # Errors
 /// Fails in the same cases as [`cluster`], or with the error of `prepare`.
 pub async fn cluster_with_partitions_in(
+    size: Size,
     binary: &str,
     place: usize,
     partitions: u16,
     prepare: impl Fn(&Path) -> anyhow::Result<()>,
 ) -> anyhow::Result<Running> {
-    let mut running = prepared_blank_cluster(binary, prepare).await?;
+    let mut running = blank_cluster_of(size, usual_committee(), binary, &[], prepare).await?;
     let operator = running.stage.operator().map_err(failed)?;
     let nodes = NodesFile::load(&running.root().join("nodes.toml")).map_err(failed)?;
     operator.initialise(nodes.nodes).await?;
@@ -245,10 +271,13 @@ pub fn free_ports() -> anyhow::Result<u16> {
     anyhow::bail!("no {SPAN} ports in a row are free")
 }
 
-fn build(binary: &str, committee: Threshold) -> anyhow::Result<Stage> {
+fn build(binary: &str, size: Size, committee: Threshold) -> anyhow::Result<Stage> {
     let keep = std::env::var_os(KEEP).is_some();
     let binary = PathBuf::from(binary);
-    Stage::build_with(committee, None, free_ports()?, keep, binary).map_err(failed)
+    let mut stage =
+        Stage::build_with(committee, None, free_ports()?, keep, binary).map_err(failed)?;
+    size.apply(&mut stage.layout)?;
+    Ok(stage)
 }
 
 /// A running test cluster. Dropping it stops its processes and removes its folder.
@@ -340,8 +369,8 @@ impl Running {
     /// Returns the addresses of all vaults.
     pub fn vaults(&self) -> Vec<String> {
         let ports = self.stage.layout.ports();
-        let address = |(number, _): &(u16, _)| format!("127.0.0.1:{}", ports.vault(*number));
-        VAULTS.iter().map(address).collect()
+        let address = |number| format!("127.0.0.1:{}", ports.vault(number));
+        self.stage.layout.vaults().map(address).collect()
     }
 
     /// Returns the pseudonym of a French account.

@@ -14,7 +14,7 @@ use std::sync::{Arc, Weak};
 use anyhow::Context;
 use tokio::sync::Mutex;
 
-use crate::{Running, prepared_cluster};
+use crate::{Running, Size, cluster_of};
 
 /// A function that changes a cluster's folder before anything runs.
 type Prepare = fn(&Path) -> anyhow::Result<()>;
@@ -22,19 +22,21 @@ type Prepare = fn(&Path) -> anyhow::Result<()>;
 /// The cluster that the tests of one file share.
 pub struct Shared {
     running: Mutex<Weak<Mutex<Option<Running>>>>,
+    size: Size,
     prepare: Prepare,
 }
 
 impl Shared {
     /// Creates the holder. The first test starts the cluster.
     pub const fn new() -> Self {
-        Self::prepared(|_| Ok(()))
+        Self::prepared(Size::Full, |_| Ok(()))
     }
 
     /// Creates the holder of a cluster whose folder `prepare` changes before anything runs.
-    pub const fn prepared(prepare: Prepare) -> Self {
+    pub const fn prepared(size: Size, prepare: Prepare) -> Self {
         Self {
             running: Mutex::const_new(Weak::new()),
+            size,
             prepare,
         }
     }
@@ -52,7 +54,7 @@ impl Shared {
         crate::places::take_one();
         let mut running = match place.take() {
             Some(running) => running,
-            None => prepared_cluster(binary, &[], self.prepare).await?,
+            None => cluster_of(self.size, binary, self.prepare).await?,
         };
         tell(&mut running)
             .await

@@ -20,11 +20,11 @@ use bailiwick_envelope::evidence::LabelList;
 use bailiwick_envelope::leaf::LeafKind;
 use bailiwick_tests::importing::Import;
 use bailiwick_tests::shared::Shared;
-use bailiwick_tests::{PATIENCE, Running, eventually, failed, inside, ip, window};
+use bailiwick_tests::{PATIENCE, Running, Size, eventually, failed, inside, ip, window};
 use bailiwick_transport::{CallError, ConnectOptions, Connection, ExpectedPeer, Operation};
 use bailiwick_types::{Minute, RequestId, RequestState, ShardId, SubjectPseudonym, codec};
 
-static CLUSTER: Shared = Shared::new();
+static CLUSTER: Shared = Shared::prepared(Size::France, |_| Ok(()));
 /// The number of records in one import.
 const RECORDS: usize = 12_000;
 /// The number of records of each file's marked subject, which owns every hundredth record so that

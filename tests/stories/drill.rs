@@ -13,7 +13,7 @@ use bailiwick_devcluster::people::officer;
 use bailiwick_devcluster::policies::DRILLED;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::ticket::DRILL;
-use bailiwick_tests::{Running, cluster, failed};
+use bailiwick_tests::{Running, Size, cluster_of, failed};
 
 const BINARY: &str = env!("CARGO_BIN_EXE_bailiwick-process");
 /// The name of the drill's metrics file, which is next to the plan.
@@ -79,7 +79,7 @@ async fn is_marked(cluster: &Running) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_drill_goes_from_order_to_receipt_and_a_failed_one_is_loud() -> anyhow::Result<()> {
-    let mut cluster = cluster(BINARY, &[]).await?;
+    let mut cluster = cluster_of(Size::Europe, BINARY, |_| Ok(())).await?;
     let root = cluster.root().to_owned();
     plan(&root, 60)?;
     let dry = drill(&root, &["--dry-run"])?;

@@ -9,12 +9,12 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_daemon::files::read_signing_key;
-use bailiwick_devcluster::layout::{EDGE, VAULTS, approver};
+use bailiwick_devcluster::layout::{EDGE, approver};
 use bailiwick_edge::config::EdgeConfig;
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::{Decoder, HashTag, HpkeTag, MacTag, hash};
 use bailiwick_tests::thieves::{private_keys, steal};
-use bailiwick_tests::{cluster, failed, inside, ip, rewrite, window};
+use bailiwick_tests::{failed, french_cluster, inside, ip, rewrite, window};
 use bailiwick_threshold::{DecapsulationKey, Prf, hpke};
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
@@ -143,7 +143,7 @@ fn a_generator_in_memory_gives_its_earlier_keys_away() -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_edges_memory_yields_no_key_of_an_ended_session() -> anyhow::Result<()> {
-    let mut cluster = cluster(env!("CARGO_BIN_EXE_bailiwick-process"), &[]).await?;
+    let mut cluster = french_cluster(env!("CARGO_BIN_EXE_bailiwick-process")).await?;
     let root = cluster.root().to_owned();
     let config = root.join(EDGE).join(format!("{EDGE}.toml"));
     rewrite(&config, |table| {
@@ -170,7 +170,7 @@ async fn an_edges_memory_yields_no_key_of_an_ended_session() -> anyhow::Result<(
         cluster.stage.stop(service.name.as_str()).map_err(failed)?;
     }
     let mut headers = Vec::new();
-    for (vault, _) in VAULTS {
+    for vault in cluster.stage.layout.vaults() {
         let shards = steal(
             &root.join(format!("vault-{vault}/data")),
             &root.join("trust.toml"),

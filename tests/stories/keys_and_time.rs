@@ -27,12 +27,14 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, ensure};
 use bailiwick_commands::setup::NodesFile;
 use bailiwick_devcluster::ceremony::{create, enrol};
-use bailiwick_devcluster::layout::{BACKEND, INTAKE, JURISDICTIONS, Layout, OPERATOR};
+use bailiwick_devcluster::layout::{
+    BACKEND, INTAKE, JURISDICTIONS, Layout, OPERATOR, usual_committee,
+};
 use bailiwick_devcluster::renewal::Renewal;
 use bailiwick_devcluster::stage::home;
 use bailiwick_policy::checklist::QUESTIONS;
 use bailiwick_tests::clocks::Clocks;
-use bailiwick_tests::{PATIENCE, Running, eventually, failed, files, prepared_blank_cluster};
+use bailiwick_tests::{PATIENCE, Running, Size, blank_cluster_of, eventually, failed, files};
 use bailiwick_types::Timestamp;
 use serde_json::Value;
 
@@ -87,17 +89,18 @@ impl Story {
     /// Starts a cluster with French keys for four days. Each day's keys are destroyed `keep_days`
     /// days later.
     async fn begin(keep_days: &'static str) -> anyhow::Result<Self> {
-        Self::prepared(keep_days, |_| Ok(())).await
+        Self::prepared(Size::France, keep_days, |_| Ok(())).await
     }
 
     /// Starts a cluster as `begin` does, and lets `prepare` change its folder before anything runs.
     async fn prepared(
+        size: Size,
         keep_days: &'static str,
         prepare: impl Fn(&Path) -> anyhow::Result<()>,
     ) -> anyhow::Result<Self> {
         turn().await;
         let (clocks, program) = Clocks::around(env!("CARGO_BIN_EXE_bailiwick-process"))?;
-        let cluster = prepared_blank_cluster(&program, prepare).await?;
+        let cluster = blank_cluster_of(size, usual_committee(), &program, &[], prepare).await?;
         create_france(&cluster).await?;
         let mut story = Self {
             cluster,

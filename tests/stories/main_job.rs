@@ -21,7 +21,9 @@ use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_envelope::{Signature, SigningKey};
 use bailiwick_tests::shared::Shared;
-use bailiwick_tests::{PATIENCE, Pause, Running, eventually, failed, inside, ip, phone, window};
+use bailiwick_tests::{
+    PATIENCE, Pause, Running, Size, eventually, failed, inside, ip, phone, window,
+};
 use bailiwick_transport::Operation;
 use bailiwick_types::{Digest, PeerRole, RequestId, RequestState, Role, ShardId, Slot};
 
@@ -31,7 +33,7 @@ mod console;
 mod found;
 mod newcomer;
 
-static CLUSTER: Shared = Shared::prepared(console::prepare);
+static CLUSTER: Shared = Shared::prepared(Size::Full, console::prepare);
 /// All reviewers of the workflow committee, and all of the legal-review committee.
 const WORKFLOW: [&str; 3] = ["anna", "ben", "chloe"];
 const LEGAL: [&str; 3] = ["dora", "emil", "fay"];

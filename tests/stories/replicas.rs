@@ -15,7 +15,7 @@ use bailiwick_devcluster::stage::home;
 use bailiwick_storage::{Disk, OsDisk, RecordStore, RecordStoreOptions};
 use bailiwick_tests::importing::{Import, import_file};
 use bailiwick_tests::joiner::operated;
-use bailiwick_tests::{Running, cluster, eventually, failed, inside, ip, window};
+use bailiwick_tests::{Running, eventually, failed, french_cluster, inside, ip, window};
 use bailiwick_types::store::{StoreError, Table, WriteStore};
 
 /// The vaults that store the first jurisdiction. The first one ends up differing from the others.
@@ -94,7 +94,7 @@ async fn lacks(cluster: &Running, vault: &str) -> anyhow::Result<String> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_split_jurisdiction_is_named_at_the_first_start_and_mended() -> anyhow::Result<()> {
-    let mut cluster = cluster(binary(), &[]).await?;
+    let mut cluster = french_cluster(binary()).await?;
     let folder = tempfile::tempdir()?;
     let folder = folder.path();
     std::fs::create_dir(folder.join("bin"))?;

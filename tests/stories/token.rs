@@ -8,7 +8,7 @@ use std::process::{Command, Output};
 
 use anyhow::{Context, ensure};
 use bailiwick_keyholder::config::ApproverConfig;
-use bailiwick_tests::{Running, cluster, failed, inside, phone, window};
+use bailiwick_tests::{Running, failed, french_cluster, inside, phone, window};
 
 /// The approver with the token. `OFF` is stopped, so that this one's shares are needed.
 const HOLDER: &str = "workflow-1";
@@ -156,7 +156,7 @@ async fn keys_rest_under_a_token() -> anyhow::Result<()> {
 
 async fn story(folder: PathBuf) -> anyhow::Result<()> {
     let token = Token::make(folder)?;
-    let mut running = cluster(binary(), &[]).await?;
+    let mut running = french_cluster(binary()).await?;
     let at = inside(window(), 5);
     running
         .put(vec![phone("alice", "FR", "+33612345678", &at)])

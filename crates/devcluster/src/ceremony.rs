@@ -26,7 +26,7 @@ use futures::future::LocalBoxFuture;
 use tokio::time::Instant;
 
 use super::create::local;
-use super::layout::{EDGE, INTAKE, JURISDICTIONS, Layout, OPERATOR, jurisdiction, name, slot};
+use super::layout::{EDGE, INTAKE, Layout, OPERATOR, jurisdiction, name, slot};
 use super::people::PANEL;
 
 /// The number of days that a development cluster's key certificate covers.
@@ -52,7 +52,8 @@ pub async fn set_up(layout: &Layout, tell: &mut dyn FnMut(String)) -> Result<(),
         initialise_cluster(layout, &caller, tell).await?;
     }
     let now = bailiwick_client::now();
-    let certifying = JURISDICTIONS
+    let certifying = layout
+        .jurisdictions()
         .map(|(code, _, _)| certify_one(&caller.profile, &operator, jurisdiction(code), now));
     let certified: Vec<bool> = futures::future::join_all(certifying)
         .await
@@ -84,7 +85,7 @@ pub(super) async fn initialise_cluster(
     let nodes = NodesFile::load(&layout.root().join("nodes.toml"))?.nodes;
     bootstrap::initialise(cluster, nodes).await?;
     tell("cluster initialised with 6 vault nodes".to_owned());
-    for (code, region, _) in JURISDICTIONS {
+    for (code, region, _) in layout.jurisdictions() {
         create(layout, cluster, &operator, code, region).await?;
         enrol(layout, &operator, jurisdiction(code)).await?;
     }

@@ -186,6 +186,8 @@ impl Service {
 pub struct Layout {
     root: PathBuf,
     file: ClusterFile,
+    /// The number of [`JURISDICTIONS`] that the cluster serves.
+    served: usize,
 }
 
 impl Layout {
@@ -210,7 +212,29 @@ impl Layout {
         Ok(Some(Self {
             root: std::path::absolute(root)?,
             file,
+            served: JURISDICTIONS.len(),
         }))
+    }
+
+    /// Leaves out all but the first `count` jurisdictions, and the vaults of other regions. This is
+    /// for tests, which must also remove them from the folder's files.
+    pub fn keep_jurisdictions(&mut self, count: usize) {
+        self.served = count;
+    }
+
+    /// Returns the entries of [`JURISDICTIONS`] that the cluster serves.
+    pub fn jurisdictions(
+        &self,
+    ) -> impl Iterator<Item = (&'static str, &'static str, &'static str)> {
+        JURISDICTIONS.into_iter().take(self.served)
+    }
+
+    /// Returns the numbers of the vaults in those jurisdictions' regions.
+    pub fn vaults(&self) -> impl Iterator<Item = u16> {
+        VAULTS
+            .into_iter()
+            .filter(move |(_, own)| self.jurisdictions().any(|(_, region, _)| region == *own))
+            .map(|(number, _)| number)
     }
 
     /// Returns the path of the cluster's folder.
@@ -300,9 +324,9 @@ impl Layout {
     /// Returns all services, in the order in which they are started.
     pub fn services(&self) -> Vec<Service> {
         let ports = self.ports();
-        let vaults = VAULTS.iter().map(|(number, _)| {
+        let vaults = self.vaults().map(|number| {
             let id = format!("vault-{number}");
-            self.service(&id, "vault", ports.vault_health(*number))
+            self.service(&id, "vault", ports.vault_health(number))
         });
         let approvers = Role::ALL.into_iter().flat_map(|role| {
             (1..=self.committee().members()).map(move |slot| {

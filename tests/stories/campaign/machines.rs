@@ -13,7 +13,9 @@ use bailiwick_devcluster::stage::Stage;
 use bailiwick_tests::clocks::Clock;
 use bailiwick_tests::http::get_at;
 use bailiwick_tests::joiner::copy_folder;
-use bailiwick_tests::{Pause, Running, blank_cluster_of, eventually, failed, signal, write_script};
+use bailiwick_tests::{
+    Pause, Running, Size, blank_cluster_of, eventually, failed, signal, write_script,
+};
 
 use super::network::{self, Network};
 
@@ -78,7 +80,8 @@ impl Machines {
         let names = services();
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
         let none = |_: &Path| Ok(());
-        let running = blank_cluster_of(usual_committee(), &program, &names, none).await?;
+        let running =
+            blank_cluster_of(Size::Full, usual_committee(), &program, &names, none).await?;
         let layout = running.stage.layout.clone();
         // Open the same folder a second time. This must happen while its ports are still free.
         let root = Some(layout.root().to_owned());

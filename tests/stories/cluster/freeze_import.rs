@@ -8,7 +8,7 @@ use anyhow::ensure;
 use bailiwick_devcluster::stage::home;
 use bailiwick_tests::importing::{Import, import_file};
 use bailiwick_tests::joiner::operated;
-use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed};
+use bailiwick_tests::{PATIENCE, Running, eventually, failed, french_cluster};
 use bailiwick_types::ShardId;
 
 use super::binary;
@@ -51,7 +51,7 @@ async fn agreed(cluster: &Running) -> anyhow::Result<u64> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_import_meets_a_freeze_and_loses_nothing() -> anyhow::Result<()> {
-    let cluster = cluster(binary(), &[]).await?;
+    let cluster = french_cluster(binary()).await?;
     let file = import_file(&cluster.root().join("frozen.ndjson"), RECORDS)?;
     let mut import = Import::start(binary(), &cluster, &file)?;
     eventually("the begin of the import", PATIENCE, async || {

@@ -6,9 +6,8 @@ use std::time::Duration;
 
 use anyhow::ensure;
 use bailiwick_daemon::health::HealthReport;
-use bailiwick_devcluster::layout::VAULTS;
 use bailiwick_tests::joiner::operated;
-use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed};
+use bailiwick_tests::{PATIENCE, Running, eventually, failed, french_cluster};
 
 use super::binary;
 
@@ -36,7 +35,7 @@ async fn count(cluster: &mut Running, expected: f64) -> anyhow::Result<()> {
     cluster.stage.start_one(EDGE).map_err(failed)?;
     eventually("approvers to count", SILENCE, async || {
         let mut attending = 0.0;
-        for (number, _) in VAULTS {
+        for number in cluster.stage.layout.vaults() {
             attending += cluster
                 .scrape(&format!("vault-{number}"))
                 .await?
@@ -50,7 +49,7 @@ async fn count(cluster: &mut Running, expected: f64) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_approver_without_its_keys_is_not_ready_and_does_not_count() -> anyhow::Result<()> {
-    let mut cluster = cluster(binary(), &[]).await?;
+    let mut cluster = french_cluster(binary()).await?;
     count(&mut cluster, 3.0).await?;
     ensure!(missing(&cluster).await?.is_none());
 

@@ -21,13 +21,12 @@ use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::evidence::Ciphertexts;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_tests::clocks::Clocks;
-use bailiwick_tests::{blank_cluster_of, eventually, failed, files, rewrite};
+use bailiwick_tests::{Size, blank_cluster_of, eventually, failed};
 use bailiwick_threshold::{
     OpeningError, SelectedRecord, VerifiedPartial, open_partial, open_records,
 };
 use bailiwick_transport::Operation;
 use bailiwick_types::{RequestId, RequestState, Role, ShardId, SlotMask, Threshold};
-use toml::Value;
 
 use super::inflow::Inflow;
 use super::{A_DAY, ENDS, FRANCE, Story, create_france, turn};
@@ -37,9 +36,6 @@ const NEEDED: u8 = 3;
 const MEMBERS: u8 = 5;
 /// The set of all slots of one committee.
 const ALL: SlotMask = SlotMask((1 << MEMBERS) - 1);
-/// The number of vaults in the French region. The other vaults are not started.
-const VAULTS: usize = 3;
-const ELSEWHERE: [&str; 3] = ["vault-4", "vault-5", "vault-6"];
 /// The reviewers of three workflow and two legal-review approvers. `THIRD` completes the quorum,
 /// and `OTHERS` are the rest.
 const TOO_FEW: [&str; 5] = ["anna", "ben", "chloe", "dora", "emil"];
@@ -48,28 +44,6 @@ const OTHERS: [&str; 4] = ["jonas", "klara", "nora", "oskar"];
 const ADDRESS: &str = "192.0.2.1";
 /// A time span that always reaches the next day, whenever the test runs.
 const LATER: Duration = Duration::from_secs(25 * 3600);
-
-/// Reduces the cluster to three vaults, with approvers and an edge that serve only France. This
-/// leaves processor time for the ten approvers.
-pub(super) fn keep_france(root: &Path) -> anyhow::Result<()> {
-    for path in files(root)? {
-        if path.extension().is_none_or(|end| end != "toml") || path.ends_with("trust.toml") {
-            continue;
-        }
-        rewrite(&path, |config| {
-            for (listed, kept) in [("seeds", VAULTS), ("nodes", VAULTS), ("jurisdictions", 1)] {
-                if let Some(Value::Array(all)) = config.get_mut(listed) {
-                    all.truncate(kept);
-                }
-            }
-            if let Some(Value::Table(keys)) = config.get_mut("pseudonym_keys") {
-                keys.retain(|jurisdiction, _| jurisdiction == FRANCE);
-            }
-            Ok(())
-        })?;
-    }
-    Ok(())
-}
 
 impl Story {
     /// Starts a cluster with five approvers per committee, except those in `start_later`. French
@@ -85,7 +59,7 @@ impl Story {
     }
 
     /// Starts a France-only cluster with committees of this size, except the services in
-    /// `start_later`. `prepare` must call [`keep_france`].
+    /// `start_later`.
     pub(super) async fn in_france(
         committee: Threshold,
         keep_days: &'static str,
@@ -94,8 +68,8 @@ impl Story {
     ) -> anyhow::Result<Self> {
         turn().await;
         let (clocks, program) = Clocks::around(env!("CARGO_BIN_EXE_bailiwick-process"))?;
-        let off = [&ELSEWHERE[..], start_later].concat();
-        let cluster = blank_cluster_of(committee, &program, &off, prepare).await?;
+        let cluster =
+            blank_cluster_of(Size::France, committee, &program, start_later, prepare).await?;
         create_france(&cluster).await?;
         let story = Self {
             cluster,
@@ -239,7 +213,7 @@ fn groups(size: u8) -> impl Iterator<Item = SlotMask> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_quorum_of_three_of_five_opens_live_records() -> anyhow::Result<()> {
-    let story = Story::of_five(&[], keep_france).await?;
+    let story = Story::of_five(&[], |_| Ok(())).await?;
     let mut inflow = Inflow::begin(&story, FRANCE, A_DAY).await?;
     story.put("live", ADDRESS)?;
     let operator = story.cluster.stage.operator().map_err(failed)?;

@@ -11,11 +11,11 @@ use std::time::Duration;
 use anyhow::{Context, bail, ensure};
 use bailiwick_casework::keys::draw;
 use bailiwick_daemon::files::write_secret;
-use bailiwick_devcluster::layout::{INTAKE, VAULTS, approver};
+use bailiwick_devcluster::layout::{INTAKE, approver};
 use bailiwick_devcluster::stage::home;
 use bailiwick_keyholder::wrapping::MasterSource;
 use bailiwick_tests::thieves::{Keys, Loot, private_keys, steal};
-use bailiwick_tests::{PATIENCE, eventually, failed, files, rewrite};
+use bailiwick_tests::{PATIENCE, Size, eventually, failed, files, rewrite};
 use bailiwick_types::{Role, Timestamp};
 use serde_json::Value;
 use toml::Table;
@@ -198,7 +198,7 @@ async fn shredded_records_are_gone(story: &Story, inflow: &Inflow) -> anyhow::Re
     }
     eventually("the same records in every vault", PATIENCE, || async {
         let mut vaults: Vec<f64> = Vec::new();
-        for (number, _) in VAULTS {
+        for number in story.cluster.stage.layout.vaults() {
             let scrape = story.cluster.scrape(&format!("vault-{number}")).await?;
             let french = [("jurisdiction", "FR")];
             vaults.extend(scrape.value("bailiwick_group_records", &french));
@@ -293,7 +293,7 @@ async fn backups_bring_nothing_back(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn forty_days_of_keys_end_on_time_under_records() -> anyhow::Result<()> {
-    let mut story = Story::prepared("1", wrap_keys).await?;
+    let mut story = Story::prepared(Size::France, "1", wrap_keys).await?;
     let certified = midnight(story.clocks.now()).plus(4 * A_DAY);
     let mut inflow = Inflow::begin(&story, FRANCE, A_DAY).await?;
     // This request is never approved. It only marks the records that the thief tries to open.

@@ -9,7 +9,6 @@ use bailiwick_devcluster::layout::EDGE;
 use bailiwick_tests::{failed, files, rewrite};
 use bailiwick_types::RequestState;
 
-use super::committees::keep_france;
 use super::{Story, USUAL_MEMBERS};
 
 /// The initial size of each committee. `FIRST_NEEDED` is its initial quorum.
@@ -28,7 +27,6 @@ const GROWN: &str = "grown";
 
 /// Reduces every trust file to the original approvers.
 fn begin_small(root: &Path) -> anyhow::Result<()> {
-    keep_france(root)?;
     for trust in files(root)? {
         if !trust.ends_with("trust.toml") {
             continue;

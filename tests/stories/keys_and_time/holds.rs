@@ -22,7 +22,7 @@ use bailiwick_policy::Policy;
 use bailiwick_tests::clocks::Clocks;
 use bailiwick_tests::http::get;
 use bailiwick_tests::scrape::Scrape;
-use bailiwick_tests::{PATIENCE, eventually, failed, files, phone, prepared_cluster, rewrite};
+use bailiwick_tests::{PATIENCE, Size, cluster_of, eventually, failed, files, phone, rewrite};
 use bailiwick_types::{RequestId, RequestState, Timestamp};
 use serde_json::{Value, json};
 
@@ -247,7 +247,7 @@ pub(super) async fn begin(prepare: impl Fn(&Path) -> anyhow::Result<()>) -> anyh
     super::turn().await;
     let (clocks, program) = Clocks::around(env!("CARGO_BIN_EXE_bailiwick-process"))?;
     Ok(Story {
-        cluster: prepared_cluster(&program, &[], prepare).await?,
+        cluster: cluster_of(Size::Europe, &program, prepare).await?,
         clocks,
         program,
         keep_days: "1",

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr};
-use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
@@ -14,7 +13,6 @@ use bailiwick_tests::{eventually, failed};
 use bailiwick_threshold::RecordToSeal;
 use bailiwick_types::{RecordId, SubjectPseudonym, Timestamp};
 
-use super::committees::keep_france;
 use super::{A_DAY, DAY, ENDS, Story, midnight, outlast_a_quarter};
 
 /// The number of days, and so of records, because there is one per day.
@@ -50,11 +48,6 @@ fn login(subject: SubjectPseudonym, day: u8, seen_at: Timestamp) -> RecordToSeal
     }
 }
 
-fn prepare(root: &Path) -> anyhow::Result<()> {
-    keep_france(root)?;
-    outlast_a_quarter(root)
-}
-
 /// Moves through the days, and seals one record under each day's keys.
 async fn days_pass(story: &Story, today: Timestamp) -> anyhow::Result<()> {
     let subject = story.cluster.subject(ACCOUNT)?;
@@ -76,7 +69,7 @@ async fn days_pass(story: &Story, today: Timestamp) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_history_over_ninety_days_of_keys_opens_whole() -> anyhow::Result<()> {
-    let story = Story::in_france(usual_committee(), "365", &[EDGE], prepare).await?;
+    let story = Story::in_france(usual_committee(), "365", &[EDGE], outlast_a_quarter).await?;
     let today = midnight(story.clocks.now());
     for day in (FIRST_CERTIFIED..u32::from(DAYS)).step_by(CERTIFIED as usize) {
         story.certify_from(today.plus(A_DAY * day), u64::from(CERTIFIED))?;

@@ -17,7 +17,7 @@ use bailiwick_tests::clocks::Clocks;
 use bailiwick_tests::http::get;
 use bailiwick_tests::pages::page;
 use bailiwick_tests::scrape::Scrape;
-use bailiwick_tests::{cluster_with_partitions_in, eventually, failed, phone};
+use bailiwick_tests::{Size, cluster_with_partitions_in, eventually, failed, phone};
 use bailiwick_threshold::pseudonym;
 use bailiwick_types::store::{ReadStore, Table};
 use serde_json::{Value, json};
@@ -263,7 +263,7 @@ async fn lasting_keys_end_only_when_every_partition_is_empty() -> anyhow::Result
     super::turn().await;
     let (clocks, program) = Clocks::around(env!("CARGO_BIN_EXE_bailiwick-process"))?;
     let mut story = Story {
-        cluster: cluster_with_partitions_in(&program, 1, 2, |_| Ok(())).await?,
+        cluster: cluster_with_partitions_in(Size::Europe, &program, 1, 2, |_| Ok(())).await?,
         clocks,
         program,
         keep_days: "1",

@@ -6,7 +6,7 @@ use std::process::Command;
 
 use anyhow::{Context, ensure};
 use bailiwick_devcluster::layout::AUDITOR;
-use bailiwick_tests::{PATIENCE, eventually, failed};
+use bailiwick_tests::{PATIENCE, Size, eventually, failed};
 use bailiwick_types::Quarter;
 use serde_json::Value;
 
@@ -29,7 +29,7 @@ fn two_cases(story: &Story) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_quarter_that_is_over_is_reported_without_its_cases() -> anyhow::Result<()> {
-    let story = Story::prepared("200", outlast_a_quarter).await?;
+    let story = Story::prepared(Size::Europe, "200", outlast_a_quarter).await?;
     two_cases(&story)?;
     let quarter = Quarter::of(story.clocks.now());
     let folder = tempfile::tempdir()?;

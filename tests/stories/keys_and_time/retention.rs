@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, ensure};
 use bailiwick_devcluster::layout::{EDGE, OPERATOR, SECOND_OPERATOR};
 use bailiwick_policy::Policy;
-use bailiwick_tests::{eventually, files};
+use bailiwick_tests::{Size, eventually, files};
 
 use super::{DAY, ENDS, FRANCE, Story, USUAL_MEMBERS, text};
 
@@ -140,7 +140,7 @@ async fn a_wrong_trust_file_stops_nobody(story: &mut Story) -> anyhow::Result<()
 #[tokio::test(flavor = "multi_thread")]
 async fn keys_follow_a_policy_whose_retention_changes() -> anyhow::Result<()> {
     let prepare = |root: &Path| replace(root, &policy(1, SHORT)?).map(drop);
-    let mut story = Story::prepared("5", prepare).await?;
+    let mut story = Story::prepared(Size::Europe, "5", prepare).await?;
     let fits = "is kept as the policy says";
     story.what_is_stored_now(fits).await?;
 

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use bailiwick_tests::http::get;
-use bailiwick_tests::{Running, eventually, inside, ip, prepared_cluster, rewrite, window};
+use bailiwick_tests::{Running, Size, cluster_of, eventually, inside, ip, rewrite, window};
 use bailiwick_tlog::SignedCheckpoint;
 
 use super::BOTH_QUORUMS;
@@ -23,7 +23,7 @@ const LOGS: [&str; 2] = ["FR", "DE"];
 const TIMEOUT: Duration = Duration::from_secs(120);
 
 fn prepare(root: &Path) -> anyhow::Result<()> {
-    for number in 1..=6 {
+    for number in 1..=3 {
         let path = root.join(format!("vault-{number}/vault-{number}.toml"));
         rewrite(&path, |vault| {
             let public = vault["public"].as_table_mut().context("[public]")?;
@@ -112,7 +112,7 @@ async fn watch(
 #[tokio::test(flavor = "multi_thread")]
 async fn a_disclosure_changes_neither_size_nor_timing() -> anyhow::Result<()> {
     let binary = env!("CARGO_BIN_EXE_bailiwick-process");
-    let cluster = prepared_cluster(binary, &[], prepare).await?;
+    let cluster = cluster_of(Size::Europe, binary, prepare).await?;
     let record = ip("quiet", "FR", "192.0.2.78", 4078, &inside(window(), 2));
     cluster.put(vec![record]).await?;
     let [with, without] = LOGS;

@@ -15,7 +15,7 @@ use bailiwick_disclosure::TrustFile;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_tests::reporting::{counted, report, verified};
 use bailiwick_tests::scripts::second_opinion;
-use bailiwick_tests::{Running, cluster, failed, inside, ip, phone, window};
+use bailiwick_tests::{Running, Size, cluster_of, failed, inside, ip, phone, window};
 use bailiwick_types::RequestId;
 
 /// Replaces the first occurrence of `from` in a file, and returns the file's previous content.
@@ -140,7 +140,12 @@ async fn receipts(
 #[tokio::test(flavor = "multi_thread")]
 async fn report_matches_the_logs_and_changed_cells_are_identified() -> anyhow::Result<()> {
     bailiwick_tests::reporting::avoid_end_of_quarter().await;
-    let cluster = cluster(env!("CARGO_BIN_EXE_bailiwick-process"), &[]).await?;
+    let cluster = cluster_of(
+        Size::Europe,
+        env!("CARGO_BIN_EXE_bailiwick-process"),
+        |_| Ok(()),
+    )
+    .await?;
     let at = |minutes| inside(window(), minutes);
     cluster
         .put(vec![
