@@ -20,7 +20,7 @@ use bailiwick_api::session::{AppendBlock, BlockStored};
 use bailiwick_benches::committee::{Committee, Lane};
 use bailiwick_benches::measured::measured;
 use bailiwick_benches::records::BATCH;
-use bailiwick_benches::service::{NODES, SERVE, serve_if_asked};
+use bailiwick_benches::service::{NODES, configure, serve_if_asked};
 use bailiwick_casework::profile::Profile;
 use bailiwick_client::operator::Operator;
 use bailiwick_client::{Cluster, now};
@@ -118,12 +118,12 @@ async fn measure(count: usize, only_blocks: bool) -> anyhow::Result<()> {
 }
 
 async fn start(layout: &Layout) -> anyhow::Result<Fleet> {
+    configure(layout.root())?;
     let mut fleet = Fleet::new(&layout.logs())?;
     for number in 1..=NODES {
         let id = format!("vault-{number}");
         let service = layout.service_of(&id).context("a vault of the layout")?;
-        let config = service.config.display().to_string();
-        fleet.start(&id, &[SERVE.to_owned(), "vault".to_owned(), config])?;
+        fleet.start(&id, &service.arguments())?;
         wait_ready(&id, service.health, "/livez").await?;
     }
     Ok(fleet)

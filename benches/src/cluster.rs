@@ -34,7 +34,7 @@ use bailiwick_types::{Jurisdiction, ShardId};
 use tempfile::TempDir;
 
 use crate::records::{BATCH, to_seal};
-use crate::service::{NODES, SERVE};
+use crate::service::{NODES, configure};
 
 /// A running cluster. Dropping it stops its processes and deletes its folder.
 pub struct BenchCluster {
@@ -66,7 +66,7 @@ impl BenchCluster {
         Self::start_from(program, parent, &codes, |_| Ok(())).await
     }
 
-    /// Starts a cluster like [`BenchCluster::start`], from another benchmark executable.
+    /// Starts a cluster like [`BenchCluster::start`], with `program` as its servers.
     /// `prepare` can change the files in the cluster's folder before any process starts. It must add
     /// those of `jurisdictions` that a development cluster lacks.
     ///
@@ -80,6 +80,7 @@ impl BenchCluster {
     ) -> anyhow::Result<Self> {
         let folder = tempfile::tempdir_in(parent).context("make a folder")?;
         let layout = create(&folder.path().join("cluster"), free_ports()?, now())?;
+        configure(layout.root())?;
         share_voters(layout.root())?;
         prepare(layout.root())?;
         let mut fleet = Fleet::with_binary(program, &layout.logs())?;
@@ -89,9 +90,7 @@ impl BenchCluster {
             if far {
                 continue;
             }
-            let config = service.config.display().to_string();
-            let arguments = [SERVE.to_owned(), service.verb.to_owned(), config];
-            fleet.start(service.name.as_str(), &arguments)?;
+            fleet.start(service.name.as_str(), &service.arguments())?;
         }
         let cluster = Self {
             layout,
@@ -151,10 +150,7 @@ impl BenchCluster {
     }
 
     fn profile(&self, person: &str) -> anyhow::Result<Profile> {
-        let mut profile = Profile::load(&self.layout.profile(person))
-            .map_err(|failure| anyhow::anyhow!("{failure}"))?;
-        profile.seeds.truncate(NODES);
-        Ok(profile)
+        Profile::load(&self.layout.profile(person)).map_err(|failure| anyhow::anyhow!("{failure}"))
     }
 
     /// Creates all jurisdictions in the first one's region, with their enrolments, policies and keys.

@@ -8,8 +8,6 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use crate::service::SERVE;
-
 /// Clock ticks per second in `/proc/<pid>/stat`. Linux's interface fixes this value.
 const TICKS: f64 = 100.0;
 
@@ -117,8 +115,7 @@ fn process_kind(pid: u32) -> String {
     fs::read(format!("/proc/{pid}/cmdline"))
         .unwrap_or_default()
         .split(|byte| *byte == 0)
-        .skip(1)
-        .find(|argument| *argument != SERVE.as_bytes())
+        .nth(1)
         .filter(|verb| !verb.is_empty())
         .map_or("others".to_owned(), |verb| {
             format!("{}s", String::from_utf8_lossy(verb))

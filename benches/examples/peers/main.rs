@@ -59,7 +59,7 @@ struct Options {
     /// The folder with PostgreSQL's programs, if they are not under /usr/lib/postgresql.
     #[arg(long, value_name = "FOLDER")]
     postgres: Option<PathBuf>,
-    /// Run Bailiwick's servers from another build of this program, to compare two commits.
+    /// Run Bailiwick's servers from this `bailiwick` program, such as an installed one.
     #[arg(long, value_name = "PROGRAM")]
     servers: Option<PathBuf>,
 }
