@@ -5,6 +5,7 @@
 //! never deletes anything: removing a vault or a jurisdiction stays a separate decision.
 
 use std::collections::BTreeSet;
+use std::mem::discriminant;
 use std::path::Path;
 use std::time::Duration;
 
@@ -13,14 +14,14 @@ use bailiwick_api::cluster::{EnrolmentKind, VersionsInForce};
 use bailiwick_ceremony::{Bundle, Kind, Member, Roster, ServedJurisdiction};
 use bailiwick_client::operator::Operator;
 use bailiwick_client::signing::read_root;
-use bailiwick_client::{CallFailure, Cluster, calls};
+use bailiwick_client::{CallFailure, Cluster, SendError, calls};
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::joined::{MemberFolder, POLL_INTERVAL};
 use bailiwick_daemon::reporting::trust_digest;
 use bailiwick_daemon::terminal::note;
 use bailiwick_daemon::{files, runtime};
 use bailiwick_envelope::enrolment::Enrolment;
-use bailiwick_envelope::sha256;
+use bailiwick_envelope::{IdentityKey, sha256};
 use bailiwick_service::failure::{OrFail, ToFailure};
 use bailiwick_types::{Jurisdiction, Name, PeerRole, RejectionCode, ShardId, VaultNode};
 use clap::Args;
@@ -82,8 +83,8 @@ pub fn run(options: &BootstrapOptions, global: &GlobalOptions) -> Result<(), Fai
     })
 }
 
-/// Applies each new bundle until the process is stopped. An enrolment is made only once, so that a
-/// later bundle does not undo an `operator revoke`.
+/// Applies each new bundle until the process is stopped. An enrolment is made only once, because the
+/// vaults do not remember the revocations of earlier releases.
 fn watch(
     joined: &MemberFolder,
     options: &BootstrapOptions,
@@ -281,14 +282,36 @@ async fn set_up_jurisdiction(
             say(format!("revoked {name}"));
         }
     }
+    let home = ShardId::home(jurisdiction);
+    let revoked = match caller.cluster.send(home, calls::READ_REVOKED, &home).await {
+        Err(SendError::TooOld(_)) => Vec::new(),
+        reply => reply.or_fail(format!("could not read the revocations of {jurisdiction}"))?,
+    };
     let mut names = BTreeSet::new();
     for member in &provider.members {
         let name = &member.card.name;
-        for who in enrolments(provider, member) {
-            let mark =
-                sha256(&serde_json::to_vec(&(jurisdiction, &who)).unwrap_or_default()).to_string();
-            // A clerk's or desk's enrolment has no key, so the mark also names the member's key.
-            let mark = format!("{mark} {}", member.card.identity);
+        let own = enrolments(provider, member);
+        let namesakes: Vec<IdentityKey> = provider
+            .departed
+            .iter()
+            .filter(|departed| departed.name == *name)
+            .map(|departed| departed.identity)
+            .collect();
+        let is_revoked = |who: &Enrolment| {
+            let was_enrolled =
+                |card: &IdentityKey| enrolled.contains(&mark(jurisdiction, who, card));
+            let is_new_card =
+                !was_enrolled(&member.card.identity) && namesakes.iter().any(was_enrolled);
+            !is_new_card && is_among(&revoked, who, !namesakes.is_empty())
+        };
+        if own.first().is_some_and(is_revoked) {
+            note(&format!(
+                "{jurisdiction}: skipped {name}, which was revoked; `bailiwick operator enrol` undoes that"
+            ));
+            continue;
+        }
+        for who in own {
+            let mark = mark(jurisdiction, &who, &member.card.identity);
             if !enrolled.contains(&mark) {
                 let what = format!("could not enrol {name} in {jurisdiction}");
                 operator.enrol(jurisdiction, who).await.or_fail(what)?;
@@ -301,6 +324,22 @@ async fn set_up_jurisdiction(
         say(format!("enrolled {}", listed(names, "")));
     }
     Ok(())
+}
+
+/// Returns an entry of the [`EnrolmentRecord`]. A clerk's or desk's enrolment has no key, so only the
+/// key of its `card` tells it from that of a former member with the same name.
+fn mark(jurisdiction: Jurisdiction, who: &Enrolment, card: &IdentityKey) -> String {
+    let digest = sha256(&serde_json::to_vec(&(jurisdiction, who)).unwrap_or_default());
+    format!("{digest} {card}")
+}
+
+/// Returns whether a member's enrolment has been revoked. The kind and the name decide, unless a
+/// former member had that name.
+fn is_among(revoked: &[Enrolment], who: &Enrolment, has_namesake: bool) -> bool {
+    revoked
+        .iter()
+        .filter(|known| discriminant(*known) == discriminant(who) && known.name() == who.name())
+        .any(|known| known == who || !has_namesake)
 }
 
 fn enrolment_kind(kind: Kind) -> Option<EnrolmentKind> {
@@ -421,5 +460,36 @@ pub async fn wait_for_root(
             return Err(Failure::refused(what, why, "read the approvers' logs"));
         }
         sleep(ASK_INTERVAL).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_testkit::parties::name;
+
+    use super::*;
+
+    #[test]
+    fn only_a_successor_with_another_key_escapes_a_revocation() {
+        let edge = |id, key| Enrolment::Edge {
+            name: name(id),
+            key: IdentityKey([key; 32]),
+        };
+        let desk = |id| Enrolment::Intake { name: name(id) };
+        let revoked = [edge("edge-1", 1), desk("desk-1")];
+        for (who, has_namesake, is_revoked) in [
+            (edge("edge-1", 1), true, true),
+            (edge("edge-1", 2), false, true),
+            (edge("edge-1", 2), true, false),
+            (edge("edge-2", 2), false, false),
+            (desk("desk-1"), true, true),
+            (desk("edge-1"), false, false),
+        ] {
+            assert_eq!(
+                is_among(&revoked, &who, has_namesake),
+                is_revoked,
+                "{who:?}"
+            );
+        }
     }
 }

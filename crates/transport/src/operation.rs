@@ -487,6 +487,8 @@ operations! {
     ReportBackends = 0x021a, "report-backends", EDGES => Vault;
     /// Read which names a theft can be declared for, and how many records it would mark.
     PreviewTheft = 0x021b, "preview-theft", OPERATORS => Vault;
+    /// Read the revoked enrolments whose names have not been enrolled again.
+    ReadRevoked = 0x021c, "read-revoked", OPERATORS => Vault;
     /// Submit an approver's list of signers that has extensions.
     PublishExtendedSigners = 0x0218, "publish-extended-signers", APPROVERS => Vault;
     /// Enter a request with its files and its list of extensions.

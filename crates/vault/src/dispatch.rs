@@ -138,6 +138,7 @@ impl Vault {
             answer(calls::CHANGE_POLICY, |m| self.change_policy(call, m));
             answer_signed(calls::ENROL, |m, p| self.enrol(call, m, p));
             answer(calls::REVOKE, |m| self.revoke(call, m));
+            answer(calls::READ_REVOKED, |m| self.query(m, |store| bailiwick_shard::query::revoked_enrolments(store)));
             answer(calls::PUBLISH_SIGNERS, |m| self.publish_signers(peer, m));
             answer(calls::READ_ROOT, |m| self.read_root(peer, m));
             answer_signed(calls::DECLARE_THEFT, |m, p| self.declare_theft(call, m, p));

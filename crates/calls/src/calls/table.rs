@@ -12,6 +12,7 @@ use bailiwick_api::{
 use bailiwick_envelope::case::RequestView;
 
 use bailiwick_envelope::coverage::BlockProof;
+use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::evidence::ProvenLeaf;
 use bailiwick_envelope::extensions::{ExtendedRoster, RequestExtensions};
 use bailiwick_envelope::header::SessionHeader;
@@ -68,6 +69,7 @@ calls! {
     // Access and policy
     ENROL = Enrol: SignedCall<cluster::Enrol, Accepted>;
     REVOKE = Revoke: Call<cluster::Revoke, Accepted>;
+    READ_REVOKED = ReadRevoked: Call<ShardId, Vec<Enrolment>>;
     PUBLISH_SIGNERS = PublishSigners: Call<root::PublishSigners, Accepted>;
     READ_ROOT = ReadRoot: Call<ShardId, root::RootStatus>;
     DECLARE_THEFT = DeclareTheft: SignedCall<(ShardId, Theft), bool>;

@@ -15,7 +15,7 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::{ChangeRejection, EnrolmentRejection};
 use crate::state::rows::{parse, read, write};
-use crate::state::tables::ENROLMENTS;
+use crate::state::tables::{ENROLMENTS, REVOKED};
 use crate::view::Enrolled;
 
 /// The maximum number of enrolled identities of each kind. A recipient takes 1.3 KiB, so the rows
@@ -71,6 +71,18 @@ pub fn all_enrolments(store: &dyn ReadStore) -> Result<Vec<Enrolled>, StoreError
         .scan_prefix(ENROLMENTS, &[], 5 * ENROLLED_OF_A_KIND)?
         .iter()
         .map(|(_, value)| parse(ENROLMENTS, value))
+        .collect()
+}
+
+/// Returns the revoked identities whose names have not been enrolled again, except passkeys.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn revoked_enrolments(store: &dyn ReadStore) -> Result<Vec<Enrolled>, StoreError> {
+    store
+        .scan_prefix(REVOKED, &[], usize::MAX)?
+        .iter()
+        .map(|(_, value)| parse(REVOKED, value))
         .collect()
 }
 
@@ -155,6 +167,9 @@ pub(crate) fn enrol(
     }
     machine.check_not_frozen()?;
     write(machine.store, ENROLMENTS, &key(kind, name), &enrolled)?;
+    if read::<Enrolled>(machine.reader(), REVOKED, &key(kind, name))?.is_some() {
+        machine.store.delete(REVOKED, &key(kind, name))?;
+    }
     let digest = enrolment_digest("enrol", |e| encode_enrolment(e, &enrolled));
     machine.log(LeafContent::Enrolment { digest })?;
     Ok(Outcome::Accepted)
@@ -176,6 +191,9 @@ pub(crate) fn revoke(machine: &mut Machine<'_>, kind: Kind, name: Name) -> Resul
         return Err(EnrolmentRejection::Unknown(name).into());
     };
     machine.store.delete(ENROLMENTS, &key(kind, &name))?;
+    if kind != Kind::PanelPasskey && machine.has(Feature::RememberedRevocations)? {
+        write(machine.store, REVOKED, &key(kind, &name), &enrolled)?;
+    }
     let digest = enrolment_digest("revoke", |e| encode_enrolment(e, &enrolled));
     machine.log(LeafContent::Enrolment { digest })?;
     Ok(Outcome::Accepted)

@@ -285,6 +285,8 @@ features! {
 
     /// A new group rejects the first command for endings, which deletes without a delay.
     OldEndingsRefused = 19,
+    /// A group remembers a revoked enrolment until its name is enrolled again.
+    RememberedRevocations = 19,
     /// A group keeps its own regions, number of replicas and retirement.
     Residency = 19,
     /// A request can ask for the last address, and intake can look up its minute.

@@ -4,6 +4,7 @@
 //! kind  of   name              key                                          value
 //!  1    -    STATE             (empty)                                      ShardState
 //!  2    -    ENROLMENTS        kind u8 | name                               Enrolled
+//! 186   -    REVOKED           as ENROLMENTS                                Enrolled
 //!  3    -    DRAFTS            draft 32                                     DraftRow
 //!  4    -    DRAFT_OF          certid 32                                    draft 32
 //!  5    -    CERTIFICATES      number u32                                   CertificateRow
@@ -158,6 +159,7 @@ use bailiwick_types::{Category, Minute, RequestId, Role, Slot, SubjectPseudonym,
 
 pub(crate) const STATE: Table = Table::new(1);
 pub(crate) const ENROLMENTS: Table = Table::new(2);
+pub(crate) const REVOKED: Table = Table::new(186);
 pub(crate) const DRAFTS: Table = Table::new(3);
 pub(crate) const DRAFT_OF: Table = Table::new(4);
 pub(crate) const CERTIFICATES: Table = Table::new(5);

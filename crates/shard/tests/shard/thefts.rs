@@ -238,3 +238,18 @@ fn a_preview_counts_the_records_that_a_theft_would_mark() {
         0
     );
 }
+
+#[test]
+fn a_revocation_is_remembered_until_the_name_is_enrolled_again() {
+    let mut world = ready();
+    let desk = || name("intake-1");
+    for (command, expected) in [
+        (CommandBody::RevokeIntake { name: desk() }, vec![desk()]),
+        (CommandBody::EnrolIntake { name: desk() }, Vec::new()),
+    ] {
+        assert_eq!(world.by("operator", command), Outcome::Accepted);
+        let revoked = query::revoked_enrolments(&world.store).unwrap();
+        let names: Vec<_> = revoked.iter().map(|who| who.name().clone()).collect();
+        assert_eq!(names, expected);
+    }
+}
