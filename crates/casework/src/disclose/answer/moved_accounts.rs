@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_answer::cover::{Cover, Lookup};
+use bailiwick_answer::elsewhere::{Elsewhere, FormerHolder};
 use bailiwick_answer::package::AnswerRecord;
 use bailiwick_client::{Cluster, TrustFile};
 use bailiwick_daemon::failure::Failure;
@@ -87,6 +88,49 @@ impl Answer {
             };
             account.apply(records);
         }
+        for record in records {
+            self.blank_former_holder(record);
+        }
+    }
+
+    /// Empties a former holder's record that no package will have. The letter needs only its mark, and
+    /// its kind shows that no login is missing from the saved records.
+    pub(super) fn blank_former_holder(&self, record: &mut DisclosedRecord) {
+        let former = &record.elsewhere.former_holder;
+        let (Some(first), Some((pseudonym, person))) =
+            (former.first(), self.person(&record.account))
+        else {
+            return;
+        };
+        if other_targets(person.found_by.as_deref(), former).is_none()
+            && !self.named.contains(&record.account)
+        {
+            // The pseudonym stands for the account, so that `disclose package` does not ask for its id.
+            record.account.clone_from(pseudonym);
+            record.subject = Some(pseudonym.clone());
+        } else if !is_replaced(record.kind, &record.at, first) {
+            return;
+        }
+        *record = DisclosedRecord {
+            index: record.index,
+            record: String::new(),
+            kind: record.kind,
+            value: String::new(),
+            port: None,
+            circumstances: None,
+            at: String::new(),
+            in_force: None,
+            elsewhere: Elsewhere {
+                former_holder: former.clone(),
+                ..Elsewhere::default()
+            },
+            doubt: None,
+            storage: None,
+            account_deleted_at: None,
+            earlier_account_deleted_at: None,
+            account: std::mem::take(&mut record.account),
+            subject: record.subject.take(),
+        };
     }
 
     /// Looks up the accounts with these names. One whose id is unknown has no result, unless the
@@ -179,22 +223,17 @@ impl Answer {
         let mut removed = BTreeSet::new();
         records.retain_mut(|record| {
             let former = std::mem::take(&mut record.elsewhere.former_holder);
-            let Some(left) = former.first().map(|holder| minute(&holder.confirmed_again)) else {
+            let Some(first) = former.first() else {
                 return true;
             };
-            let remaining: Vec<&str> = record
-                .found_by
-                .iter()
-                .flat_map(|all| all.split(", "))
-                .filter(|target| former.iter().all(|holder| holder.number != *target))
-                .collect();
-            record.found_by = (!remaining.is_empty()).then(|| remaining.join(", "));
+            let is_kept = !record.value.is_empty() && !is_replaced(&record.kind, &record.at, first);
+            record.found_by = other_targets(record.found_by.as_deref(), &former);
             marks.insert(record.account.clone(), former);
             if record.found_by.is_none() && !self.named.contains(&record.account) {
                 removed.insert(record.account.clone());
                 return false;
             }
-            record.kind != Category::Phone.as_str() || left <= minute(&record.at)
+            is_kept
         });
         for (account, former) in &marks {
             for holder in former {
@@ -210,6 +249,10 @@ impl Answer {
             }
         }
         cover.former_holders = marks.into_values().flatten().collect();
+        // The order must not depend on the accounts' ids, which saved records lack.
+        cover
+            .former_holders
+            .sort_by_key(|holder| (holder.confirmed_again.clone(), holder.number.clone()));
         cover
             .asked
             .retain(|lookup| !removed.contains(&lookup.account));
@@ -247,6 +290,20 @@ impl Answer {
         }
         Ok(())
     }
+}
+
+/// Returns the targets in `found_by` of which the account is not a former holder.
+fn other_targets(found_by: Option<&str>, former: &[FormerHolder]) -> Option<String> {
+    let others: Vec<&str> = found_by?
+        .split(", ")
+        .filter(|target| former.iter().all(|holder| holder.number != *target))
+        .collect();
+    (!others.is_empty()).then(|| others.join(", "))
+}
+
+/// Returns whether a record is of a number that was confirmed before the account left.
+fn is_replaced(kind: &str, at: &str, holder: &FormerHolder) -> bool {
+    kind == Category::Phone.as_str() && minute(at) < minute(&holder.confirmed_again)
 }
 
 fn is_number(target: &str) -> bool {

@@ -689,6 +689,40 @@ fn a_former_holder_is_not_named_for_the_number_in_the_order() {
         "{letter}"
     );
 
+    // Saved records have only the mark, and give the same package.
+    let mut opened = crate::disclose::opened::DisclosedRecord {
+        index: 0,
+        record: "0b1c".to_owned(),
+        kind: "phone",
+        value: NUMBER.to_owned(),
+        port: None,
+        circumstances: None,
+        at: "2026-01-01T08:00:00Z".to_owned(),
+        in_force: None,
+        elsewhere: serde_json::from_value(saved.clone()).unwrap(),
+        doubt: None,
+        storage: None,
+        account_deleted_at: None,
+        earlier_account_deleted_at: None,
+        account: "neighbour".to_owned(),
+        subject: Some(unnamed(&subject)),
+    };
+    answer.blank_former_holder(&mut opened);
+    let blank = serde_json::json!({
+        "index": 0, "record": "", "kind": "phone", "value": "", "at": "",
+        "account": unnamed(&subject), "subject": unnamed(&subject),
+        "former_holder": saved["former_holder"],
+    });
+    assert_eq!(serde_json::to_value(&opened).unwrap(), blank);
+    let manifest = package.manifest();
+    let text = &blank.to_string();
+    let kept = Kept { file, text };
+    assert_eq!(answer.make(&kept).unwrap().manifest(), manifest);
+    answer.people.get_mut(&unnamed(&subject)).unwrap().account = None;
+    answer.add_kept_accounts(&kept).unwrap();
+    assert_eq!(answer.lacking_accounts(true), None);
+    assert_eq!(answer.make(&kept).unwrap().manifest(), manifest);
+
     // The package's own records no longer show why the account is missing.
     let refusal = answer.make(&Kept { file, text: "[]" }).err().unwrap();
     assert!(refusal.why.contains("former holder"), "{refusal}");
