@@ -21,12 +21,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::edge::{FieldErrorCode, RecordResult, RecordStatus};
-use bailiwick_client::SendError;
 use bailiwick_client::normalise::NormalisedRecord;
-use bailiwick_envelope::ending::{Ending, EndingKind, Successor};
+use bailiwick_client::{SendError, calls};
+use bailiwick_envelope::ending::{Ending, EndingKind, Successor, WaitingEnding};
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::record::Plaintext;
+use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_threshold::pseudonym;
 use bailiwick_types::{Jurisdiction, Name, RecordId, ShardId, SubjectPseudonym, Timestamp};
 use futures::future::join_all;
@@ -36,6 +37,7 @@ use zeroize::Zeroizing;
 use super::Edge;
 use super::endings::AddressedEnding;
 use super::number_lookups::Topic;
+use super::thefts::lacks_theft;
 use super::timed_event::{BackendEvent, TimedEvent};
 
 /// How long a backend's call waits for the other places.
@@ -289,8 +291,27 @@ impl Edge {
         let (kept, mut known): (Vec<&PlaceUpdate>, Vec<&PlaceUpdate>) = known
             .into_iter()
             .partition(|update| matches!(update, PlaceUpdate::Kept(_)));
+        // This precedes the replies that it judges, because a partition may catch up at any time.
+        let thefts = self.read_partition_thefts(&known).await?;
         // This comes first, so that the question below finds the endings that name a record's id.
-        self.note_records(&known).await?;
+        let waiting = self.note_records(&known).await?;
+        let mut is_postponed = false;
+        let mut may_copy = |confirmation: &Confirmation| {
+            let is_late = thefts
+                .get(&confirmation.other)
+                .zip(thefts.get(&confirmation.stored_in))
+                .is_some_and(|(source, destination)| lacks_theft(source, destination));
+            is_postponed |= is_late;
+            !is_late
+        };
+        let mut copies = Vec::new();
+        for (confirmation, ending) in waiting {
+            if may_copy(confirmation) {
+                let (jurisdiction, _, copy) = self.back(confirmation, ending.event);
+                copies.push((jurisdiction, ending.backend, copy));
+            }
+        }
+        self.keep_all(&copies).await?;
         known.extend(&refused);
         let forward: Vec<_> = known.iter().map(|update| self.forward(update)).collect();
         let receipts = self.report_all(&forward).await?;
@@ -300,21 +321,60 @@ impl Edge {
             if let (PlaceUpdate::Confirmation(confirmation), Some(next_event)) =
                 (update, receipt.successor)
                 && confirmation.other.0 == confirmation.stored_in.0
+                && may_copy(confirmation)
             {
                 back.push(self.back(confirmation, next_event));
             }
         }
         self.report_all(&back).await?;
         let kept: Vec<_> = kept.iter().map(|update| self.forward(update)).collect();
-        self.keep_all(&kept).await.map(drop)
+        self.keep_all(&kept).await?;
+        anyhow::ensure!(
+            !is_postponed,
+            "a partition lacks a declared theft: repeat `bailiwick operator stolen`"
+        );
+        Ok(())
+    }
+
+    /// Reads the thefts that are declared in both places of each confirmation that spans two partitions.
+    async fn read_partition_thefts(
+        &self,
+        updates: &[&PlaceUpdate],
+    ) -> anyhow::Result<BTreeMap<Place, Vec<DeclaredTheft>>> {
+        let mut by_shard = BTreeMap::<ShardId, Vec<Place>>::new();
+        for update in updates {
+            if let PlaceUpdate::Confirmation(Confirmation {
+                stored_in, other, ..
+            }) = update
+                && stored_in.0 == other.0
+            {
+                let own_shard = self.known_shard(stored_in.0, &stored_in.1)?;
+                let other_shard = self.known_shard(other.0, &other.1)?;
+                if own_shard != other_shard {
+                    by_shard.entry(own_shard).or_default().push(*stored_in);
+                    by_shard.entry(other_shard).or_default().push(*other);
+                }
+            }
+        }
+        let mut thefts = BTreeMap::new();
+        for (shard, places) in by_shard {
+            let declared = match self.cluster.send(shard, calls::READ_THEFTS, &shard).await {
+                Err(SendError::TooOld(_)) => Vec::new(),
+                reply => reply?,
+            };
+            thefts.extend(places.into_iter().map(|place| (place, declared.clone())));
+        }
+        Ok(thefts)
     }
 
     /// Tells the places under later keys and in the other letter case of the records in `updates`.
-    /// If an unconfirmed ending of a record's number is waiting there, the record's own place
-    /// gets a copy.
-    async fn note_records(&self, updates: &[&PlaceUpdate]) -> anyhow::Result<()> {
+    /// Returns the unconfirmed endings of their numbers that are waiting there.
+    async fn note_records<'a>(
+        &self,
+        updates: &[&'a PlaceUpdate],
+    ) -> anyhow::Result<Vec<(&'a Confirmation, WaitingEnding)>> {
         let (mut confirmations, mut notes) = (Vec::new(), Vec::new());
-        for update in updates {
+        for &update in updates {
             if let PlaceUpdate::Confirmation(confirmation) = update
                 && let Some(id) = confirmation.record
             {
@@ -327,18 +387,14 @@ impl Edge {
         let waiting = match self.keep_all(&notes).await {
             // Vaults of release 1.1.0 take no notes, and must still hear of the confirmations.
             Err(error) if matches!(error.downcast_ref(), Some(SendError::TooOld(_))) => {
-                return Ok(());
+                return Ok(Vec::new());
             }
             waiting => waiting?,
         };
-        let copies: Vec<AddressedEnding> = waiting
+        Ok(waiting
             .into_iter()
-            .map(|(index, ending)| {
-                let (jurisdiction, _, copy) = self.back(confirmations[index], ending.event);
-                (jurisdiction, ending.backend, copy)
-            })
-            .collect();
-        self.keep_all(&copies).await.map(drop)
+            .map(|(index, ending)| (confirmations[index], ending))
+            .collect())
     }
 
     /// Returns the ending that an update's destination gets.

@@ -180,6 +180,16 @@ fn end_of_marks(thefts: &[DeclaredTheft]) -> Timestamp {
     ends.max().unwrap_or_default()
 }
 
+/// Returns whether one partition still counts endings that another has taken back. The edge must then
+/// copy no event from `source` to `destination`, because a copy does not name the thief.
+pub(super) fn lacks_theft(source: &[DeclaredTheft], destination: &[DeclaredTheft]) -> bool {
+    !destination.iter().all(|DeclaredTheft { theft, .. }| {
+        source.iter().any(|known| {
+            known.theft.concerns(theft.sender, &theft.name) && known.theft.since <= theft.since
+        })
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use bailiwick_envelope::authorisation::{Action, Authorisation};
@@ -247,6 +257,24 @@ mod tests {
             .into_iter()
             .filter(|text| stolen.check(code(text), &name("backend-1")).is_err())
             .collect()
+    }
+
+    #[test]
+    fn a_partition_is_late_until_it_has_each_theft_from_as_early() {
+        let declared = |backend, since| {
+            let theft = Theft::new(Sender::Backend, name(backend), Timestamp(since));
+            vec![DeclaredTheft::new(theft, Timestamp(100))]
+        };
+        for (source, is_late) in [
+            (Vec::new(), true),
+            (declared("backend-2", 5), true),
+            (declared("backend-1", 6), true),
+            (declared("backend-1", 5), false),
+            (declared("backend-1", 4), false),
+        ] {
+            assert_eq!(lacks_theft(&source, &declared("backend-1", 5)), is_late);
+            assert!(!lacks_theft(&source, &[]));
+        }
     }
 
     #[test]
