@@ -17,6 +17,7 @@ use bailiwick_types::{Category, Jurisdiction, Name, RecordId, Timestamp};
 
 use super::Edge;
 use super::api::compute;
+use super::silence::Patience;
 
 /// A record whose values are valid.
 pub(super) struct ValidRecord {
@@ -181,12 +182,12 @@ impl Edge {
     }
 
     /// Identifies valid records, and refuses those of a stolen backend and those that are already past
-    /// their retention. The `silent` jurisdictions are not asked, so their records must not be stored.
+    /// their retention. That is not checked in a jurisdiction that the call gives up.
     pub(super) async fn admit(
         self: &Arc<Self>,
         backend: &Name,
         mut records: Vec<Admission>,
-        silent: &BTreeSet<Jurisdiction>,
+        patience: &Patience<'_>,
     ) -> Result<Admissions, Response> {
         let now = clock::now();
         for admission in &mut records {
@@ -207,13 +208,10 @@ impl Edge {
             .flatten()
             .filter(|valid| may_be_due(&valid.record.plaintext, now))
             .map(|valid| valid.record.custody)
-            .filter(|custody| !silent.contains(custody))
             .collect();
         let asked = with_old_records.into_iter().map(|custody| async move {
-            Some((
-                custody,
-                self.custodies.get(&custody)?.retention.terms().await?,
-            ))
+            let terms = self.custodies.get(&custody)?.retention.terms();
+            Some((custody, patience.wait(custody, terms).await??))
         });
         let terms: BTreeMap<_, _> = futures::future::join_all(asked)
             .await

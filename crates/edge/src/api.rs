@@ -28,6 +28,7 @@ use tokio::task::JoinError;
 use super::Edge;
 use super::admission::Admission;
 use super::endings::OverBudget;
+use super::silence::Patience;
 
 /// How long a dry run waits for the cluster to report its id.
 const DESCRIBED_WITHIN: Duration = Duration::from_secs(2);
@@ -247,7 +248,8 @@ async fn check_batch(
     let records = read_batch(&edge, &caller, body)
         .await?
         .map_err(bad_request)?;
-    let admitted = edge.admit(&caller.id, records, &BTreeSet::new()).await?;
+    let patience = Patience::new(&edge, BTreeSet::new());
+    let admitted = edge.admit(&caller.id, records, &patience).await?;
     let mut reply = CheckReply::default();
     reply.results = admitted.records.into_iter().map(dry_run_result).collect();
     let unsearchable = |kind: Category| {

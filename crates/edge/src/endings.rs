@@ -3,7 +3,7 @@
 //! account's records. Once that group has stored it, copies go to a UUID's other letter case, and to
 //! the other pseudonym keys. An ending that is over the daily budget is stored as unconfirmed.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use anyhow::Context;
@@ -24,9 +24,10 @@ use bailiwick_types::{Jurisdiction, Name, RejectionCode, ShardId, SubjectPseudon
 use zeroize::Zeroizing;
 
 use super::Edge;
-use super::key_choice::{Event, leaderless};
+use super::key_choice::Event;
 use super::metrics::AccountChange;
 use super::propagation::PlaceUpdate;
+use super::silence::Patience;
 use super::timed_event::TimedEvent;
 
 /// An ending with its jurisdiction and the backend that it comes from.
@@ -61,7 +62,8 @@ impl Edge {
             .into_iter()
             .map(|input| input.and_then(|input| self.validate_ending(&input, now)))
             .collect();
-        self.store_endings(backend, endings, over_budget).await
+        self.store_endings(backend, endings, over_budget, BTreeSet::new())
+            .await
     }
 
     fn validate_ending(
@@ -84,19 +86,14 @@ impl Edge {
         if endings.is_empty() {
             return;
         }
-        let silent = self.leaders.without_leader();
+        // The new numbers' jurisdictions are waiting too.
+        let custodies = results.iter().filter_map(|result| result.custody).collect();
         let (indices, endings): (Vec<usize>, Vec<_>) = endings
             .into_iter()
-            .map(|(index, ending)| {
-                if silent.contains(&ending.custody) {
-                    (index, Err(leaderless(ending.custody)))
-                } else {
-                    (index, Ok(ending))
-                }
-            })
+            .map(|(index, ending)| (index, Ok(ending)))
             .unzip();
         let ended = self
-            .store_endings(Some(backend), endings, OverBudget::Accept)
+            .store_endings(Some(backend), endings, OverBudget::Accept, custodies)
             .await;
         for (index, ended) in indices.into_iter().zip(ended) {
             if let Some(error) = former_failure(ended) {
@@ -106,11 +103,13 @@ impl Edge {
         }
     }
 
+    /// Stores endings for a call that also concerns these `custodies`.
     async fn store_endings(
         self: &Arc<Self>,
         backend: Option<&Name>,
         endings: Vec<Result<NormalisedEnding, FieldError>>,
         over_budget: OverBudget,
+        mut custodies: BTreeSet<Jurisdiction>,
     ) -> Vec<RecordResult> {
         let mut groups = BTreeMap::<ShardId, Group>::new();
         let mut copied = BTreeMap::<usize, CopiedEnding>::new();
@@ -123,8 +122,9 @@ impl Edge {
                 is_number: true,
             })
             .collect();
-        let silent = self.silent_among(events.iter().map(|event| event.custody));
-        let mut keys = self.choose_keys(&events, &silent).await.into_iter();
+        custodies.extend(events.iter().map(|event| event.custody));
+        let patience = Patience::new(self, custodies);
+        let mut keys = self.choose_keys(&events, &patience).await.into_iter();
         for (place, ending) in endings.into_iter().enumerate() {
             let mut result = RecordResult {
                 id: None,
@@ -158,11 +158,18 @@ impl Edge {
         }
         let calls: Vec<_> = groups
             .iter()
-            .map(|(shard, (_, endings))| self.end_in_group(*shard, backend, endings))
+            .map(|(shard, (_, endings))| {
+                patience.wait(
+                    shard.jurisdiction,
+                    self.end_in_group(*shard, backend, endings),
+                )
+            })
             .collect();
         let answers = futures::future::join_all(calls).await;
         let mut updates = Vec::new();
         for ((shard, (places, _)), answer) in groups.iter().zip(answers) {
+            // The result stays `Unknown`, because the group may still store the endings.
+            let Some(answer) = answer else { continue };
             let (mut late_places, mut late, mut late_copies) = (Vec::new(), Vec::new(), Vec::new());
             for (at, place) in places.iter().enumerate() {
                 let outcome = answer.as_ref().map(|outcomes| outcomes.get(at).copied());

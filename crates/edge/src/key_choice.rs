@@ -19,6 +19,7 @@ use futures::future::join_all;
 
 use super::Edge;
 use super::number_lookups::Topic;
+use super::silence::Patience;
 
 /// The pause between two rounds of questions.
 const ASKED_EVERY: Duration = Duration::from_secs(10);
@@ -152,25 +153,11 @@ impl Edge {
         ))
     }
 
-    /// Returns the jurisdictions that a call for these `custodies` must not wait for. They are those
-    /// without a leader, unless the call has no others to hold up.
-    pub(super) fn silent_among(
-        &self,
-        mut custodies: impl Iterator<Item = Jurisdiction>,
-    ) -> BTreeSet<Jurisdiction> {
-        let mut silent = self.leaders.without_leader();
-        if custodies.all(|custody| silent.contains(&custody)) {
-            silent.clear();
-        }
-        silent
-    }
-
-    /// Returns the keys for each event, or the temporary reason that it cannot be stored. The events
-    /// of the `silent` jurisdictions fail at once.
+    /// Returns the keys for each event, or the temporary reason that it cannot be stored.
     pub(super) async fn choose_keys(
         &self,
         events: &[Event<'_>],
-        silent: &BTreeSet<Jurisdiction>,
+        patience: &Patience<'_>,
     ) -> Vec<Result<KeyChoice, FieldError>> {
         // Addresses are a group of their own, so that they do not fail with a batch's numbers.
         let groups: BTreeSet<_> = (events.iter())
@@ -178,17 +165,9 @@ impl Edge {
             .collect();
         let questions: Vec<_> = groups
             .into_iter()
-            .filter(|(custody, _)| !silent.contains(custody))
-            .map(|group| self.choose_keys_in(group, events))
+            .map(|group| self.choose_keys_in(group, events, patience))
             .collect();
-        let unasked = |event: &Event<'_>| {
-            if silent.contains(&event.custody) {
-                Err(leaderless(event.custody))
-            } else {
-                Ok(KeyChoice::new(1))
-            }
-        };
-        let mut chosen: Vec<_> = events.iter().map(unasked).collect();
+        let mut chosen = vec![Ok(KeyChoice::new(1)); events.len()];
         for (index, number) in join_all(questions).await.into_iter().flatten() {
             chosen[index] = number;
         }
@@ -200,6 +179,7 @@ impl Edge {
         &self,
         (custody, is_number): (Jurisdiction, bool),
         events: &[Event<'_>],
+        patience: &Patience<'_>,
     ) -> Vec<(usize, Result<KeyChoice, FieldError>)> {
         let own: Vec<usize> = (0..events.len())
             .filter(|index| {
@@ -207,7 +187,10 @@ impl Edge {
             })
             .collect();
         let own_events: Vec<Event<'_>> = own.iter().map(|index| events[*index]).collect();
-        match self.keys_for(custody, &own_events).await {
+        let keys = patience
+            .wait(custody, self.keys_for(custody, &own_events))
+            .await;
+        match keys.unwrap_or_else(|| Err(leaderless(custody))) {
             Ok(numbers) => own.into_iter().zip(numbers.into_iter().map(Ok)).collect(),
             Err(error) => (own.into_iter())
                 .map(|index| (index, Err(error.clone())))
@@ -258,7 +241,7 @@ impl Edge {
 }
 
 /// Returns the temporary reason for not sending an event to a jurisdiction that has no leader.
-pub(super) fn leaderless(jurisdiction: Jurisdiction) -> FieldError {
+fn leaderless(jurisdiction: Jurisdiction) -> FieldError {
     unreachable(jurisdiction, &"no vault leads a group for its records")
 }
 

@@ -26,6 +26,7 @@ mod propagation;
 mod put;
 mod refusals;
 mod reload;
+mod silence;
 mod thefts;
 mod timed_event;
 
@@ -88,6 +89,7 @@ struct Edge {
     awaited: Custodies,
     identity: Arc<SealingIdentity>,
     leaders: LeaderWatch,
+    silence: Arc<silence::SilenceProbe>,
     /// Whether the edge has ever been able to store records for all of its jurisdictions at the
     /// same time.
     was_ready: AtomicBool,
@@ -197,6 +199,7 @@ impl Edge {
             rules,
             record_key,
             guesses: Arc::default(),
+            silence: Arc::default(),
             lookups: NumberLookups::default(),
             stolen: Arc::default(),
             schedules: Arc::default(),

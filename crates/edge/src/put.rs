@@ -10,12 +10,15 @@ use axum::http::{HeaderValue, StatusCode};
 use axum::response::{IntoResponse, Response};
 use bailiwick_api::edge::{FieldError, FieldErrorCode, RecordResult, RecordStatus};
 use bailiwick_client::normalise::format_record_id;
-use bailiwick_client::sealing::{Appended, PreparedRecord, Sealed, Sealing, SealingError, store};
+use bailiwick_client::sealing::{
+    Appended, PreparedRecord, Sealed, Sealing, SealingError, store_until,
+};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_service::http::Problem;
 use bailiwick_threshold::{RecordToSeal, identifier_pseudonyms, pseudonyms};
 use bailiwick_types::{Category, Name, ShardId};
+use futures::FutureExt;
 use zeroize::Zeroizing;
 
 use super::admission::{Admission, Admissions, ValidRecord};
@@ -24,6 +27,7 @@ use super::guesses::Guess;
 use super::key_choice::{Event, KeyChoice};
 use super::metrics::AccountChange;
 use super::propagation::Confirmation;
+use super::silence::Patience;
 use super::{Custody, Edge};
 
 /// The `Retry-After` value, in seconds, when the edge is overloaded.
@@ -78,18 +82,24 @@ impl Edge {
         records: Vec<Admission>,
     ) -> Result<Vec<RecordResult>, Response> {
         let begun = Instant::now();
-        let silent = self.silent_among(records.iter().flatten().map(|valid| valid.record.custody));
+        let custodies = records
+            .iter()
+            .flatten()
+            .map(|valid| valid.record.custody)
+            .collect();
+        let patience = Patience::new(self, custodies);
         let Admissions {
             records,
             too_old,
             former_endings,
-        } = self.admit(backend, records, &silent).await?;
+        } = self.admit(backend, records, &patience).await?;
         let events: Vec<Event<'_>> = records.iter().flatten().map(event).collect();
-        let keys = self.choose_keys(&events, &silent).await;
+        let keys = self.choose_keys(&events, &patience).await;
         let edge = self.clone();
         let call = compute(records.len(), move || edge.prepare(records, keys)).await?;
         let mut results = call.results;
-        let outcomes = store(self.groups_for(&call.records), call.records).await;
+        let abandoned = |shard: ShardId| patience.until_abandoned(shard.jurisdiction).boxed();
+        let outcomes = store_until(self.groups_for(&call.records), call.records, abandoned).await;
         let (mut has_stored, mut overloaded, mut frozen) = (false, false, false);
         for (place, outcome) in call.places.into_iter().zip(outcomes) {
             has_stored |= outcome.is_ok();

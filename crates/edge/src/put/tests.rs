@@ -368,18 +368,25 @@ fn an_old_record_of_a_silent_jurisdiction_fails_without_a_wait() -> anyhow::Resu
     let backend = name("backend-1");
     let body = format!(r#"{{"records":[{record}]}}"#);
     let records = edge.validate_batch(&backend, body.as_bytes())?;
-    let silent = BTreeSet::from([france()]);
+    let patience = Patience::new(&edge, BTreeSet::from([france(), "US".parse()?]));
     let steps = async {
-        let admitted = edge.admit(&backend, records, &silent).await.ok()?;
+        // France is found silent only while the call waits for its retention.
+        let notice = async {
+            tokio::time::sleep(Duration::from_millis(100)).await;
+            patience.abandon(BTreeSet::from([france()]));
+        };
+        let admitted = tokio::join!(edge.admit(&backend, records, &patience), notice)
+            .0
+            .ok()?;
         let events: Vec<Event<'_>> = admitted.records.iter().flatten().map(event).collect();
-        edge.choose_keys(&events, &silent).await.pop()?.err()
+        edge.choose_keys(&events, &patience).await.pop()?.err()
     };
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
     // The question about the retention would take four seconds.
-    let patience = Duration::from_secs(3);
-    let error = runtime.block_on(async { tokio::time::timeout(patience, steps).await })?;
+    let limit = Duration::from_secs(3);
+    let error = runtime.block_on(async { tokio::time::timeout(limit, steps).await })?;
     assert!(error.is_some_and(|error| error.code == FieldErrorCode::NoSession));
     Ok(())
 }

@@ -14,12 +14,13 @@ use bailiwick_types::limits::BLOCK_RECORDS;
 use bailiwick_types::{Category, ShardId, SubjectPseudonym};
 use futures::future::{BoxFuture, join_all};
 use tokio::sync::OwnedSemaphorePermit;
+use tokio::sync::oneshot::Receiver;
 use zeroize::Zeroizing;
 
 use super::job::Job;
 use super::{Appended, Sealed, Sealing, SealingError};
 use crate::normalise::ContentTag;
-use crate::records::claim::answered;
+use crate::records::claim::{Claim, answered};
 
 /// How long records may wait to be sealed. Opening a session can take over a minute, but backends wait
 /// only 20 seconds for an edge, and must learn in time that nothing was stored.
@@ -94,6 +95,16 @@ pub fn store(
     groups: Vec<&Sealing>,
     records: Vec<PreparedRecord>,
 ) -> BoxFuture<'_, Vec<Result<Appended, SealingError>>> {
+    store_until(groups, records, |_| Box::pin(std::future::pending()))
+}
+
+/// Does the work of [`store`], but stops waiting for a group when the future that `abandoned` returns
+/// for it completes. Its records are then withdrawn, or [`Sealed::Unknown`] if they are on their way.
+pub fn store_until<'a>(
+    groups: Vec<&'a Sealing>,
+    records: Vec<PreparedRecord>,
+    abandoned: impl Fn(ShardId) -> BoxFuture<'a, ()> + Send + Sync + 'a,
+) -> BoxFuture<'a, Vec<Result<Appended, SealingError>>> {
     Box::pin(async move {
         let groups: BTreeMap<ShardId, &Sealing> = groups
             .into_iter()
@@ -101,15 +112,14 @@ pub fn store(
             .collect();
         let mut results = vec![Ok(Appended::from(Sealed::Unknown)); records.len()];
         let (mut jobs, mut awaited) = (Vec::new(), Vec::new());
-        for ((shard, kind, _), part) in split(&groups, records).await {
+        for ((shard, kind, _), part) in split(&groups, records, &abandoned).await {
             match admit(groups.get(&shard).copied(), kind, part.records.len()) {
                 Ok((group, room)) => {
                     let is_lasting = kind == SessionKind::Lasting;
                     let (job, answer, claim) = Job::new(part.records, is_lasting, room);
                     jobs.push((group.inbox.clone(), job));
-                    awaited.push(async move {
-                        (part.places, answered(answer, &claim, QUEUE_TIMEOUT).await)
-                    });
+                    let outcome = outcome(answer, claim, abandoned(shard));
+                    awaited.push(async move { (part.places, outcome.await) });
                 }
                 Err(error) => fill(&mut results, &part.places, Err(error)),
             }
@@ -117,32 +127,47 @@ pub fn store(
         if let Some(group) = groups.values().next() {
             group.gatherer.submit(jobs);
         }
-        for (places, answer) in join_all(awaited).await {
-            let outcome = match answer {
-                Ok(Some(outcome)) => outcome,
-                Ok(None) => {
-                    let waited = QUEUE_TIMEOUT.as_secs();
-                    let reason = format!("no session was free within {waited} s");
-                    Err(SealingError::NoSession(reason))
-                }
-                Err(_) => Err(SealingError::Stopped),
-            };
+        for (places, outcome) in join_all(awaited).await {
             fill(&mut results, &places, outcome);
         }
         results
     })
 }
 
+/// Waits for the results of a job's records. There are none if they are unknown.
+async fn outcome(
+    answer: Receiver<Result<Vec<Appended>, SealingError>>,
+    claim: Claim,
+    abandoned: BoxFuture<'_, ()>,
+) -> Result<Vec<Appended>, SealingError> {
+    let answer = tokio::select! {
+        biased;
+        answer = answered(answer, &claim, QUEUE_TIMEOUT) => Some(answer),
+        () = abandoned => None,
+    };
+    let reason = match answer {
+        Some(Ok(Some(outcome))) => return outcome,
+        Some(Err(_)) => return Err(SealingError::Stopped),
+        Some(Ok(None)) => format!("no session was free within {} s", QUEUE_TIMEOUT.as_secs()),
+        None if claim.take() => "the vaults do not answer".to_owned(),
+        None => return Ok(Vec::new()),
+    };
+    Err(SealingError::NoSession(reason))
+}
+
 /// Sorts a call's records by their group, kind of session and pseudonym key.
-async fn split(
+async fn split<'a>(
     groups: &BTreeMap<ShardId, &Sealing>,
     records: Vec<PreparedRecord>,
+    abandoned: &(impl Fn(ShardId) -> BoxFuture<'a, ()> + Sync),
 ) -> BTreeMap<(ShardId, SessionKind, u16), Part> {
     let numbers = records.iter().filter(|record| record.is_number());
     let with_numbers: BTreeSet<ShardId> = numbers.map(|record| record.shard).collect();
     let mut questions = Vec::new();
     for shard in with_numbers {
-        questions.extend(groups.get(&shard).copied().map(session_for_numbers));
+        if let Some(group) = groups.get(&shard) {
+            questions.push(session_for_numbers(group, abandoned(shard)));
+        }
     }
     let for_numbers: BTreeMap<_, _> = join_all(questions).await.into_iter().collect();
     let mut parts = BTreeMap::<_, Part>::new();
@@ -159,8 +184,16 @@ async fn split(
     parts
 }
 
-async fn session_for_numbers(group: &Sealing) -> (ShardId, SessionKind) {
-    let kind = match group.retention.answer().await {
+async fn session_for_numbers(
+    group: &Sealing,
+    abandoned: BoxFuture<'_, ()>,
+) -> (ShardId, SessionKind) {
+    let answer = tokio::select! {
+        biased;
+        answer = group.retention.answer() => answer,
+        () = abandoned => None,
+    };
+    let kind = match answer {
         Some(Some(terms)) if terms.keeps_numbers_in_use => SessionKind::Lasting,
         Some(_) => SessionKind::Ordinary,
         None => SessionKind::Unknown,

@@ -39,7 +39,7 @@ use gathering::{Gatherer, Inbox};
 use opening::{FailedOpening, LaneState};
 
 pub use crate::records::high_water::{HighWater, MemoryHighWater};
-pub use call::{PreparedRecord, store};
+pub use call::{PreparedRecord, store, store_until};
 
 /// The maximum number of records that may wait for one shard (65,536 x 300 B = 19 MB). The limit
 /// counts records and not calls, so it suits both many small calls and a few large ones.
