@@ -153,7 +153,11 @@ async fn dead_feed(cluster: &Running) -> anyhow::Result<()> {
         ensure!(status == expected, "{answer}");
         eventually("the edge's report", Duration::from_secs(60), || async {
             let shown = done_as(cluster, BINARY, OPERATOR, &["status"]).await?;
-            Ok((shown["problems"].to_string().contains(line) == is_dead).then_some(()))
+            ensure!(
+                !shown["problems"].to_string().contains("are refused"),
+                "{shown}"
+            );
+            Ok((shown["system"]["warnings"].to_string().contains(line) == is_dead).then_some(()))
         })
         .await?;
     }

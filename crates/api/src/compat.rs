@@ -2,6 +2,7 @@
 //!
 //! - A request's steps are the sentences in `waits_for`.
 //! - A damaged or leaving replica reports that it has applied nothing.
+//! - A service's warnings are the lines of `degraded` that begin with [`WARNING`].
 
 use bailiwick_envelope::case::PendingStep;
 
@@ -9,6 +10,9 @@ use crate::cluster::{GroupStatus, ReplicaCondition, ReplicaStatus};
 use crate::desk::{RequestDetail, TaskKind};
 use crate::moment::Moment;
 use crate::queue::QueueEntry;
+
+/// The start of a line in a service's report that is no fault of that service.
+pub const WARNING: &str = "warning: ";
 
 /// Returns the value of a message's field `waits_for` for these steps.
 pub fn waits_for(steps: &[PendingStep]) -> Vec<String> {

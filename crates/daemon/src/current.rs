@@ -81,6 +81,10 @@ impl<T: Reporting> Reporting for Current<T> {
         &self.trust_comparison
     }
 
+    fn warnings(&self) -> Vec<String> {
+        self.get().warnings()
+    }
+
     fn certificate_added(self: Arc<Self>, jurisdiction: Jurisdiction) {
         self.get().certificate_added(jurisdiction);
     }

@@ -309,6 +309,10 @@ impl Reporting for Edge {
         &self.trust_comparison
     }
 
+    fn warnings(&self) -> Vec<String> {
+        self.metrics.feeds.faults(Instant::now())
+    }
+
     fn certificate_added(self: Arc<Self>, jurisdiction: Jurisdiction) {
         tokio::spawn(async move {
             if let Some(custody) = self.custodies.get(&jurisdiction) {
@@ -371,7 +375,6 @@ impl Health for Edge {
             .into_iter()
             .chain(awaited)
             .chain(without_numbers)
-            .chain(self.metrics.feeds.faults(Instant::now()))
             .chain(self.cluster.tls().expiring_backends())
             .chain(self.trust_comparison.faults())
             .chain(self.obstacles().iter().map(Obstacle::to_string))

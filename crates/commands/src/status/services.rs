@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use bailiwick_api::compat::WARNING;
 use bailiwick_api::services::{ConnectedService, JurisdictionNeeds, Services};
 use bailiwick_client::TrustFile;
 use bailiwick_types::{Digest, Jurisdiction, Name, PeerRole, Role, Timestamp};
@@ -29,6 +30,8 @@ pub(super) struct Overview {
     same_policy: bool,
     /// Whether older records would open, which takes further calls to find out.
     pub(super) older_records: OlderRecords,
+    /// The services' warnings, which `--check` ignores.
+    warnings: Vec<String>,
     /// The problems that need an operator, one line each.
     #[serde(skip)]
     pub(super) problems: Vec<String>,
@@ -336,8 +339,12 @@ impl Overview {
             .filter(|line| {
                 only.is_none_or(|jurisdiction| applies_to_jurisdiction(line, jurisdiction))
             });
-        self.problems
-            .extend(lines.map(|line| format!("{name}: {line}")));
+        for line in lines {
+            match line.strip_prefix(WARNING) {
+                Some(warning) => self.warnings.push(format!("{name}: {warning}")),
+                None => self.problems.push(format!("{name}: {line}")),
+            }
+        }
         self.services.push(ServiceRow {
             name: name.clone(),
             role: service.role,
@@ -417,7 +424,7 @@ impl Overview {
                 word(self.same_policy)
             ));
         }
-        for line in &self.older_records.warnings {
+        for line in self.older_records.warnings.iter().chain(&self.warnings) {
             super::say_wrapped(output, line);
         }
         let silent: Vec<&str> = self
@@ -519,6 +526,14 @@ mod tests {
         let overview = judge(|services| services.connected[0].report = None);
         assert_eq!(overview.problems, Vec::<String>::new());
         assert_eq!(verdict(&overview), (true, true));
+    }
+
+    #[test]
+    fn a_warning_is_shown_but_is_no_problem() {
+        let lines = vec![format!("{WARNING}refused"), "broken".to_owned()];
+        let overview = judge(|services| report(services, 6).degraded = lines);
+        assert_eq!(overview.warnings, ["edge-1: refused"]);
+        assert_eq!(overview.problems, ["edge-1: broken"]);
     }
 
     #[test]

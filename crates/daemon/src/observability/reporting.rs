@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bailiwick_api::cluster::ClusterDescription;
+use bailiwick_api::compat::WARNING;
 use bailiwick_api::services::{JurisdictionReport, ReportAnswer, ServiceReport};
 use bailiwick_calls::calls;
 use bailiwick_calls::{Cluster, TrustFile};
@@ -34,6 +35,11 @@ pub trait Reporting: Health {
     /// Returns the place where the service keeps the result of comparing its trust file with the
     /// approvers'.
     fn trust_comparison(&self) -> &TrustComparison;
+
+    /// Returns the lines that `status` shows, although the service is healthy.
+    fn warnings(&self) -> Vec<String> {
+        Vec::new()
+    }
 
     /// Called when a jurisdiction has a new key certificate.
     fn certificate_added(self: Arc<Self>, _jurisdiction: Jurisdiction) {}
@@ -138,6 +144,9 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
     loop {
         let mut report = report_of(&*service, cluster.tls());
         report.jurisdictions = service.jurisdictions();
+        for line in service.warnings() {
+            report.degraded.push(format!("{WARNING}{line}"));
+        }
         let served: BTreeSet<_> = report
             .jurisdictions
             .iter()
