@@ -335,7 +335,7 @@ impl Court<'_> {
     }
 
     /// Returns a target for each login of a rush: with its port, its time, both or neither, or with
-    /// a port that nobody used. Some have such a port as a second use.
+    /// a port that nobody used. Some have such a port, or another login's, as a second use.
     fn addresses(&mut self, rush: &Rush) -> Vec<Target> {
         rush.logins(&self.story.world)
             .map(|login| {
@@ -358,9 +358,15 @@ impl Court<'_> {
                 };
                 let mut uses = vec![Use { port, at }];
                 if port.is_some() && port != unused && self.random.percent(15) {
+                    let other = rush
+                        .logins(&self.story.world)
+                        .find(|other| other.address == login.address && other.port > port);
                     uses.push(Use {
-                        port: unused,
-                        at: None,
+                        port: other.map_or(unused, |other| other.port),
+                        at: other.map(|other| Window {
+                            from: other.at,
+                            to: other.at + 1,
+                        }),
                     });
                 }
                 Target::Address {

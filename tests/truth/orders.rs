@@ -302,7 +302,13 @@ impl Order {
     pub(crate) fn is_shared(&self, world: &World, target: &Target) -> bool {
         let mut places = self.places.iter();
         match target {
-            Target::Address { .. } => self.certain(world, target).len() > 1,
+            // Each use can have its own user.
+            Target::Address { address, uses } => uses.iter().any(|used| {
+                let (address, uses) = (*address, vec![*used]);
+                self.certain(world, &Target::Address { address, uses })
+                    .len()
+                    > 1
+            }),
             _ => places.any(|place| *self.fits(world, target, place).start() > 1),
         }
     }
