@@ -29,6 +29,7 @@ pub mod socket;
 pub mod thieves;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io::BufRead;
 use std::os::unix::fs::FileTypeExt;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU16, Ordering};
@@ -760,6 +761,22 @@ pub fn files(folder: &Path) -> anyhow::Result<Vec<PathBuf>> {
     Ok(found)
 }
 
+/// Returns every offset at which `bytes` contains `wanted`, which must not be empty.
+pub fn offsets_of(wanted: &[u8], bytes: &[u8]) -> Vec<usize> {
+    // The stories are not optimised, but the standard library's search for a byte is. Files have long
+    // runs of zeros, so it looks for another byte if there is one.
+    let place = wanted.iter().position(|byte| *byte != 0).unwrap_or(0);
+    let mut rest = bytes.get(place..).unwrap_or_default();
+    let mut offsets = Vec::new();
+    while let Ok(1..) = rest.skip_until(wanted[place]) {
+        let offset = bytes.len() - rest.len() - 1 - place;
+        if bytes[offset..].starts_with(wanted) {
+            offsets.push(offset);
+        }
+    }
+    offsets
+}
+
 /// Edits a configuration or trust file. If `change` changes nothing, the file is not rewritten.
 ///
 /// # Errors
@@ -775,4 +792,17 @@ pub fn rewrite(
         std::fs::write(path, toml::to_string(&table)?)?;
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::offsets_of;
+
+    #[test]
+    fn the_search_finds_overlapping_matches_and_those_at_both_ends() {
+        assert_eq!(offsets_of(b"aba", b"ababaxaba"), [0, 2, 6]);
+        assert_eq!(offsets_of(&[0, 7], &[0, 7, 7, 0, 0, 7]), [0, 4]);
+        assert_eq!(offsets_of(&[0, 0], &[0, 0, 0, 1]), [0, 1]);
+        assert!(offsets_of(&[0, 0, 7], &[7]).is_empty());
+    }
 }

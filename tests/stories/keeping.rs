@@ -14,7 +14,8 @@ use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::partition::partition_of;
 use bailiwick_policy::Policy;
 use bailiwick_tests::{
-    Running, eventually, files, inside, ip, prepared_cluster, prepared_partitioned_cluster, window,
+    Running, eventually, files, inside, ip, offsets_of, prepared_cluster,
+    prepared_partitioned_cluster, window,
 };
 use bailiwick_types::{Minute, Timestamp};
 use serde_json::{Value, json};
@@ -264,11 +265,7 @@ fn with_bytes(cluster: &Running, bytes: &[u8]) -> anyhow::Result<Vec<String>> {
     for number in 1..=3 {
         for path in files(&cluster.root().join(format!("vault-{number}/data")))? {
             // A file that is deleted during the search counts as empty.
-            let is_there = std::fs::read(&path)
-                .unwrap_or_default()
-                .windows(bytes.len())
-                .any(|window| window == bytes);
-            if is_there {
+            if !offsets_of(bytes, &std::fs::read(&path).unwrap_or_default()).is_empty() {
                 found.push(path.display().to_string());
             }
         }

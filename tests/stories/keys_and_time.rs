@@ -34,7 +34,9 @@ use bailiwick_devcluster::renewal::Renewal;
 use bailiwick_devcluster::stage::home;
 use bailiwick_policy::checklist::QUESTIONS;
 use bailiwick_tests::clocks::Clocks;
-use bailiwick_tests::{PATIENCE, Running, Size, blank_cluster_of, eventually, failed, files};
+use bailiwick_tests::{
+    PATIENCE, Running, Size, blank_cluster_of, eventually, failed, files, offsets_of,
+};
 use bailiwick_types::Timestamp;
 use serde_json::Value;
 
@@ -308,11 +310,7 @@ fn first_seed(folder: &Path) -> anyhow::Result<Vec<u8>> {
 fn is_anywhere(folder: &Path, seed: &[u8]) -> anyhow::Result<bool> {
     for file in files(folder)? {
         // A running process may create and delete files at any time.
-        let is_there = std::fs::read(&file)
-            .unwrap_or_default()
-            .windows(seed.len())
-            .any(|part| part == seed);
-        if is_there {
+        if !offsets_of(seed, &std::fs::read(&file).unwrap_or_default()).is_empty() {
             return Ok(true);
         }
     }

@@ -8,7 +8,7 @@ use bailiwick_client::normalise::{RecordKey, format_record_id};
 use bailiwick_devcluster::layout::VAULTS;
 use bailiwick_envelope::record::{IpEvent, IpRecord, Plaintext, TransportProtocol};
 use bailiwick_tests::importing::Import;
-use bailiwick_tests::{Running, files, inside, rewrite, window};
+use bailiwick_tests::{Running, files, inside, offsets_of, rewrite, window};
 use bailiwick_types::{RecordId, Timestamp};
 
 use super::{BINARY, ingest, login, with_id};
@@ -85,8 +85,7 @@ fn disks_confirm_login(cluster: &Running, account: &str, at: &str) -> anyhow::Re
                 Err(error) if error.kind() == std::io::ErrorKind::NotFound => continue,
                 read => read?,
             };
-            let starts = (0..bytes.len()).filter(|at| bytes[*at] == subject[0]);
-            for start in starts.filter(|at| bytes[*at..].starts_with(&subject)) {
+            for start in offsets_of(&subject, &bytes) {
                 let near = &bytes[start.saturating_sub(64)..bytes.len().min(start + 1024)];
                 is_confirmed |= near.windows(4).any(|bytes| bytes == tag.0);
                 copies += 1;
