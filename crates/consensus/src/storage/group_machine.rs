@@ -77,7 +77,7 @@ const MAX_REWRITE_BYTES: u64 = 256 << 20;
 pub(crate) struct AppliedState {
     version: u8,
     pub(crate) last: Option<LogId>,
-    pub(crate) membership: StoredMembership,
+    pub(crate) membership: Arc<StoredMembership>,
     pub(crate) log_time: Timestamp,
 }
 
@@ -86,7 +86,7 @@ impl Default for AppliedState {
         Self {
             version: APPLIED_VERSION,
             last: None,
-            membership: StoredMembership::default(),
+            membership: Arc::default(),
             log_time: Timestamp::default(),
         }
     }
@@ -118,7 +118,7 @@ impl AppliedState {
     pub(crate) fn meta(&self) -> SnapshotMeta {
         SnapshotMeta {
             last_log_id: self.last,
-            last_membership: self.membership.clone(),
+            last_membership: (*self.membership).clone(),
         }
     }
 }
@@ -673,7 +673,8 @@ impl GroupMachine {
         for entry in entries {
             applied.last = Some(entry.log_id);
             if let EntryPayload::Membership(membership) = &entry.payload {
-                applied.membership = StoredMembership::new(Some(entry.log_id), membership.clone());
+                applied.membership =
+                    StoredMembership::new(Some(entry.log_id), membership.clone()).into();
             }
         }
         self.set_applied(applied);
@@ -789,7 +790,8 @@ pub(crate) fn apply_entry(
     match &entry.payload {
         EntryPayload::Blank => Ok(Outcome::default()),
         EntryPayload::Membership(membership) => {
-            applied.membership = StoredMembership::new(Some(entry.log_id), membership.clone());
+            applied.membership =
+                StoredMembership::new(Some(entry.log_id), membership.clone()).into();
             Ok(Outcome::default())
         }
         EntryPayload::Normal(proposal) => {
@@ -872,7 +874,7 @@ impl RaftStateMachine<Types> for GroupMachine {
 
     async fn applied_state(&mut self) -> io::Result<(Option<LogId>, StoredMembership)> {
         let applied = self.applied();
-        Ok((applied.last, applied.membership.clone()))
+        Ok((applied.last, (*applied.membership).clone()))
     }
 
     async fn apply<S>(&mut self, mut entries: S) -> io::Result<()>

@@ -211,7 +211,7 @@ impl OfflineNode {
                 ));
             }
         };
-        applied.membership = StoredMembership::new(Some(last), members);
+        applied.membership = StoredMembership::new(Some(last), members).into();
         store
             .write_durably(|rows| {
                 rows.put(APPLIED_TABLE, APPLIED_KEY, &row(&applied)?)?;

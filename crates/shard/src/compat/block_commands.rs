@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::rank::Rank;
-use bailiwick_types::{Name, codec};
+use bailiwick_types::{CommandKey, Name, codec};
 
 use super::adoption::ShardHead;
 use super::wire::{Command, CommandBody};
@@ -41,9 +41,10 @@ impl<'a> ListCommand<'a> {
 }
 
 impl Command {
-    /// Returns whether an encoded command stores blocks of records. It copies no list of blocks.
+    /// Returns whether an encoded command stores blocks of records. It reads no list of blocks.
     pub fn has_blocks(command: &[u8]) -> bool {
-        ListCommand::decode(command).is_some()
+        codec::decode_start::<(CommandKey, [u8; 32], &str)>(command)
+            .is_ok_and(|(_, body)| body.starts_with(&*LIST_VARIANT))
             || codec::decode::<Self>(command).is_ok_and(|command| command.body.is_block())
     }
 }
