@@ -258,7 +258,7 @@ impl Approver {
             .await
             .context("cannot load the period keys")?;
         let follower = JurisdictionFollower::new(self.clone(), seat, trust, policies, resting)?;
-        self.publish_followed_log(jurisdiction, follower.log.follower());
+        self.publish_followed_log(jurisdiction, follower.log());
         Ok(follower)
     }
 

@@ -10,8 +10,9 @@ use bailiwick_disclosure::{AcceptedContinuation, JurisdictionTrust, PersistedFol
 use bailiwick_envelope::IdentityKey;
 use bailiwick_types::RejectionCode;
 
-use super::connections::{Link, LinkError};
-use super::jurisdiction_follower::{FollowerError, JurisdictionFollower, tolerate_refusal};
+use super::connections::LinkError;
+use super::jurisdiction_follower::{FollowerError, tolerate_refusal};
+use super::leader_connection::LeaderConnection;
 use crate::keys::keystore::{Keystore, KeystoreError};
 
 /// Loads the followed log from disk. If the trust file names a new log that continues it, returns
@@ -42,29 +43,33 @@ pub(crate) fn load_followed_log(
     Ok((follower, Some(accepted)))
 }
 
-impl JurisdictionFollower {
+impl LeaderConnection<'_> {
     /// Signs the statement that the new audit log continues the old one, and sends it to the
     /// leader. Does nothing once the new log has leaves.
-    pub(super) async fn sign_continuation(&mut self, link: &Link) -> Result<(), FollowerError> {
-        let Some(accepted) = &self.continues else {
+    pub(super) async fn sign_continuation(
+        &self,
+        continues: &mut Option<AcceptedContinuation>,
+    ) -> Result<(), FollowerError> {
+        let Some(accepted) = continues.as_ref() else {
             return Ok(());
         };
-        if self.log.follower().size() > 0 {
-            self.continues = None;
+        if self.log().size() > 0 {
+            *continues = None;
             return Ok(());
         }
-        let keys = self.approver.keys.lock().await;
-        let signed = keys.sign_continuation(&self.trust, accepted);
+        let keys = self.member.approver.keys.lock().await;
+        let signed = keys.sign_continuation(&self.member.trust, accepted);
         drop(keys);
         // The approver's slot was checked when the follower was created, so signing should not
         // fail.
         let Ok(signature) = signed else { return Ok(()) };
         let message = SignContinuation {
-            shard: self.shard,
+            shard: self.member.shard,
             continuation: accepted.continuation().clone(),
             signature,
         };
-        let posted = link
+        let posted = self
+            .link
             .call(calls::SIGN_CONTINUATION, &message)
             .await
             .map(|Accepted| ());
@@ -78,6 +83,6 @@ impl JurisdictionFollower {
         if too_early {
             return Ok(posted?);
         }
-        tolerate_refusal(self.shard, "the signature of a continuation", posted)
+        tolerate_refusal(self.member.shard, "the signature of a continuation", posted)
     }
 }

@@ -10,41 +10,44 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_api::evidence::{CompareReplica, OwnReplica};
-use bailiwick_daemon::clock;
-use bailiwick_disclosure::checks::CommitteesCheckpoint;
-use bailiwick_disclosure::{DestroyedSecret, ForkEvidence, VouchedCheckpoint};
+use bailiwick_disclosure::{ForkEvidence, LogFollower, VouchedCheckpoint};
 use bailiwick_tlog::SignedCheckpoint;
-use bailiwick_types::{Name, RequestId};
-use tokio::time::Instant;
+use bailiwick_types::Name;
 use tokio_util::sync::CancellationToken;
 
 use super::jurisdiction_follower::{
     FollowerError, JurisdictionFollower, run_blocking_in_background,
 };
+use super::member::Member;
 
 /// How often to repeat the alarm about a forked log, and to check whether an operator has acted.
 const FORK_REMINDER: Duration = Duration::from_secs(5);
-/// The longest delay before a cosigned tree is recorded while the log is being followed. See
-/// [`JurisdictionFollower::record_agreed_tree`].
-const MAX_AGREED_TREE_DELAY: Duration = Duration::from_secs(1);
 
 impl JurisdictionFollower {
     /// Saves the evidence of a fork, raises the alarm, and waits for an operator.
-    pub(crate) async fn handle_fork(&mut self, evidence: ForkEvidence, stop: &CancellationToken) {
+    pub(super) async fn handle_fork(&mut self, evidence: ForkEvidence, stop: &CancellationToken) {
         // The checks made so far may rest on the forked branch of the log.
-        self.drop_opened_parts(DestroyedSecret::Log);
-        let jurisdiction = self.shard.jurisdiction;
+        self.duties.forget_checks();
+        let jurisdiction = self.member.shard.jurisdiction;
         let offered = evidence.offered.to_text();
         let folded = evidence.folded.as_ref();
         let folded = folded.map(|folded| folded.to_text());
-        tracing::error!(shard = %self.shard, offered, folded, "alarm: this log is forked");
-        let evidence = self.with_notes_of_others(evidence).await;
-        if let Err(error) = self.approver.keystore.keep_fork(jurisdiction, &evidence) {
+        tracing::error!(shard = %self.member.shard, offered, folded, "alarm: this log is forked");
+        let evidence = self.member.with_notes_of_others(evidence).await;
+        if let Err(error) = self
+            .member
+            .approver
+            .keystore
+            .keep_fork(jurisdiction, &evidence)
+        {
             // Both checkpoints are in the log message above. Without the evidence file, an operator
             // can only unblock the jurisdiction by restarting the approver.
-            tracing::error!(shard = %self.shard, %error, "cannot save the evidence of a fork");
-            let path = self.approver.keystore.fork_path(jurisdiction);
-            self.approver.metrics.mark_forked(jurisdiction, Some(path));
+            tracing::error!(shard = %self.member.shard, %error, "cannot save the evidence of a fork");
+            let path = self.member.approver.keystore.fork_path(jurisdiction);
+            self.member
+                .approver
+                .metrics
+                .mark_forked(jurisdiction, Some(path));
             return stop.cancelled().await;
         }
         self.wait_for_operator(stop).await;
@@ -54,15 +57,15 @@ impl JurisdictionFollower {
     /// an operator has removed it, resets the follower to the first leaf, because the leaves folded
     /// so far may be the forked branch.
     pub(super) async fn wait_for_operator(&mut self, stop: &CancellationToken) {
-        let approver = self.approver.clone();
-        let jurisdiction = self.shard.jurisdiction;
+        let approver = self.member.approver.clone();
+        let jurisdiction = self.member.shard.jurisdiction;
         let path = approver.keystore.fork_path(jurisdiction);
         loop {
             if path.exists() {
                 let evidence = Some(path.clone());
                 approver.metrics.mark_forked(jurisdiction, evidence);
                 tracing::error!(
-                    shard = %self.shard,
+                    shard = %self.member.shard,
                     evidence = %path.display(),
                     "alarm: this log is forked; this member cosigns and releases nothing until an \
                      operator moves the evidence away"
@@ -70,7 +73,7 @@ impl JurisdictionFollower {
             } else if !approver.keystore.has_forked(jurisdiction) {
                 break;
             } else if let Err(error) = self.reset_followed_log().await {
-                tracing::error!(shard = %self.shard, %error, "alarm: cannot recompute the log from its first leaf");
+                tracing::error!(shard = %self.member.shard, %error, "alarm: cannot recompute the log from its first leaf");
             } else {
                 break;
             }
@@ -83,8 +86,8 @@ impl JurisdictionFollower {
     }
 
     async fn reset_followed_log(&mut self) -> Result<(), FollowerError> {
-        let approver = self.approver.clone();
-        let jurisdiction = self.shard.jurisdiction;
+        let approver = self.member.approver.clone();
+        let jurisdiction = self.member.shard.jurisdiction;
         let empty_follower = self.log.follower().restarted();
         self.log = run_blocking_in_background(move || {
             let keystore = &approver.keystore;
@@ -93,35 +96,15 @@ impl JurisdictionFollower {
         })
         .await??;
         tracing::warn!(
-            shard = %self.shard,
+            shard = %self.member.shard,
             "an operator has moved the evidence of the fork away: recomputing the log from its \
              first leaf"
         );
         Ok(())
     }
+}
 
-    /// Records the latest tree that both committees have cosigned. After a fork, the log that is
-    /// folded again must lead to that tree.
-    ///
-    /// This is not done as soon as a checkpoint arrives, because a release may be waiting for this
-    /// approver. A release verifies and records its own checkpoint anyway. This function covers
-    /// checkpoints that no release has used within [`MAX_AGREED_TREE_DELAY`].
-    pub(super) fn record_agreed_tree(&mut self) {
-        if self.unrecorded_since.take().is_none() {
-            return;
-        }
-        let follower = self.log.follower();
-        let agreed_size = follower.agreed().map_or(0, |(size, _)| size);
-        let is_later = |signed: &&SignedCheckpoint| signed.checkpoint().size > agreed_size;
-        let Some(signed) = self.cosigned.as_ref().filter(is_later) else {
-            return;
-        };
-        let agreed = CommitteesCheckpoint::verify(signed, &self.trust, follower, clock::now());
-        if let Ok(agreed) = agreed {
-            self.log.agree(&agreed);
-        }
-    }
-
+impl Member {
     /// Adds to the evidence the voters' checkpoints at the sizes of both conflicting checkpoints.
     /// Anyone can see that two checkpoints of the same size conflict, whereas comparing two of
     /// different sizes requires the leaves.
@@ -159,25 +142,10 @@ impl JurisdictionFollower {
         is_of_log.then(|| vouched.signed().clone())
     }
 
-    /// Returns the log size at which to compare the voters' logs before a release. It is the size
-    /// at which the request's selection was logged, or slightly less if not all voters can be
-    /// expected to have reached it.
-    pub(crate) fn comparable_size(&self, request: RequestId) -> u64 {
-        let follower = self.log.follower();
-        follower
-            .facts()
-            .request(request)
-            .and_then(|history| history.selections().last())
-            .map_or(0, |(_, place)| {
-                follower.smallest_size_containing(place.index)
-            })
-    }
-
     /// Raises an alarm for each voter whose signed checkpoint has a different root than the
     /// followed log. Such a voter has lost, added or omitted something, possibly blocks of records.
     /// Either it or the leader is lying or has a faulty disk.
-    pub(super) fn compare_logs(&self, replies: &[(Name, OwnReplica)]) {
-        let follower = self.log.follower();
+    pub(crate) fn compare_logs(&self, follower: &LogFollower, replies: &[(Name, OwnReplica)]) {
         let differs = |note: &String| {
             SignedCheckpoint::parse(note).is_ok_and(|signed| {
                 let own_checkpoint = signed.checkpoint();
@@ -198,31 +166,5 @@ impl JurisdictionFollower {
                 self.approver.metrics.contradicted.inc();
             }
         }
-    }
-}
-
-/// Completes when a cosigned tree has remained unrecorded for [`MAX_AGREED_TREE_DELAY`], counted from
-/// `unnoted`. Never completes if `unnoted` is `None`.
-pub(super) async fn record_overdue(unnoted: Option<Instant>) {
-    match unnoted {
-        Some(since) => tokio::time::sleep_until(since + MAX_AGREED_TREE_DELAY).await,
-        None => std::future::pending().await,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Every other event in the follower's loop restarts this wait, so the deadline must not move.
-    #[tokio::test]
-    async fn busy_stream_does_not_postpone_recording_a_cosigned_tree() {
-        let moment = Duration::from_millis(5);
-        let start_recording = |since| tokio::time::timeout(moment, record_overdue(since));
-        let left = moment * 4;
-        let since = Instant::now() + left - MAX_AGREED_TREE_DELAY;
-        while start_recording(Some(since)).await.is_err() {}
-        assert!(since.elapsed() >= MAX_AGREED_TREE_DELAY);
-        assert!(start_recording(None).await.is_err());
     }
 }

@@ -4,11 +4,14 @@
 
 pub(super) mod connections;
 pub(super) mod continuation;
+mod duties;
 mod forks;
 pub(super) mod jurisdiction_follower;
+pub(super) mod leader_connection;
 pub(super) mod log_store;
 #[cfg(test)]
 pub(super) mod log_store_tests;
-mod partitions;
+pub(super) mod member;
+pub(super) mod partitions;
 mod signers;
 pub(super) mod voters;

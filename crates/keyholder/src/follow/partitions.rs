@@ -21,7 +21,10 @@ use tokio::sync::watch;
 
 use super::connections::{Link, LinkError, link_error};
 use super::jurisdiction_follower::{FollowerError, RETRY, RETRY_CEILING, WAITING_SESSIONS};
+use super::leader_connection::LeaderConnection;
+use super::member::Member;
 use crate::Approver;
+use crate::keys::certificates::Certificates;
 use crate::keys::sessions::acknowledge_session;
 
 /// The timeout for finding a partition's leader and getting its answer. The home group's follower
@@ -32,6 +35,55 @@ const REDIRECT: Duration = Duration::from_millis(10);
 
 /// The certificates that the home group's follower has verified and found in the log.
 pub(crate) type KnownCertificates = Arc<BTreeMap<CertificateId, VerifiedCertificate>>;
+
+/// Starts a [`PartitionResponder`] for each partition. They end when this is dropped.
+pub(super) struct PartitionResponders {
+    member: Arc<Member>,
+    /// The verified key certificates, shared with the tasks that answer the sessions of other
+    /// partitions. The next field counts the partitions that are served so far.
+    shared_certificates: watch::Sender<KnownCertificates>,
+    served_partitions: u16,
+}
+
+impl PartitionResponders {
+    pub(super) fn new(member: Arc<Member>) -> Self {
+        Self {
+            member,
+            shared_certificates: watch::Sender::new(KnownCertificates::default()),
+            served_partitions: 1,
+        }
+    }
+
+    /// Starts a task that acknowledges edges' sessions for each partition that the log names and
+    /// that has no such task yet. Shares the logged key certificates with all these tasks.
+    pub(super) async fn serve_partitions(
+        &mut self,
+        connection: &mut LeaderConnection<'_>,
+        certificates: &mut Certificates,
+    ) -> Result<(), FollowerError> {
+        let count = connection.log().partitions().count();
+        if count == 1 || !certificates.are_keys_active() {
+            return Ok(());
+        }
+        certificates.fetch_logged_certificates(connection).await?;
+        if self.shared_certificates.borrow().len() < certificates.verified().len() {
+            self.shared_certificates
+                .send_replace(Arc::new(certificates.verified().clone()));
+        }
+        for partition in self.served_partitions..count {
+            let responder = PartitionResponder {
+                approver: self.member.approver.clone(),
+                shard: self.member.partition_shard(partition),
+                seat: self.member.seat,
+                trust: self.member.trust.clone(),
+                certificates: self.shared_certificates.subscribe(),
+            };
+            tokio::spawn(responder.run());
+        }
+        self.served_partitions = count;
+        Ok(())
+    }
+}
 
 /// A task that acknowledges the sessions of one partition other than the home group.
 pub(crate) struct PartitionResponder {

@@ -15,7 +15,7 @@ use bailiwick_types::{RejectionCode, ShardId};
 use tokio::time::Instant;
 
 use super::connections::{Link, LinkError};
-use super::jurisdiction_follower::JurisdictionFollower;
+use super::leader_connection::LeaderConnection;
 
 /// The delay before trying again after a temporary failure, or while a vault awaits its upgrade.
 const RETRY: Duration = Duration::from_secs(2);
@@ -32,9 +32,9 @@ pub(super) struct RosterAttempt {
     retry_at: Option<Instant>,
 }
 
-impl JurisdictionFollower {
+impl LeaderConnection<'_> {
     fn logged_certificate_count(&self) -> usize {
-        self.log.follower().facts().certificates().count()
+        self.log().facts().certificates().count()
     }
 
     /// Returns the time until this approver must send its list of signers for the root, or `None`
@@ -49,28 +49,29 @@ impl JurisdictionFollower {
 
     /// Signs the signers in the trust file, and sends them to the leader. A failure does not stop
     /// the approver's other work.
-    pub(super) async fn send_roster(&mut self, link: &Link) {
+    pub(super) async fn send_roster(&mut self) {
+        let member = &self.member;
         self.roster_attempt = RosterAttempt {
             certificates: self.logged_certificate_count(),
             retry_at: None,
         };
-        let keys = self.approver.keys.lock().await;
-        let pseudonyms = self.approver.pseudonyms.get(&self.shard.jurisdiction);
-        let signed = keys.sign_roster_with_keys(&self.trust, pseudonyms, clock::now());
+        let keys = member.approver.keys.lock().await;
+        let pseudonyms = member.approver.pseudonyms.get(&member.shard.jurisdiction);
+        let signed = keys.sign_roster_with_keys(&member.trust, pseudonyms, clock::now());
         // The approver's slot was checked when the follower was created.
         let Ok(roster) = signed else { return };
         let extended = keys.extend_roster(&roster, pseudonyms);
         drop(keys);
-        let pause = match publish(link, self.shard, roster, extended).await {
+        let pause = match publish(&self.link, member.shard, roster, extended).await {
             Ok(Accepted) => return,
             Err(LinkError::Refused(Refusal::Rejected { code, message }))
                 if code != RejectionCode::UpgradeFirst =>
             {
-                tracing::warn!(shard = %self.shard, message, "the leader refused this member's roster of signers");
+                tracing::warn!(shard = %member.shard, message, "the leader refused this member's roster of signers");
                 RETRY_REJECTED
             }
             Err(error) => {
-                tracing::debug!(shard = %self.shard, %error, "the roster of signers is not sent yet");
+                tracing::debug!(shard = %member.shard, %error, "the roster of signers is not sent yet");
                 RETRY
             }
         };

@@ -2,26 +2,33 @@
 //! signs the body built from all approvers' offers, learns which certificates became valid, and
 //! starts using its private keys for them.
 
+mod own_keys;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::{CertificateDraft, OfferKeys, SignCertificate};
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
-use bailiwick_daemon::exposition::JurisdictionGauge;
 use bailiwick_daemon::failure::chain;
-use bailiwick_disclosure::{DraftKeys, ErasureError};
+use bailiwick_disclosure::{
+    DraftKeys, ErasureError, KeyLifecycle, LogFollower, OwnErasures, SeenUpdates, UnverifiedKeys,
+};
 use bailiwick_envelope::certificate::{KeyCertificate, VerifiedCertificate};
 use bailiwick_envelope::schedule::{DAY, check_begin};
 use bailiwick_types::limits::CERTIFICATE_PERIODS;
-use bailiwick_types::{CertificateId, Digest, KeyId, ShardId, Timestamp};
+use bailiwick_types::{CertificateId, Digest, KeyId, ShardId};
 
-use super::keystore::{KeystoreError, OfferPurpose};
+use super::keystore::KeystoreError;
 use crate::Approver;
-use crate::follow::connections::{Link, LinkError};
+use crate::follow::connections::LinkError;
 use crate::follow::jurisdiction_follower::{
-    FollowerError, JurisdictionFollower, run_blocking_in_background, tolerate_refusal,
+    FollowerError, run_blocking_in_background, tolerate_refusal,
 };
+use crate::follow::leader_connection::LeaderConnection;
+use crate::follow::member::Member;
 
 /// The maximum number of unfinished drafts of key certificates for which an approver keeps private
 /// keys, per jurisdiction. Their keys take 2 MB.
@@ -30,17 +37,66 @@ const UNFINISHED_DRAFTS: usize = 64;
 /// week.
 const DRAFT_LIFETIME: Duration = Duration::from_secs(8 * 24 * 3600);
 
-impl JurisdictionFollower {
+/// A jurisdiction's verified key certificates, and the state of this approver's keys for them.
+pub(crate) struct Certificates {
+    member: Arc<Member>,
+    verified: BTreeMap<CertificateId, VerifiedCertificate>,
+    /// The key certificates that have been requested from the leader, whether or not they arrived.
+    asked: BTreeSet<CertificateId>,
+    /// The time at which this approver first saw each roster update and key certificate.
+    seen_updates: SeenUpdates,
+    /// The keys loaded from disk. They stay here, unusable, until the log has shown which of them
+    /// must be destroyed.
+    unverified_keys: Option<UnverifiedKeys>,
+    /// Whether this approver has the private key of the current key period, or `None` before the
+    /// first check.
+    keys_held: Option<bool>,
+    /// The key periods whose destruction this approver has attested, as the vaults listed them when
+    /// the keys were activated.
+    attested_erasures: OwnErasures,
+    /// The key certificates in which this approver has become a successor, and for which it has
+    /// already tried to start using its keys.
+    adopted_seats: BTreeSet<CertificateId>,
+}
+
+impl Certificates {
+    pub(crate) fn new(
+        member: Arc<Member>,
+        resting: UnverifiedKeys,
+        seen_updates: SeenUpdates,
+    ) -> Self {
+        Self {
+            member,
+            verified: BTreeMap::new(),
+            asked: BTreeSet::new(),
+            seen_updates,
+            unverified_keys: Some(resting),
+            keys_held: None,
+            attested_erasures: OwnErasures::default(),
+            adopted_seats: BTreeSet::new(),
+        }
+    }
+
+    /// Returns the certificates that the trust file accepts and the folded log names.
+    pub(crate) fn verified(&self) -> &BTreeMap<CertificateId, VerifiedCertificate> {
+        &self.verified
+    }
+
+    /// Returns when this approver first saw each roster update and key certificate.
+    pub(crate) fn seen_updates(&self) -> &SeenUpdates {
+        &self.seen_updates
+    }
+
     /// Returns the key certificate of a key period, or `None` unless it has been verified against
     /// the trust file and found in the folded log.
     pub(crate) async fn certificate_for_period(
         &mut self,
-        link: &Link,
+        connection: &mut LeaderConnection<'_>,
         kid: &KeyId,
     ) -> Result<Option<VerifiedCertificate>, FollowerError> {
-        let find_loaded = |follower: &Self| {
-            follower
-                .certificates
+        let find_loaded = |certificates: &Self| {
+            certificates
+                .verified
                 .values()
                 .find(|certificate| certificate.period_of(kid).is_some())
                 .cloned()
@@ -48,104 +104,58 @@ impl JurisdictionFollower {
         if let Some(certificate) = find_loaded(self) {
             return Ok(Some(certificate));
         }
-        self.fetch_certificates(link).await?;
+        self.fetch_certificates(connection).await?;
         Ok(find_loaded(self))
     }
 
     /// Fetches the certificates that the log names and that have not been requested yet.
     pub(crate) async fn fetch_logged_certificates(
         &mut self,
-        link: &Link,
+        connection: &mut LeaderConnection<'_>,
     ) -> Result<(), FollowerError> {
-        let logged = self.log.follower().facts().certificates().collect();
-        self.fetch_unknown(link, logged).await
+        let logged = connection.log().facts().certificates().collect();
+        self.fetch_unknown(connection, logged).await
     }
 
     /// Fetches certificates from the leader if any of `ids` is unknown and has not been requested
     /// yet.
     pub(crate) async fn fetch_unknown(
         &mut self,
-        link: &Link,
+        connection: &mut LeaderConnection<'_>,
         mut ids: Vec<CertificateId>,
     ) -> Result<(), FollowerError> {
-        let certificates = &self.certificates;
-        let last_asked = &self.certificates_asked;
+        let certificates = &self.verified;
+        let last_asked = &self.asked;
         ids.retain(|id| !certificates.contains_key(id) && !last_asked.contains(id));
         if !ids.is_empty() {
-            self.fetch_certificates(link).await?;
-            self.certificates_asked.extend(ids);
+            self.fetch_certificates(connection).await?;
+            self.asked.extend(ids);
         }
         Ok(())
-    }
-
-    /// Checks that this approver has the private key of the current key period, and raises an alarm
-    /// if not. An approver with an empty or outdated data folder can still follow and cosign the
-    /// log, but cannot open sessions or records.
-    pub(crate) async fn check_own_keys(&mut self, link: &Link) -> Result<(), FollowerError> {
-        if self.unverified_keys.is_some() {
-            return Ok(());
-        }
-        self.fetch_logged_certificates(link).await?;
-        let jurisdiction = self.shard.jurisdiction;
-        let kid = self.current_sealing_period(clock::now());
-        // If the keys are locked, skip this check and wait for the next one.
-        let Ok(keys) = self.approver.keys.try_lock() else {
-            return Ok(());
-        };
-        let has_key = kid.is_none_or(|kid| keys.has_period_key(jurisdiction, kid));
-        drop(keys);
-        let before = self.keys_held.replace(has_key);
-        if before == Some(has_key) {
-            return Ok(());
-        }
-        self.approver.metrics.keyless.set(jurisdiction, !has_key);
-        match (has_key, kid) {
-            (false, Some(period)) => {
-                tracing::error!(
-                    shard = %self.shard,
-                    %period,
-                    "alarm: this member's private keys are missing, so it cannot open sessions or \
-                     records: restore its data folder, or run `bailiwick key certify \
-                     {jurisdiction}`"
-                );
-            }
-            _ if before.is_some() => {
-                tracing::info!(shard = %self.shard, "this member has its private keys again");
-            }
-            _ => {}
-        }
-        Ok(())
-    }
-
-    /// Returns the key period that edges use at `now`, from the newest certificate of the current
-    /// members. Returns `None` if no certificate covers `now`.
-    fn current_sealing_period(&self, now: Timestamp) -> Option<KeyId> {
-        let facts = self.log.follower().facts();
-        self.certificates
-            .values()
-            .filter(|certificate| certificate.is_current() && !certificate.body().is_lasting())
-            .filter_map(|certificate| {
-                let place = facts.certificate(certificate.id())?;
-                Some((place.index, certificate.kid(certificate.period_at(now)?)?))
-            })
-            .max()
-            .map(|(_, kid)| kid)
     }
 
     /// Fetches the jurisdiction's unread certificates page by page, and keeps those that verify and
     /// are in the log.
-    pub(crate) async fn fetch_certificates(&mut self, link: &Link) -> Result<(), FollowerError> {
-        let mut after = self.certificates_read;
+    pub(crate) async fn fetch_certificates(
+        &mut self,
+        connection: &mut LeaderConnection<'_>,
+    ) -> Result<(), FollowerError> {
+        let mut after = connection.certificates_read;
         loop {
-            let page = link.fetch_certificate_page(self.shard, after).await?;
+            let page = connection
+                .link
+                .fetch_certificate_page(self.member.shard, after)
+                .await?;
             let mut is_folded = true;
             for entry in page.valid {
-                is_folded &= self.add_certificate(entry.certificate).await?;
+                is_folded &= self
+                    .add_certificate(connection.log(), entry.certificate)
+                    .await?;
             }
             // Do not advance past a certificate that is not in the folded log yet, so that the next
             // call fetches it again.
-            if is_folded && self.certificates_read == after {
-                self.certificates_read = page.last;
+            if is_folded && connection.certificates_read == after {
+                connection.certificates_read = page.last;
             }
             if !page.more || page.last <= after {
                 return Ok(());
@@ -156,25 +166,29 @@ impl JurisdictionFollower {
 
     /// Verifies a certificate and keeps it if it is valid. Returns `false` if the folded log does
     /// not name it yet.
-    async fn add_certificate(&mut self, unverified: KeyCertificate) -> Result<bool, FollowerError> {
+    async fn add_certificate(
+        &mut self,
+        follower: &LogFollower,
+        unverified: KeyCertificate,
+    ) -> Result<bool, FollowerError> {
         let id = unverified.body.id();
-        let logged = self.log.follower().facts().certificate(id).is_some();
-        if !logged || self.certificates.contains_key(&id) {
+        let logged = follower.facts().certificate(id).is_some();
+        if !logged || self.verified.contains_key(&id) {
             return Ok(logged);
         }
-        match self.trust.verify_certificate(unverified) {
+        match self.member.trust.verify_certificate(unverified) {
             Ok(certificate) => {
                 // An approver that took over a slot has no keys for certificates issued before it
                 // did.
-                if self.has_seat_in(&certificate).await {
-                    self.adopt_certificate(&certificate).await?;
+                if self.has_seat_in(follower, &certificate).await {
+                    self.adopt_certificate(follower, &certificate).await?;
                 }
-                self.certificates.insert(id, certificate);
-                self.report_thresholds();
+                self.verified.insert(id, certificate);
+                self.report_thresholds(follower);
             }
             Err(error) => {
                 tracing::error!(
-                    shard = %self.shard,
+                    shard = %self.member.shard,
                     %error,
                     "alarm: refusing a key certificate that this member's trust file does not \
                      accept"
@@ -184,59 +198,19 @@ impl JurisdictionFollower {
         Ok(true)
     }
 
-    /// Stores the private keys that this approver offered for a certificate, and starts using them.
-    pub(crate) async fn adopt_certificate(
-        &self,
-        certificate: &VerifiedCertificate,
-    ) -> Result<(), FollowerError> {
-        let jurisdiction = self.shard.jurisdiction;
-        let id = certificate.id();
-        let keystore = &self.approver.keystore;
-        if keystore.has_certificate(jurisdiction, id) {
-            return Ok(());
-        }
-        let own_member = certificate
-            .body()
-            .committee(self.seat.role)
-            .member(self.seat.slot);
-        let is_own =
-            |keys: &DraftKeys| own_member.is_some_and(|own_member| keys.matches_member(own_member));
-        let mut draft = keystore.draft_keys_for_certificate(jurisdiction, id)?;
-        if draft.is_none() {
-            draft = keystore.read_draft_keys(jurisdiction, OfferPurpose::BySuccessor(id))?;
-        }
-        if draft.is_none() {
-            draft = keystore.find_unlinked_draft(jurisdiction, id, is_own)?;
-        }
-        let Some(draft) = draft else {
-            if !self.adopt_reserved_keys(certificate).await? {
-                tracing::error!(shard = %self.shard, certificate = %id, "this member has no keys for a certificate");
-            }
-            return Ok(());
-        };
-        keystore.keep_certificate(certificate.certificate(), &draft)?;
-        let lifecycle = self.log.follower().key_lifecycle();
-        // A successor's public keys are in the roster update, which may not be in force yet.
-        let seated = lifecycle.seated_at(certificate.clone(), Timestamp(u64::MAX));
-        let mut keys = self.approver.keys.lock().await;
-        if let Err(error) = keys.adopt(&seated, &self.trust, draft) {
-            tracing::error!(shard = %self.shard, %error, "the keys for a certificate do not belong to this member");
-        }
-        self.approver
-            .erase_again(&mut keys, certificate, lifecycle, &self.attested_erasures)?;
-        Ok(())
-    }
-
     /// Wipes the keys of drafts that the vaults have forgotten, if the limit on unfinished drafts
     /// is reached. Otherwise a leader could block all certification by inventing drafts.
-    async fn make_room_for_drafts(&mut self, link: &Link) -> Result<(), FollowerError> {
-        let approver = self.approver.clone();
-        let jurisdiction = self.shard.jurisdiction;
+    async fn make_room_for_drafts(
+        &mut self,
+        connection: &mut LeaderConnection<'_>,
+    ) -> Result<(), FollowerError> {
+        let approver = self.member.approver.clone();
+        let jurisdiction = self.member.shard.jurisdiction;
         if approver.keystore.unfinished_drafts(jurisdiction)?.len() < UNFINISHED_DRAFTS {
             return Ok(());
         }
         // A data folder restored from a backup may not record which drafts became certificates.
-        self.fetch_certificates(link).await?;
+        self.fetch_certificates(connection).await?;
         let until = clock::now().minus(DRAFT_LIFETIME);
         run_blocking_in_background(move || approver.keystore.forget_drafts(jurisdiction, until))
             .await??;
@@ -247,61 +221,75 @@ impl JurisdictionFollower {
     /// signs the certificate.
     pub(crate) async fn answer_draft(
         &mut self,
-        link: &Link,
+        connection: &mut LeaderConnection<'_>,
         draft: CertificateDraft,
     ) -> Result<(), FollowerError> {
-        self.make_room_for_drafts(link).await?;
-        let shard = self.shard;
+        self.make_room_for_drafts(connection).await?;
+        let shard = self.member.shard;
         let digest = draft.draft;
         let periods = draft.call.periods.len();
         // All jurisdictions ask for keys at the same time. Write their files in the background, so
         // that the syncs run in parallel and block nothing else.
-        let approver = self.approver.clone();
+        let approver = self.member.approver.clone();
         let draft_keys =
             run_blocking_in_background(move || approver.draft_keys(shard, digest, periods))
                 .await??;
         let Some(draft_keys) = draft_keys else {
             return Ok(());
         };
-        let keys = self.approver.keys.lock().await;
+        let keys = self.member.approver.keys.lock().await;
         let posted: Result<Accepted, LinkError> = match &draft.body {
             None => {
-                let offered = keys.offer(digest, &self.trust, &draft_keys);
+                let offered = keys.offer(digest, &self.member.trust, &draft_keys);
                 drop(keys);
                 let refusal = offered.as_ref().err().map(|error| chain(error));
-                self.approver.reasons.note_keys(shard.jurisdiction, refusal);
+                self.member
+                    .approver
+                    .reasons
+                    .note_keys(shard.jurisdiction, refusal);
                 let Ok(offer) = offered else { return Ok(()) };
                 let message = OfferKeys {
-                    shard: self.shard,
+                    shard: self.member.shard,
                     offer,
                 };
-                link.call(calls::OFFER_KEYS, &message).await
+                connection.link.call(calls::OFFER_KEYS, &message).await
             }
             Some(body) => {
                 let begin_check = check_begin(body, clock::now()).map_err(ErasureError::from);
-                let signed = match begin_check.and_then(|()| self.retention()) {
-                    Ok(Some(retention)) => {
-                        keys.sign_certificate_within(body, &self.trust, &draft_keys, &retention)
-                    }
+                let signed = match begin_check.and_then(|()| self.member.retention()) {
+                    Ok(Some(retention)) => keys.sign_certificate_within(
+                        body,
+                        &self.member.trust,
+                        &draft_keys,
+                        &retention,
+                    ),
                     Ok(None) => {
-                        let config = &self.approver.config;
+                        let config = &self.member.approver.config;
                         let [least, most] = [config.least_days, config.most_days];
                         let lasting = DAY * u32::from(least)..=DAY * u32::from(most);
-                        keys.sign_certificate_lasting(body, &self.trust, &draft_keys, &lasting)
+                        keys.sign_certificate_lasting(
+                            body,
+                            &self.member.trust,
+                            &draft_keys,
+                            &lasting,
+                        )
                     }
                     Err(error) => Err(error),
                 };
                 drop(keys);
                 let refusal = signed.as_ref().err().map(|error| chain(error));
-                self.approver.reasons.note_keys(shard.jurisdiction, refusal);
+                self.member
+                    .approver
+                    .reasons
+                    .note_keys(shard.jurisdiction, refusal);
                 let signature = match signed {
                     Ok(signature) => signature,
                     Err(error) => {
-                        tracing::error!(shard = %self.shard, %error, "refusing to sign a key certificate");
+                        tracing::error!(shard = %self.member.shard, %error, "refusing to sign a key certificate");
                         return Ok(());
                     }
                 };
-                let approver = self.approver.clone();
+                let approver = self.member.approver.clone();
                 let certificate = body.id();
                 let is_claimed = run_blocking_in_background(move || {
                     let keystore = &approver.keystore;
@@ -310,21 +298,70 @@ impl JurisdictionFollower {
                 .await??;
                 if !is_claimed {
                     let reason = "the draft's keys are already signed for another certificate";
-                    self.approver
+                    self.member
+                        .approver
                         .reasons
                         .note_keys(shard.jurisdiction, Some(reason.to_owned()));
                     tracing::error!(%shard, reason, "alarm: refusing to sign a key certificate");
                     return Ok(());
                 }
                 let message = SignCertificate {
-                    shard: self.shard,
+                    shard: self.member.shard,
                     certificate,
                     signature,
                 };
-                link.call(calls::SIGN_CERTIFICATE, &message).await
+                connection
+                    .link
+                    .call(calls::SIGN_CERTIFICATE, &message)
+                    .await
             }
         };
-        tolerate_refusal(self.shard, "a key offer or signature", posted.map(|_| ()))
+        tolerate_refusal(
+            self.member.shard,
+            "a key offer or signature",
+            posted.map(|_| ()),
+        )
+    }
+
+    /// Stores the time at which this approver first sees each key certificate under a cosigned
+    /// checkpoint. The delay for the new reviewers in it runs from then.
+    pub(crate) async fn note_certificates(
+        &mut self,
+        connection: &LeaderConnection<'_>,
+    ) -> Result<(), FollowerError> {
+        let facts = connection.log().facts();
+        if self.seen_updates.has_all_certificates(facts) {
+            return Ok(());
+        }
+        let Some(cosigned) = connection.fresh_checkpoint()? else {
+            return Ok(());
+        };
+        let mut seen = self.seen_updates.clone();
+        seen.note_certificates(facts, cosigned.size(), clock::now());
+        if seen != self.seen_updates {
+            let approver = self.member.approver.clone();
+            let jurisdiction = self.member.shard.jurisdiction;
+            self.seen_updates = run_blocking_in_background(move || {
+                let stored = approver.keystore.keep_seen_updates(jurisdiction, &seen);
+                stored.map(|()| seen)
+            })
+            .await??;
+        }
+        Ok(())
+    }
+
+    /// Stores the time at which this approver first sees each roster update, and returns all times.
+    pub(crate) fn note_updates(
+        &mut self,
+        lifecycle: &KeyLifecycle,
+    ) -> Result<SeenUpdates, KeystoreError> {
+        let mut seen = self.seen_updates.clone();
+        if seen.note(lifecycle, clock::now()) {
+            let keystore = &self.member.approver.keystore;
+            keystore.keep_seen_updates(self.member.shard.jurisdiction, &seen)?;
+            self.seen_updates = seen.clone();
+        }
+        Ok(seen)
     }
 }
 

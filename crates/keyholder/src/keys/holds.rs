@@ -10,7 +10,8 @@ use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
 use bailiwick_disclosure::checks::{CommitteesCheckpoint, CosignedCheckpoint, VerifiedLabels};
 use bailiwick_disclosure::{
-    DestroyedSecret, EvidencePage, HeldRecords, HeldRefusal, KeptCapsules, KeysError, LoggedHold,
+    DestroyedSecret, EvidencePage, HeldRecords, HeldRefusal, KeptCapsules, KeysError, LogFollower,
+    LoggedHold,
 };
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::closing::{HeldInPeriod, PeriodClosed};
@@ -20,12 +21,16 @@ use bailiwick_envelope::hold::{CapsuleStatement, HoldQuorum};
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_types::{Digest, KeyId, Timestamp};
 
+use super::erasures::Erasures;
 use super::hold_store::CapsuleSetId;
 use super::keystore::KeystoreError;
 use crate::follow::connections::{Link, LinkError};
-use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower};
+use crate::follow::jurisdiction_follower::FollowerError;
+use crate::follow::leader_connection::LeaderConnection;
+use crate::follow::member::Member;
 use crate::release::checks::StepError;
 use crate::release::evidence::evidence_page;
+use crate::release::releases::Releases;
 
 /// The delay before another attempt to make capsules, if the log does not yet show this approver's
 /// signed confirmation that it keeps them.
@@ -49,22 +54,22 @@ enum CapsulesError {
     Interrupted,
 }
 
-impl JurisdictionFollower {
+impl Erasures {
     /// Makes the missing capsules for every hold that the log lists for a due key period. This
     /// needs a checkpoint that would be good enough for a release. A second voter must also confirm
     /// that list, or the leader alone could have complete capsules replaced by capsules of fewer
     /// records.
-    pub(crate) async fn keep_capsules(
+    pub(super) async fn keep_capsules(
         &mut self,
-        link: &Link,
+        connection: &LeaderConnection<'_>,
         committees: &CommitteesCheckpoint,
         certificate: &VerifiedCertificate,
         closed: &PeriodClosed,
     ) -> Result<(), FollowerError> {
-        let Some(signed) = &self.cosigned else {
+        let Some(signed) = connection.cosigned() else {
             return Ok(());
         };
-        let checkpoint = match self.verify_cosigned_checkpoint(link, signed) {
+        let checkpoint = match connection.verify_cosigned_checkpoint(signed) {
             Ok(checkpoint) => checkpoint,
             Err(StepError::Follower(error)) => return Err(error),
             Err(_) => return Ok(()),
@@ -72,17 +77,19 @@ impl JurisdictionFollower {
         let kid = closed.kid;
         let mut is_confirmed = false;
         for held in &closed.holds {
-            let lifecycle = self.log.follower().key_lifecycle();
+            let lifecycle = connection.log().key_lifecycle();
             let place = (held.hold, kid);
             // No capsules are made for an open request, or for records that the home group cannot
             // list.
             let is_listed = lifecycle.hold(held.hold).is_some() && held.root != Digest::default();
-            if !is_listed || self.erasure_progress.has_tried(place) || self.has_capsules(kid, held)
+            if !is_listed
+                || self.progress.has_tried(place)
+                || self.has_capsules(connection.log(), kid, held)
             {
                 continue;
             }
             if !is_confirmed {
-                let confirmed = self.confirm_closing(link, committees, kid).await;
+                let confirmed = self.confirm_closing(connection, committees, kid).await;
                 if confirmed.is_none_or(|confirmed| confirmed.closed() != closed) {
                     return Ok(());
                 }
@@ -90,25 +97,36 @@ impl JurisdictionFollower {
             }
             // Record the attempt first, so that unreadable records do not end every new stream
             // again.
-            self.erasure_progress.note_try(place);
-            let Some(pages) = self.held_evidence(link, kid, held).await? else {
+            self.progress.note_try(place);
+            let Some(pages) = self.held_evidence(&connection.link, kid, held).await? else {
                 continue;
             };
-            let thefts = match link.call(calls::READ_THEFTS, &self.shard).await {
+            let thefts = match connection
+                .link
+                .call(calls::READ_THEFTS, &self.member.shard)
+                .await
+            {
                 // A vault of an earlier release knows no thefts, and lists no numbers because of one.
                 Err(LinkError::Refused(_) | LinkError::NotServed) => Vec::new(),
                 thefts => thefts?,
             };
             let result = self
-                .make_and_store_capsules(&checkpoint, certificate, kid, *held, &pages, &thefts)
+                .make_and_store_capsules(
+                    connection.log(),
+                    &checkpoint,
+                    certificate,
+                    (kid, *held),
+                    &pages,
+                    &thefts,
+                )
                 .await;
             match result {
                 Ok(statement) => {
-                    self.post_erasure_step(link, ErasureStep::Kept(statement))
+                    self.post_erasure_step(&connection.link, ErasureStep::Kept(statement))
                         .await?
                 }
                 Err(error) => {
-                    tracing::warn!(shard = %self.shard, hold = %held.hold, period = %kid, %error, "cannot keep capsules of held records");
+                    tracing::warn!(shard = %self.member.shard, hold = %held.hold, period = %kid, %error, "cannot keep capsules of held records");
                 }
             }
         }
@@ -118,25 +136,30 @@ impl JurisdictionFollower {
     /// Returns whether the log has this approver's statement that it keeps these capsules, and the
     /// capsules are also on disk. After a restore from an older backup, only the statement may
     /// exist.
-    fn has_capsules(&self, kid: KeyId, held: &HeldInPeriod) -> bool {
-        let lifecycle = self.log.follower().key_lifecycle();
-        let keystore = &self.approver.keystore;
+    fn has_capsules(&self, follower: &LogFollower, kid: KeyId, held: &HeldInPeriod) -> bool {
+        let lifecycle = follower.key_lifecycle();
+        let keystore = &self.member.approver.keystore;
         let place = (held.hold, kid);
-        lifecycle.keeps_capsules(kid, held) && keystore.has_capsules(self.shard.jurisdiction, place)
+        lifecycle.keeps_capsules(kid, held)
+            && keystore.has_capsules(self.member.shard.jurisdiction, place)
     }
 
     /// Returns whether the disk lacks capsules that this approver has stated it keeps for an active
     /// hold. They can be made again as long as the period's keys exist.
-    pub(super) fn lacks_capsules(&self, closed: &PeriodClosed) -> bool {
-        let lifecycle = self.log.follower().key_lifecycle();
-        self.active_holds(closed).any(|held| {
-            lifecycle.keeps_capsules(closed.kid, held) && !self.has_capsules(closed.kid, held)
+    pub(super) fn lacks_capsules(&self, follower: &LogFollower, closed: &PeriodClosed) -> bool {
+        let lifecycle = follower.key_lifecycle();
+        self.active_holds(follower, closed).any(|held| {
+            lifecycle.keeps_capsules(closed.kid, held)
+                && !self.has_capsules(follower, closed.kid, held)
         })
     }
 
     /// Returns the holds that the log lists for a due key period and that are still active.
-    fn active_holds<'a>(&self, closed: &'a PeriodClosed) -> impl Iterator<Item = &'a HeldInPeriod> {
-        let follower = self.log.follower();
+    fn active_holds<'a>(
+        &self,
+        follower: &LogFollower,
+        closed: &'a PeriodClosed,
+    ) -> impl Iterator<Item = &'a HeldInPeriod> {
         let lifecycle = follower.key_lifecycle();
         let now = follower.log_time();
         let is_active = move |held: &&HeldInPeriod| lifecycle.is_hold_active(held.hold, now);
@@ -145,12 +168,12 @@ impl JurisdictionFollower {
 
     /// Returns whether there is an active hold for which this approver has no capsules, and has not
     /// recently tried to make them.
-    pub(super) fn could_keep(&self, closed: &PeriodClosed) -> bool {
-        self.active_holds(closed)
+    pub(super) fn could_keep(&self, follower: &LogFollower, closed: &PeriodClosed) -> bool {
+        self.active_holds(follower, closed)
             .filter(|held| held.root != Digest::default())
             .any(|held| {
                 let place = (held.hold, closed.kid);
-                !self.has_capsules(closed.kid, held) && !self.erasure_progress.has_tried(place)
+                !self.has_capsules(follower, closed.kid, held) && !self.progress.has_tried(place)
             })
     }
 
@@ -166,7 +189,7 @@ impl JurisdictionFollower {
         let mut from = 0;
         while from < held.count {
             let read = ReadHeld {
-                shard: self.shard,
+                shard: self.member.shard,
                 hold: held.hold,
                 kid,
                 from,
@@ -180,7 +203,7 @@ impl JurisdictionFollower {
             };
             let page = match page {
                 Err(error) if refused => {
-                    tracing::warn!(shard = %self.shard, hold = %held.hold, %error, "the leader refuses to show held records");
+                    tracing::warn!(shard = %self.member.shard, hold = %held.hold, %error, "the leader refuses to show held records");
                     return Ok(None);
                 }
                 page => page?,
@@ -201,24 +224,25 @@ impl JurisdictionFollower {
     /// returns a confirmation that this approver keeps them.
     async fn make_and_store_capsules(
         &self,
+        follower: &LogFollower,
         checkpoint: &CosignedCheckpoint,
         certificate: &VerifiedCertificate,
-        kid: KeyId,
-        held: HeldInPeriod,
+        (kid, held): (KeyId, HeldInPeriod),
         pages: &[EvidencePage],
         thefts: &[DeclaredTheft],
     ) -> Result<CapsuleStatement, CapsulesError> {
-        let shard = self.shard;
+        let shard = self.member.shard;
         let now = clock::now();
         let jurisdiction = shard.jurisdiction;
         let quorum = self
+            .member
             .policies
             .get(jurisdiction)
             .and_then(|policy| policy.statement().terms.preservation)
             .and_then(|terms| HoldQuorum::persons(terms.quorum))
             .ok_or(CapsulesError::NoTerms)?;
-        let lifecycle = self.log.follower().key_lifecycle();
-        let trust = &self.trust;
+        let lifecycle = follower.key_lifecycle();
+        let trust = &self.member.trust;
         // The people who approve a hold sign its scope, not its list of records.
         let decided = (held.hold, Digest::default());
         let logged = LoggedHold::verify(checkpoint, lifecycle, trust, quorum, decided, now)?;
@@ -231,8 +255,8 @@ impl JurisdictionFollower {
             pages,
             thefts,
         )?;
-        let approver = self.approver.clone();
-        let trust = self.trust.clone();
+        let approver = self.member.approver.clone();
+        let trust = self.member.trust.clone();
         tokio::task::spawn_blocking(move || {
             let keystore = &approver.keystore;
             let hold_key = keystore.new_hold_key(jurisdiction, held.hold)?;
@@ -258,15 +282,16 @@ impl JurisdictionFollower {
     /// backup are destroyed again.
     pub(super) async fn destroy_ended(
         &mut self,
-        link: &Link,
+        connection: &LeaderConnection<'_>,
+        releases: &mut Releases,
         checkpoint: &CommitteesCheckpoint,
         stored: &[CapsuleSetId],
     ) -> Result<(), FollowerError> {
         for (hold, kid) in stored.iter().copied() {
-            let lifecycle = self.log.follower().key_lifecycle();
+            let lifecycle = connection.log().key_lifecycle();
             let needs = |closed: &PeriodClosed| closed.needs(hold);
             if lifecycle.is_orphan(kid, hold) {
-                self.destroy_capsules((hold, kid))?;
+                self.destroy_capsules(releases, (hold, kid))?;
                 continue;
             }
             if lifecycle
@@ -275,11 +300,11 @@ impl JurisdictionFollower {
             {
                 continue;
             }
-            if let Some(confirmed) = self.confirm_closing(link, checkpoint, kid).await
+            if let Some(confirmed) = self.confirm_closing(connection, checkpoint, kid).await
                 && !needs(confirmed.closed())
             {
-                self.destroy_capsules((hold, kid))?;
-                tracing::info!(shard = %self.shard, %hold, period = %kid, "a hold has ended; its capsules were destroyed");
+                self.destroy_capsules(releases, (hold, kid))?;
+                tracing::info!(shard = %self.member.shard, %hold, period = %kid, "a hold has ended; its capsules were destroyed");
             }
         }
         Ok(())
@@ -287,23 +312,31 @@ impl JurisdictionFollower {
 
     /// Destroys capsules both on disk and in memory. A release that waits for its leaf has the
     /// capsules and the hold's key in memory, and a completed release has the shares from them.
-    fn destroy_capsules(&mut self, place: CapsuleSetId) -> Result<(), KeystoreError> {
-        self.drop_opened_parts(DestroyedSecret::Capsules(place));
-        self.approver
+    fn destroy_capsules(
+        &self,
+        releases: &mut Releases,
+        place: CapsuleSetId,
+    ) -> Result<(), KeystoreError> {
+        releases.drop_opened_parts(DestroyedSecret::Capsules(place));
+        self.member
+            .approver
             .keystore
-            .destroy_capsules(self.shard.jurisdiction, place)
+            .destroy_capsules(self.member.shard.jurisdiction, place)
     }
+}
 
+impl Member {
     /// Loads the capsules that a release needs for key periods whose keys are destroyed. Only the
     /// capsules of active holds are used.
     pub(crate) async fn load_release_capsules(
         &self,
+        follower: &LogFollower,
         labels: &VerifiedLabels,
         now: Timestamp,
     ) -> Result<KeptCapsules, FollowerError> {
         let jurisdiction = self.shard.jurisdiction;
         let keystore = &self.approver.keystore;
-        let lifecycle = self.log.follower().key_lifecycle();
+        let lifecycle = follower.key_lifecycle();
         let mut kids = labels.periods();
         let keys = self.approver.keys.lock().await;
         kids.retain(|kid| !keys.has_period_key(jurisdiction, *kid));

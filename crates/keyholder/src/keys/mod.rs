@@ -2,7 +2,7 @@
 //! This covers their storage on disk, the sessions that are sealed to them, and the capsules of
 //! held records that outlive them.
 
-mod certificates;
+pub(super) mod certificates;
 pub(super) mod erasures;
 mod hold_store;
 mod holds;

@@ -3,6 +3,7 @@
 //! release. The checks themselves are in `bailiwick-disclosure`, and this module only fetches their
 //! inputs at the right time.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -14,8 +15,8 @@ use bailiwick_daemon::clock;
 use bailiwick_disclosure::case::SealFinder;
 use bailiwick_disclosure::checks::PolicyRefusal;
 use bailiwick_disclosure::{
-    CaseRefusal, CaseSources, Judgement, KnownCase, OpenedOrder, ReleaseRefusal, SubjectRefusal,
-    SubjectsConfirmed,
+    CaseRefusal, CaseSources, EarlierRequests, Judgement, KnownCase, LogFollower, OpenedOrder,
+    ReleaseRefusal, SubjectRefusal, SubjectsConfirmed,
 };
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::assessment::AssessedDisposition;
@@ -28,8 +29,11 @@ use bailiwick_types::{RejectionCode, RequestId, SelectionId, Timestamp};
 
 use crate::follow::connections::{Link, LinkError};
 use crate::follow::jurisdiction_follower::{
-    FollowerError, JurisdictionFollower, run_blocking_in_place, tolerate_refusal,
+    FollowerError, run_blocking_in_place, tolerate_refusal,
 };
+use crate::follow::leader_connection::LeaderConnection;
+use crate::follow::member::Member;
+use crate::keys::certificates::Certificates;
 use crate::read_register;
 use crate::release::checks::{StepError, refusal_error};
 
@@ -37,33 +41,82 @@ use crate::release::checks::{StepError, refusal_error};
 /// a few hundred.
 const PENDING_ORDERS: usize = 16_384;
 
-impl JurisdictionFollower {
+/// Assesses the orders of one jurisdiction.
+pub(crate) struct Orders {
+    member: Arc<Member>,
+    /// The requests whose orders this approver still has to assess.
+    pending: BTreeSet<RequestId>,
+    /// A cache of earlier requests, used to detect order shopping: asking again for data that was
+    /// refused.
+    earlier: EarlierRequests,
+    is_waiting_for_verifier: bool,
+}
+
+impl Orders {
+    pub(crate) fn new(member: Arc<Member>) -> Self {
+        Self {
+            member,
+            pending: BTreeSet::new(),
+            earlier: EarlierRequests::default(),
+            is_waiting_for_verifier: false,
+        }
+    }
+
+    /// Returns the requests that have been read.
+    pub(crate) fn earlier(&self) -> &EarlierRequests {
+        &self.earlier
+    }
+
+    /// Adds a request to those that have been read.
+    pub(crate) fn remember(&mut self, request: &DisclosureRequest) {
+        self.earlier.add(request);
+    }
+
+    /// Drops the cached requests that are no longer needed.
+    pub(crate) fn forget_ended(&mut self, follower: &LogFollower) {
+        self.earlier.forget_ended(follower);
+    }
+
+    /// Returns whether an order must be read again, because the verifier of seals has not answered.
+    pub(crate) fn waits_for_verifier(&self) -> bool {
+        self.is_waiting_for_verifier
+    }
+
+    /// Ends that wait, just before the next attempt.
+    pub(crate) fn end_wait_for_verifier(&mut self) {
+        self.is_waiting_for_verifier = false;
+    }
+
     /// Queues requests whose orders, according to the leader, need this approver's assessment. The
     /// queue is bounded, because the leader is not trusted.
     pub(crate) fn note_orders(&mut self, requests: Vec<RequestId>) {
         for request in requests {
-            if self.orders.len() < PENDING_ORDERS {
-                self.orders.insert(request);
+            if self.pending.len() < PENDING_ORDERS {
+                self.pending.insert(request);
             }
         }
     }
 
     /// Assesses every queued request whose leaves have been folded.
-    pub(crate) async fn assess_orders(&mut self, link: &Link) -> Result<(), FollowerError> {
-        if self.unverified_keys.is_some() {
+    pub(crate) async fn assess_orders(
+        &mut self,
+        connection: &mut LeaderConnection<'_>,
+        certificates: &mut Certificates,
+    ) -> Result<(), FollowerError> {
+        if !certificates.are_keys_active() {
             return Ok(());
         }
-        for request in self.orders.clone() {
-            match self.assess_order(link, request).await {
+        for request in self.pending.clone() {
+            match self.assess_order(connection, certificates, request).await {
                 Ok(true) => {
-                    self.orders.remove(&request);
+                    self.pending.remove(&request);
                 }
                 Ok(false) => {}
                 Err(FollowerError::Link(LinkError::Refused(refusal)))
                     if !refusal.is_transient() =>
                 {
-                    tracing::warn!(shard = %self.shard, %request, %refusal, "cannot read or assess an order");
-                    self.orders.remove(&request);
+                    tracing::warn!(shard = %self.member.shard, %request, %refusal, "cannot read or assess an order");
+                    self.pending.remove(&request);
                 }
                 Err(error) => return Err(error),
             }
@@ -75,23 +128,23 @@ impl JurisdictionFollower {
     /// not been folded yet.
     async fn assess_order(
         &mut self,
-        link: &Link,
+        connection: &mut LeaderConnection<'_>,
+        certificates: &mut Certificates,
         request: RequestId,
     ) -> Result<bool, FollowerError> {
         let read = ReadOrder {
-            shard: self.shard,
+            shard: self.member.shard,
             request,
         };
-        let order_copy: OrderForMember = link.call(calls::READ_ORDER, &read).await?;
+        let order_copy: OrderForMember = connection.link.call(calls::READ_ORDER, &read).await?;
         if order_copy.request.id() != request {
             return Err(LinkError::Malformed.into());
         }
-        if !self.has_folded_statements(link, request).await? {
+        if !self.has_folded_statements(connection, request).await? {
             return Ok(false);
         }
-        let frozen = self
-            .log
-            .follower()
+        let frozen = connection
+            .log()
             .facts()
             .request(request)
             .and_then(|history| history.selections().first());
@@ -99,8 +152,11 @@ impl JurisdictionFollower {
             return Ok(false);
         };
         let selection = selection.id();
-        let judgement = match self.known_case(link, &order_copy, selection).await {
-            Ok((_, case)) => self.judge_case(&order_copy.request, &case),
+        let judgement = match self
+            .known_case(connection, certificates, &order_copy, selection)
+            .await
+        {
+            Ok((_, case)) => self.judge_case(connection.log(), &order_copy.request, &case),
             Err(StepError::Refused(ReleaseRefusal::Case(CaseRefusal::NotLogged))) => None,
             Err(StepError::Refused(ReleaseRefusal::Subjects(refusal))) => {
                 Some(Judgement::from_subject_refusal(request, &refusal))
@@ -115,9 +171,10 @@ impl JurisdictionFollower {
             return Ok(false);
         };
         let disposition = judgement.disposition().as_str();
-        tracing::info!(shard = %self.shard, %request, disposition, "assessed an order");
-        self.approver.metrics.count_assessment(disposition);
-        self.post_assessment(link, judgement, &order_copy).await?;
+        tracing::info!(shard = %self.member.shard, %request, disposition, "assessed an order");
+        self.member.approver.metrics.count_assessment(disposition);
+        self.post_assessment(&connection.link, judgement, &order_copy)
+            .await?;
         Ok(true)
     }
 
@@ -130,7 +187,7 @@ impl JurisdictionFollower {
         code: RefusalCode,
     ) -> Result<(), FollowerError> {
         let read = ReadOrder {
-            shard: self.shard,
+            shard: self.member.shard,
             request,
         };
         let order_copy: Result<OrderForMember, LinkError> =
@@ -140,7 +197,7 @@ impl JurisdictionFollower {
                 let judgement = Judgement::refused(request, code);
                 self.post_assessment(link, judgement, &order_copy).await
             }
-            Err(failure) => tolerate_refusal(self.shard, "a refused order", Err(failure)),
+            Err(failure) => tolerate_refusal(self.member.shard, "a refused order", Err(failure)),
         }
     }
 
@@ -167,16 +224,17 @@ impl JurisdictionFollower {
             let readable = judgement.without_notice();
             posted = self.sign_and_post(link, &readable, order_copy.turn).await;
         }
-        tolerate_refusal(self.shard, "an assessment", posted)
+        tolerate_refusal(self.member.shard, "an assessment", posted)
     }
 
     /// Returns the time until which an order is secret, if this approver can decrypt it.
     async fn secret_until(&self, order_copy: &OrderForMember) -> Option<Timestamp> {
-        let pseudonyms = self.approver.pseudonyms.get(&self.shard.jurisdiction)?;
-        let keys = self.approver.keys.lock().await;
+        let member = &self.member;
+        let pseudonyms = member.approver.pseudonyms.get(&member.shard.jurisdiction)?;
+        let keys = member.approver.keys.lock().await;
         let request = &order_copy.request;
         let sealed = &order_copy.sealed;
-        let opened = OpenedOrder::open(&keys, &self.trust, pseudonyms, request, sealed);
+        let opened = OpenedOrder::open(&keys, &member.trust, pseudonyms, request, sealed);
         opened.ok()?.secret_until()
     }
 
@@ -186,11 +244,11 @@ impl JurisdictionFollower {
         judgement: &Judgement,
         turn: u32,
     ) -> Result<(), LinkError> {
-        let keys = self.approver.keys.lock().await;
-        let assessment = keys.assess(judgement, self.seat, clock::now());
+        let keys = self.member.approver.keys.lock().await;
+        let assessment = keys.assess(judgement, self.member.seat, clock::now());
         drop(keys);
         let message = Assess {
-            shard: self.shard,
+            shard: self.member.shard,
             assessment,
             turn,
         };
@@ -203,11 +261,11 @@ impl JurisdictionFollower {
     /// without it, the leader would not ask again.
     async fn has_folded_statements(
         &self,
-        link: &Link,
+        connection: &LeaderConnection<'_>,
         request: RequestId,
     ) -> Result<bool, FollowerError> {
-        let view = self.read_request(link, request).await?;
-        let order_history = self.log.follower().order_history();
+        let view = self.read_request(&connection.link, request).await?;
+        let order_history = connection.log().order_history();
         let Some((case_view, folded)) = view.case.zip(order_history.case(request)) else {
             return Ok(false);
         };
@@ -221,7 +279,7 @@ impl JurisdictionFollower {
         request: RequestId,
     ) -> Result<RequestView, LinkError> {
         let read = ReadRequest {
-            shard: self.shard,
+            shard: self.member.shard,
             request,
             unless: None,
             wait_ms: 0,
@@ -229,12 +287,22 @@ impl JurisdictionFollower {
         link.call(calls::READ_REQUEST, &read).await
     }
 
-    fn judge_case(&self, request: &DisclosureRequest, case: &KnownCase) -> Option<Judgement> {
+    fn judge_case(
+        &self,
+        follower: &LogFollower,
+        request: &DisclosureRequest,
+        case: &KnownCase,
+    ) -> Option<Judgement> {
         let register = self.register();
-        match Judgement::evaluate(case, request, &self.case_sources(&register), clock::now()) {
+        match Judgement::evaluate(
+            case,
+            request,
+            &self.case_sources(follower, &register),
+            clock::now(),
+        ) {
             Ok(judgement) => Some(judgement),
             Err(PolicyRefusal::NoCopy(jurisdiction)) => {
-                tracing::warn!(shard = %self.shard, of = %jurisdiction, "this member has no copy of the policy");
+                tracing::warn!(shard = %self.member.shard, of = %jurisdiction, "this member has no copy of the policy");
                 Some(Judgement::without_policy(request.id()))
             }
             Err(_) => None,
@@ -245,13 +313,14 @@ impl JurisdictionFollower {
     /// assembles the case for the rules.
     pub(crate) async fn known_case(
         &mut self,
-        link: &Link,
+        connection: &mut LeaderConnection<'_>,
+        certificates: &mut Certificates,
         order_copy: &OrderForMember,
         selection: SelectionId,
     ) -> Result<(SubjectsConfirmed, KnownCase), StepError> {
         let request = &order_copy.request;
-        let jurisdiction = self.shard.jurisdiction;
-        let approver = self.approver.clone();
+        let jurisdiction = self.member.shard.jurisdiction;
+        let approver = self.member.approver.clone();
         let Some(pseudonyms) = approver.pseudonyms.get(&jurisdiction) else {
             // A missing pseudonym key is already refused at startup. No subject can be confirmed
             // without it.
@@ -259,21 +328,31 @@ impl JurisdictionFollower {
         };
         // The order is sealed under the newest certificate, which may not have been fetched if all
         // the records are under older ones.
-        if !self
-            .certificates
+        if !certificates
+            .verified()
             .contains_key(&order_copy.sealed.certificate)
         {
-            self.fetch_certificates(link).await?;
+            certificates.fetch_certificates(connection).await?;
         }
         let keys = approver.keys.lock().await;
-        let opened =
-            SubjectsConfirmed::verify(&keys, &self.trust, pseudonyms, request, &order_copy.sealed);
+        let opened = SubjectsConfirmed::verify(
+            &keys,
+            &self.member.trust,
+            pseudonyms,
+            request,
+            &order_copy.sealed,
+        );
         drop(keys);
         let opened = match opened {
             Err(SubjectRefusal::NotFound) => {
-                let files = self.read_files(link, request.id()).await?;
-                let follower = self.log.follower();
-                let own_sources = (&self.trust, pseudonyms, &self.policies, follower);
+                let files = self.read_files(&connection.link, request.id()).await?;
+                let follower = connection.log();
+                let own_sources = (
+                    &self.member.trust,
+                    pseudonyms,
+                    &self.member.policies,
+                    follower,
+                );
                 run_blocking_in_place(|| {
                     approver.confirm_search_results(order_copy, &files, own_sources)
                 })?
@@ -283,14 +362,14 @@ impl JurisdictionFollower {
         };
         let subjects = opened.map_err(refusal_error)?;
         let unread = if subjects.has_order() {
-            self.unread_earlier_requests(request.id())
+            self.unread_earlier_requests(connection.log(), request.id())
         } else {
-            let follower = self.log.follower();
+            let follower = connection.log();
             let earlier = &self.earlier;
-            let seat = self.seat;
+            let seat = self.member.seat;
             earlier.unread_releases(follower, seat, request.id())
         };
-        self.read_earlier(link, unread).await?;
+        self.read_earlier(connection, unread).await?;
         // Cache this request, so that it counts towards today's budget without being fetched again.
         self.earlier.add(request);
         // People edit the register while the approver runs, so it is read afresh for each order. A
@@ -300,8 +379,8 @@ impl JurisdictionFollower {
         } else {
             Arc::default()
         };
-        let files = self.fetch_attachments(link, &subjects).await?;
-        let sources = self.case_sources(&register);
+        let files = self.fetch_attachments(&connection.link, &subjects).await?;
+        let sources = self.case_sources(connection.log(), &register);
         // Do not wait for the verifier, because the log must be cosigned in the meantime.
         let find_seal: SealFinder = |files, signers, at| {
             bailiwick_sandbox_client::find_seal(files, signers, at, Duration::ZERO)
@@ -314,7 +393,7 @@ impl JurisdictionFollower {
             false => run_blocking_in_place(assemble)?,
         };
         if matches!(case, Err(CaseRefusal::Seal(SealFailure::Pending))) {
-            self.is_waiting_for_peers = true;
+            self.is_waiting_for_verifier = true;
             return Err(StepError::Behind);
         }
         Ok((subjects, case.map_err(refusal_error)?))
@@ -341,7 +420,7 @@ impl JurisdictionFollower {
         link: &Link,
         request: RequestId,
     ) -> Result<Vec<SealedFile>, LinkError> {
-        let shard = self.shard;
+        let shard = self.member.shard;
         let read = ReadFiles { shard, request };
         match link.call(calls::READ_FILES, &read).await {
             // Vaults of earlier releases store no files.
@@ -350,19 +429,26 @@ impl JurisdictionFollower {
         }
     }
 
-    fn case_sources<'a>(&'a self, register: &'a Register) -> CaseSources<'a> {
+    fn case_sources<'a>(
+        &'a self,
+        follower: &'a LogFollower,
+        register: &'a Register,
+    ) -> CaseSources<'a> {
         CaseSources {
-            trust: &self.trust,
+            trust: &self.member.trust,
             register,
-            policies: &self.policies,
-            follower: self.log.follower(),
+            policies: &self.member.policies,
+            follower,
             earlier: &self.earlier,
         }
     }
 
     /// Returns the requests that were logged before `request` and have not been fetched yet.
-    fn unread_earlier_requests(&self, request: RequestId) -> Vec<RequestId> {
-        let follower = self.log.follower();
+    fn unread_earlier_requests(
+        &self,
+        follower: &LogFollower,
+        request: RequestId,
+    ) -> Vec<RequestId> {
         follower
             .facts()
             .request(request)
@@ -375,21 +461,21 @@ impl JurisdictionFollower {
     /// vaults have forgotten it blocks nothing.
     async fn read_earlier(
         &mut self,
-        link: &Link,
+        connection: &LeaderConnection<'_>,
         unread: Vec<RequestId>,
     ) -> Result<(), FollowerError> {
         for earlier in unread {
-            match self.read_request(link, earlier).await {
+            match self.read_request(&connection.link, earlier).await {
                 Ok(view) => {
                     if let Err(error) = self.earlier.add_fetched(earlier, &view.request) {
-                        tracing::error!(shard = %self.shard, %error, "alarm: the vaults withhold an earlier request");
+                        tracing::error!(shard = %self.member.shard, %error, "alarm: the vaults withhold an earlier request");
                     }
                 }
                 Err(LinkError::Refused(refusal)) if !refusal.is_transient() => {
-                    let follower = self.log.follower();
+                    let follower = connection.log();
                     let is_missing = calls::READ_REQUEST.is_missing_item(&refusal);
                     if !is_missing || !self.earlier.note_missing(follower, earlier) {
-                        tracing::error!(shard = %self.shard, request = %earlier, %refusal, "cannot read an earlier request");
+                        tracing::error!(shard = %self.member.shard, request = %earlier, %refusal, "cannot read an earlier request");
                     }
                 }
                 Err(error) => return Err(error.into()),
@@ -401,9 +487,9 @@ impl JurisdictionFollower {
     /// Reads this approver's register of authorities. If the file cannot be read, returns an empty
     /// register.
     fn register(&self) -> Arc<Register> {
-        read_register(&self.approver.config, &self.trust).unwrap_or_else(|error| {
+        read_register(&self.member.approver.config, &self.member.trust).unwrap_or_else(|error| {
             let error = format!("{error:#}");
-            tracing::error!(shard = %self.shard, error, "cannot use the register of authorities, so no authority is known");
+            tracing::error!(shard = %self.member.shard, error, "cannot use the register of authorities, so no authority is known");
             Arc::default()
         })
     }

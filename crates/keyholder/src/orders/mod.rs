@@ -1,7 +1,7 @@
 //! Handles the orders behind requests. The approver decrypts and assesses its own copy of each
 //! order before any reviewer decides, and lets its reviewers read it.
 
-mod assessment;
+pub(super) mod assessment;
 mod found;
 mod links;
 pub(super) mod order_read;

@@ -18,9 +18,11 @@ use bailiwick_types::{RequestId, SelectionId};
 
 use super::checks::StepError;
 use super::inputs::InputProgress;
-use super::releases::{Release, ReleaseToCheck};
-use crate::follow::connections::Link;
-use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower};
+use super::releases::{Release, ReleaseToCheck, Releases};
+use crate::follow::jurisdiction_follower::FollowerError;
+use crate::follow::leader_connection::LeaderConnection;
+use crate::keys::certificates::Certificates;
+use crate::orders::assessment::Orders;
 
 /// A state of the audit log that contains a request's approvals, against which the release is
 /// checked.
@@ -34,28 +36,36 @@ pub(super) struct ReleaseBasis {
     pub(super) is_cosigned: bool,
 }
 
-impl JurisdictionFollower {
+impl Releases {
     /// Advances the releases whose approvals have just been folded. All other releases wait for the
     /// next cosigned checkpoint, because most of them are blocked on something else.
-    pub(crate) async fn check_ahead(&mut self, link: &Link) -> Result<(), FollowerError> {
-        if self.unverified_keys.is_some() {
+    pub(crate) async fn check_ahead(
+        &mut self,
+        connection: &mut LeaderConnection<'_>,
+        certificates: &mut Certificates,
+        orders: &mut Orders,
+    ) -> Result<(), FollowerError> {
+        if !certificates.are_keys_active() {
             return Ok(());
         }
         let is_ready = |(request, release): &(&RequestId, &Release)| match release {
             Release::Due(due) => {
                 matches!(due.fetched.inputs, InputProgress::Here(_))
-                    && self.folded_basis(**request, due).is_some()
+                    && self
+                        .folded_basis(connection, certificates, **request, due)
+                        .is_some()
             }
             _ => false,
         };
         let due: Vec<RequestId> = self
-            .releases
+            .states
             .iter()
             .filter(is_ready)
             .map(|(request, _)| *request)
             .collect();
         for request in due {
-            self.advance_release(link, request).await?;
+            self.advance_release(connection, certificates, orders, request)
+                .await?;
         }
         Ok(())
     }
@@ -66,23 +76,24 @@ impl JurisdictionFollower {
     /// checkpoint.
     pub(super) fn find_release_basis(
         &self,
-        link: &Link,
+        connection: &LeaderConnection<'_>,
+        certificates: &Certificates,
         request: RequestId,
         due: &mut ReleaseToCheck,
     ) -> Result<Option<ReleaseBasis>, StepError> {
-        if let Some(folded) = self.folded_basis(request, due) {
+        if let Some(folded) = self.folded_basis(connection, certificates, request, due) {
             due.checked_ahead = folded.checkpoint.size();
             return Ok(Some(folded));
         }
-        let Some(signed) = &self.cosigned else {
+        let Some(signed) = connection.cosigned() else {
             return Ok(None);
         };
-        let follower = self.log.follower();
+        let follower = connection.log();
         let size = signed.checkpoint().size;
-        let Some(approved) = self.own_approval(follower, request, size) else {
+        let Some(approved) = self.own_approval(certificates, follower, request, size) else {
             return Ok(None);
         };
-        let cosigned = self.verify_cosigned_checkpoint(link, signed)?;
+        let cosigned = connection.verify_cosigned_checkpoint(signed)?;
         Ok(Some(ReleaseBasis {
             checkpoint: FoldedCheckpoint::from(&cosigned),
             approved,
@@ -93,19 +104,27 @@ impl JurisdictionFollower {
     /// Returns the latest folded checkpoint as the basis for checking a release, if it covers
     /// approvals that were not checked yet. Returns `None` if the checks would first have to ask
     /// the vaults for data, because cosigning must never wait for a vault that does not answer.
-    fn folded_basis(&self, request: RequestId, due: &ReleaseToCheck) -> Option<ReleaseBasis> {
+    fn folded_basis(
+        &self,
+        connection: &LeaderConnection<'_>,
+        certificates: &Certificates,
+        request: RequestId,
+        due: &ReleaseToCheck,
+    ) -> Option<ReleaseBasis> {
         if matches!(due.fetched.inputs, InputProgress::Unasked) || due.fetched.comparison.is_some()
         {
             return None;
         }
-        let follower = self.log.follower();
+        let follower = connection.log();
         let last = follower.facts().request(request)?.decisions().last()?;
         if last.place.index < due.checked_ahead {
             return None;
         }
-        let checkpoint = FoldedCheckpoint::from_persisted(&self.log, &self.trust).ok()?;
-        let approved = self.own_approval(follower, request, checkpoint.size())?;
-        self.is_being_cosigned().then_some(ReleaseBasis {
+        let checkpoint =
+            FoldedCheckpoint::from_persisted(connection.persisted_log(), &self.member.trust)
+                .ok()?;
+        let approved = self.own_approval(certificates, follower, request, checkpoint.size())?;
+        self.is_being_cosigned(connection).then_some(ReleaseBasis {
             checkpoint,
             approved,
             is_cosigned: false,
@@ -118,10 +137,10 @@ impl JurisdictionFollower {
     ///
     /// The signatures are not verified here, to save time. A leader that forges them gains nothing
     /// that it could not gain by withholding the next ones.
-    fn is_being_cosigned(&self) -> bool {
-        let follower = self.log.follower();
-        self.cosigned.as_ref().is_some_and(|signed| {
-            CosignedCheckpoint::is_claimed(signed, &self.trust, follower, clock::now())
+    fn is_being_cosigned(&self, connection: &LeaderConnection<'_>) -> bool {
+        let follower = connection.log();
+        connection.cosigned().is_some_and(|signed| {
+            CosignedCheckpoint::is_claimed(signed, &self.member.trust, follower, clock::now())
         })
     }
 }

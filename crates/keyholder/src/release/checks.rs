@@ -7,13 +7,10 @@ use bailiwick_api::partition::ReadPart;
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
 use bailiwick_disclosure::checks::{
-    CheckpointRefusal, CommitteesCheckpoint, CosignedCheckpoint, DoubtfulRecords, LabelRefusal,
-    LabelVerifier, LoggedRequest, NotFrozen, OwnReviewerApproved, PolicyPassed, QuorumCertificate,
-    TouchedPartitions, VerifiedLabels, VerifiedSelection,
+    DoubtfulRecords, LabelRefusal, LabelVerifier, LoggedRequest, NotFrozen, OwnReviewerApproved,
+    PolicyPassed, QuorumCertificate, TouchedPartitions, VerifiedLabels, VerifiedSelection,
 };
-use bailiwick_disclosure::{
-    Checks, ForkEvidence, LogSizes, ReleaseEvent, ReleaseRefusal, VouchedCheckpoint,
-};
+use bailiwick_disclosure::{Checks, ReleaseEvent, ReleaseRefusal};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::RosterReference;
 use bailiwick_envelope::certificate::VerifiedCertificate;
@@ -21,18 +18,18 @@ use bailiwick_envelope::evidence::{Evidence, PartPage};
 use bailiwick_envelope::extensions::{RequestExtensions, RequestProperties};
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::theft::DeclaredTheft;
-use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::RequestId;
 
 use super::basis::ReleaseBasis;
+use super::comparison::has_room;
 use super::evidence::{evidence_page, partition_page};
 use super::inputs::{first_page, read_evidence};
-use super::releases::{Release, ReleaseToCheck};
+use super::releases::{Release, ReleaseToCheck, Releases};
 use crate::follow::connections::{Link, LinkError};
-use crate::follow::jurisdiction_follower::{
-    FollowerError, JurisdictionFollower, run_blocking_in_place,
-};
-use crate::follow::voters::has_room;
+use crate::follow::jurisdiction_follower::{FollowerError, run_blocking_in_place};
+use crate::follow::leader_connection::LeaderConnection;
+use crate::keys::certificates::Certificates;
+use crate::orders::assessment::Orders;
 use crate::register_digest;
 
 /// The reason why a step of a release did not succeed.
@@ -63,21 +60,23 @@ pub(crate) fn refusal_error(refusal: impl Into<ReleaseRefusal>) -> StepError {
     StepError::Refused(refusal.into())
 }
 
-impl JurisdictionFollower {
+impl Releases {
     /// Checks a release against a checkpoint that covers its approvals, once the order, the
     /// selection and the other voters' answers have arrived.
     pub(super) async fn check(
         &mut self,
-        link: &Link,
+        connection: &mut LeaderConnection<'_>,
+        certificates: &mut Certificates,
+        orders: &mut Orders,
         request: RequestId,
         due: &mut ReleaseToCheck,
     ) -> Result<ReleaseEvent, FollowerError> {
-        if !self.approver.accepts_decisions() {
+        if !self.member.approver.accepts_decisions() {
             return Ok(ReleaseEvent::Unanswered);
         }
         let is_awaited = match &due.fetched.comparison {
             Some(comparison) => !comparison.is_finished(),
-            None => due.is_disputed() && !has_room(&self.releases),
+            None => due.is_disputed() && !has_room(&self.states),
         };
         if is_awaited {
             return Ok(ReleaseEvent::Unanswered);
@@ -87,19 +86,22 @@ impl JurisdictionFollower {
         if due.fetched.inputs.are_awaited() {
             return Ok(ReleaseEvent::NotYet);
         }
-        let basis = match self.find_release_basis(link, request, due) {
+        let basis = match self.find_release_basis(connection, certificates, request, due) {
             Ok(Some(basis)) => basis,
             Ok(None) => return Ok(ReleaseEvent::NotYet),
-            Err(error) => return self.event_for_error(request, error),
+            Err(error) => return self.event_for_error(connection, request, error),
         };
         let is_cosigned = basis.is_cosigned;
-        match self.check_against_basis(link, request, due, basis).await {
+        match self
+            .check_against_basis(connection, certificates, orders, request, due, basis)
+            .await
+        {
             Ok(event) => Ok(event),
             Err(StepError::Refused(refusal)) if !is_cosigned => {
-                tracing::debug!(shard = %self.shard, %request, %refusal, "not before it is cosigned");
+                tracing::debug!(shard = %self.member.shard, %request, %refusal, "not before it is cosigned");
                 Ok(ReleaseEvent::RefusedAhead)
             }
-            Err(error) => self.event_for_error(request, error),
+            Err(error) => self.event_for_error(connection, request, error),
         }
     }
 
@@ -109,15 +111,16 @@ impl JurisdictionFollower {
     /// Returns any error that must end the whole stream, and not just this release.
     pub(super) fn event_for_error(
         &self,
+        connection: &LeaderConnection<'_>,
         request: RequestId,
         error: StepError,
     ) -> Result<ReleaseEvent, FollowerError> {
         match error {
             StepError::Refused(refusal) => {
-                tracing::debug!(shard = %self.shard, %request, %refusal, "a check failed");
+                tracing::debug!(shard = %self.member.shard, %request, %refusal, "a check failed");
                 Ok(ReleaseEvent::Refused {
                     refusal,
-                    sizes: self.log_sizes(),
+                    sizes: connection.log_sizes(),
                     is_released: self.ledger.has_release(request),
                 })
             }
@@ -127,7 +130,7 @@ impl JurisdictionFollower {
             StepError::Follower(FollowerError::Link(LinkError::Refused(refusal)))
                 if !refusal.is_transient() =>
             {
-                tracing::warn!(shard = %self.shard, %request, %refusal, "not shown");
+                tracing::warn!(shard = %self.member.shard, %request, %refusal, "not shown");
                 let is_unknown = calls::READ_EVIDENCE.is_missing_item(&refusal);
                 Ok(ReleaseEvent::Unreadable { is_unknown })
             }
@@ -135,73 +138,67 @@ impl JurisdictionFollower {
         }
     }
 
-    /// Returns the sizes of the folded and the cosigned log. Both matter, because the checks use
-    /// the cosigned tree but also read the leaves folded since.
-    pub(super) fn log_sizes(&self) -> LogSizes {
-        LogSizes {
-            folded: self.log.follower().size(),
-            cosigned: self
-                .cosigned
-                .as_ref()
-                .map_or(0, |signed| signed.checkpoint().size),
-        }
-    }
-
     /// Runs checks 1 to 7 of docs/explanation/cryptography.md section 8, and prepares the intent to release.
     async fn check_against_basis(
         &mut self,
-        link: &Link,
+        connection: &mut LeaderConnection<'_>,
+        certificates: &mut Certificates,
+        orders: &mut Orders,
         request: RequestId,
         due: &mut ReleaseToCheck,
         basis: ReleaseBasis,
     ) -> Result<ReleaseEvent, StepError> {
         let (checkpoint, (selection, rosters)) = (basis.checkpoint, basis.approved);
-        let inputs = self.cached_or_fetched_inputs(link, request, due).await?;
+        let inputs = self
+            .cached_or_fetched_inputs(connection, request, due)
+            .await?;
         if inputs.order.request.id() != request {
             return Err(LinkError::Malformed.into());
         }
         let extensions = self
-            .read_known_extensions(link, &inputs.order.request)
+            .read_known_extensions(&connection.link, &inputs.order.request)
             .await?;
         let is_loaded =
-            |roster: &RosterReference| self.certificates.contains_key(&roster.certificate);
+            |roster: &RosterReference| certificates.verified().contains_key(&roster.certificate);
         if !rosters.iter().all(is_loaded) {
-            self.fetch_certificates(link).await?;
+            certificates.fetch_certificates(connection).await?;
         }
         // Later certificates name the reviewers who have joined since the records were stored.
-        self.fetch_logged_certificates(link).await?;
+        certificates.fetch_logged_certificates(connection).await?;
         // Cache the request, so that it is not fetched again once it has lapsed.
-        self.earlier.add(&inputs.order.request);
+        orders.remember(&inputs.order.request);
         let now = clock::now();
-        let follower = self.log.follower();
+        let follower = connection.log();
         let bytes = inputs.order.request.to_bytes();
-        let logged = LoggedRequest::verify(&bytes, &checkpoint, follower, &self.trust, now)
+        let logged = LoggedRequest::verify(&bytes, &checkpoint, follower, &self.member.trust, now)
             .map_err(refusal_error)?;
-        let certificates: Vec<VerifiedCertificate> = rosters
+        let named: Vec<VerifiedCertificate> = rosters
             .iter()
-            .filter_map(|roster| self.certificates.get(&roster.certificate).cloned())
+            .filter_map(|roster| certificates.verified().get(&roster.certificate).cloned())
             .collect();
         let quorum = QuorumCertificate::verify_among(
             &checkpoint,
             follower,
             &logged,
             selection,
-            (&certificates, &self.certificates, &self.seen_updates),
-            &self.trust,
+            (&named, certificates.verified(), certificates.seen_updates()),
+            &self.member.trust,
             now,
         )
         .map_err(refusal_error)?;
         let not_frozen = NotFrozen::verify(&checkpoint, follower).map_err(refusal_error)?;
         let own_reviewer =
-            OwnReviewerApproved::verify(&quorum, self.seat).map_err(refusal_error)?;
+            OwnReviewerApproved::verify(&quorum, self.member.seat).map_err(refusal_error)?;
         // Take the register's digest before the case is looked up in it. If the file changes in
         // between, all the checks are then repeated.
-        let register = register_digest(&self.approver.config, &self.trust);
-        let (subjects, case) = self.known_case(link, &inputs.order, selection).await?;
-        let follower = self.log.follower();
+        let register = register_digest(&self.member.approver.config, &self.member.trust);
+        let (subjects, case) = orders
+            .known_case(connection, certificates, &inputs.order, selection)
+            .await?;
+        let follower = connection.log();
         let policy = PolicyPassed::verify(
-            &self.policies,
-            &self.trust,
+            &self.member.policies,
+            &self.member.trust,
             follower,
             &logged,
             &quorum,
@@ -211,9 +208,9 @@ impl JurisdictionFollower {
         .map_err(refusal_error)?;
         // Include this approver's other pending releases, whose intents have been sent to the
         // leader but are not counted in any budget yet.
-        let posted = self.releases.values().filter_map(Release::approvable);
+        let posted = self.states.values().filter_map(Release::approvable);
         policy
-            .check_budget_with_posted(posted, &self.trust, follower, &quorum, now)
+            .check_budget_with_posted(posted, &self.member.trust, follower, &quorum, now)
             .map_err(refusal_error)?;
         due.note_room();
         let touched =
@@ -221,10 +218,18 @@ impl JurisdictionFollower {
         let mut doubtful =
             DoubtfulRecords::verify(&subjects, logged.request(), extensions.as_ref())
                 .map_err(refusal_error)?;
-        self.ensure_thefts_are_declared(link, &touched).await?;
+        self.ensure_thefts_are_declared(connection, &touched)
+            .await?;
         let first = &inputs.evidence;
         let mut labels = self
-            .fetch_verified_labels(link, &logged, &quorum, &touched, first, doubtful.clone())
+            .fetch_verified_labels(
+                connection,
+                &logged,
+                &quorum,
+                &touched,
+                first,
+                doubtful.clone(),
+            )
             .await;
         // Thefts are rare, so they are read only for a selection that needs them.
         if let Err(StepError::Refused(ReleaseRefusal::Labels(LabelRefusal::OutOfScope {
@@ -232,20 +237,20 @@ impl JurisdictionFollower {
         }))) = labels
         {
             for partition in touched.partitions() {
-                doubtful.add_thefts(self.read_thefts(link, partition).await?);
+                doubtful.add_thefts(self.read_thefts(&connection.link, partition).await?);
             }
             labels = self
-                .fetch_verified_labels(link, &logged, &quorum, &touched, first, doubtful)
+                .fetch_verified_labels(connection, &logged, &quorum, &touched, first, doubtful)
                 .await;
         }
         let labels = labels?;
         let confirmed = self
-            .confirm_selection(link, &inputs.voter_answers, &logged, &labels, due)
+            .confirm_selection(connection, &inputs.voter_answers, &logged, &labels, due)
             .await?;
         let indexed = self
-            .check_against_indexes(link, &checkpoint, &logged, &labels, due)
+            .check_against_indexes(connection, &checkpoint, &logged, &labels, due)
             .await?;
-        let follower = self.log.follower();
+        let follower = connection.log();
         let compared = (&confirmed, &indexed);
         let selection =
             VerifiedSelection::verify(&checkpoint, follower, &logged, &labels, compared)
@@ -261,8 +266,11 @@ impl JurisdictionFollower {
             policy,
             labels,
         };
-        let capsules = self.load_release_capsules(&checks.labels, now).await?;
-        let approver = self.approver.clone();
+        let capsules = self
+            .member
+            .load_release_capsules(connection.log(), &checks.labels, now)
+            .await?;
+        let approver = self.member.approver.clone();
         let Some(approvable) =
             run_blocking_in_place(|| approver.prepare_approvable(checks, capsules))??
         else {
@@ -274,61 +282,17 @@ impl JurisdictionFollower {
         })
     }
 
-    /// Verifies that enough approvers have cosigned a checkpoint. If the leader signed it and it
-    /// contradicts the folded log, it is reported as a fork, regardless of its cosignatures.
-    pub(crate) fn verify_cosigned_checkpoint(
-        &self,
-        link: &Link,
-        signed: &SignedCheckpoint,
-    ) -> Result<CosignedCheckpoint, StepError> {
-        let follower = self.log.follower();
-        let verified = CosignedCheckpoint::verify(signed, &self.trust, follower, clock::now());
-        self.or_fork(link, signed, verified)
-    }
-
-    /// Verifies a checkpoint's cosignatures from both committees, without requiring those of
-    /// outside witnesses. That is enough to activate the keys.
-    pub(crate) fn committees_checkpoint(
-        &self,
-        link: &Link,
-        signed: &SignedCheckpoint,
-    ) -> Result<CommitteesCheckpoint, StepError> {
-        let follower = self.log.follower();
-        let verified = CommitteesCheckpoint::verify(signed, &self.trust, follower, clock::now());
-        self.or_fork(link, signed, verified)
-    }
-
-    fn or_fork<Checkpoint>(
-        &self,
-        link: &Link,
-        signed: &SignedCheckpoint,
-        verified: Result<Checkpoint, CheckpointRefusal>,
-    ) -> Result<Checkpoint, StepError> {
-        let follower = self.log.follower();
-        let vouched = || VouchedCheckpoint::verify(signed.clone(), &self.trust, link.node_name());
-        match verified {
-            Err(CheckpointRefusal::Fork { .. }) if vouched().is_ok() => Err(StepError::Follower(
-                FollowerError::Fork(Box::new(ForkEvidence {
-                    offered: signed.clone(),
-                    folded: follower.last_checkpoint().cloned(),
-                    others: Vec::new(),
-                })),
-            )),
-            other => other.map_err(refusal_error),
-        }
-    }
-
     /// Reads a request's extensions. The release is postponed while the leader withholds them, or
     /// while this release of the approver does not know a critical one.
     async fn read_known_extensions(
-        &mut self,
+        &self,
         link: &Link,
         request: &DisclosureRequest,
     ) -> Result<Option<RequestExtensions>, StepError> {
         if !request.has_extensions() {
             return Ok(None);
         }
-        let (shard, id) = (self.shard, request.id());
+        let (shard, id) = (self.member.shard, request.id());
         let shown = link.call(calls::READ_EXTENSIONS, &(shard, id)).await?;
         if let Err(error) = RequestProperties::verify(request, shown.as_ref()) {
             tracing::warn!(%shard, request = %id, %error, "a release waits");
@@ -341,23 +305,23 @@ impl JurisdictionFollower {
     /// request's partitions has declared the thefts of edges that the trust file lists.
     async fn ensure_thefts_are_declared(
         &mut self,
-        link: &Link,
+        connection: &LeaderConnection<'_>,
         touched: &TouchedPartitions,
     ) -> Result<(), StepError> {
-        if !self.log.follower().theft_markers().is_empty() {
-            let shown = self.read_thefts(link, 0).await?;
-            if self.log.follower().has_hidden_theft(&shown) {
-                tracing::error!(shard = %self.shard, "alarm: the leader does not show a theft that is in the log, so releases wait");
+        if !connection.log().theft_markers().is_empty() {
+            let shown = self.read_thefts(&connection.link, 0).await?;
+            if connection.log().has_hidden_theft(&shown) {
+                tracing::error!(shard = %self.member.shard, "alarm: the leader does not show a theft that is in the log, so releases wait");
                 return Err(StepError::Behind);
             }
         }
-        if self.trust.undeclared_theft(&[]).is_none() {
+        if self.member.trust.undeclared_theft(&[]).is_none() {
             return Ok(());
         }
         for partition in touched.partitions() {
-            let declared = self.read_thefts(link, partition).await?;
-            if let Some(theft) = self.trust.undeclared_theft(&declared) {
-                let shard = self.partition_shard(partition);
+            let declared = self.read_thefts(&connection.link, partition).await?;
+            if let Some(theft) = self.member.trust.undeclared_theft(&declared) {
+                let shard = self.member.partition_shard(partition);
                 tracing::debug!(%shard, %theft, "a release waits until two operators have declared this theft");
                 return Err(StepError::Behind);
             }
@@ -371,8 +335,8 @@ impl JurisdictionFollower {
         link: &Link,
         partition: u16,
     ) -> Result<Vec<DeclaredTheft>, StepError> {
-        let approver = self.approver.clone();
-        let shard = self.partition_shard(partition);
+        let approver = self.member.approver.clone();
+        let shard = self.member.partition_shard(partition);
         let call = calls::READ_THEFTS;
         let reply = match partition {
             0 => link.call(call, &shard).await,
@@ -391,19 +355,19 @@ impl JurisdictionFollower {
     /// Fetches and verifies every label of the selection, page by page in each partition.
     async fn fetch_verified_labels(
         &mut self,
-        link: &Link,
+        connection: &LeaderConnection<'_>,
         request: &LoggedRequest,
         quorum: &QuorumCertificate,
         touched: &TouchedPartitions,
         first: &Evidence,
         doubtful: DoubtfulRecords,
     ) -> Result<VerifiedLabels, StepError> {
-        let trust = self.trust.clone();
+        let trust = self.member.trust.clone();
         let now = clock::now();
-        let dated = (now, self.log.follower().key_lifecycle().kept_periods(now));
+        let dated = (now, connection.log().key_lifecycle().kept_periods(now));
         let mut verifier = LabelVerifier::new(request, quorum, touched, &trust, dated)
             .map_err(refusal_error)?
-            .for_seat(self.seat)
+            .for_seat(self.member.seat)
             .with_doubtful(doubtful);
         for partition in touched.partitions() {
             while !verifier.is_complete(partition) {
@@ -423,9 +387,9 @@ impl JurisdictionFollower {
                 let page: Evidence = match from {
                     0 => first.clone(),
                     from => {
-                        let first = first_page(self.shard, request.id());
+                        let first = first_page(self.member.shard, request.id());
                         let read = ReadEvidence { from, ..first };
-                        read_evidence(link, &read).await?
+                        read_evidence(&connection.link, &read).await?
                     }
                 };
                 verifier
@@ -444,7 +408,7 @@ impl JurisdictionFollower {
         from: u32,
         touched: &TouchedPartitions,
     ) -> Result<PartPage, StepError> {
-        let shard = self.partition_shard(partition);
+        let shard = self.member.partition_shard(partition);
         let read = ReadPart {
             shard,
             request,
@@ -452,7 +416,7 @@ impl JurisdictionFollower {
             limit: PAGE_RECORDS,
             size: touched.size_of(partition),
         };
-        let approver = self.approver.clone();
+        let approver = self.member.approver.clone();
         self.partitions
             .read(&approver, shard, calls::READ_PART, &read)
             .await

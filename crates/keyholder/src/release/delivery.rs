@@ -9,64 +9,58 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_api::evidence::PutPartial;
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
-use bailiwick_disclosure::checks::{CommitteesCheckpoint, ReleaseLogged};
-use bailiwick_disclosure::{ApprovableRelease, Outbox, ReleaseEvent, ReleaseOrder};
+use bailiwick_disclosure::checks::ReleaseLogged;
+use bailiwick_disclosure::{ApprovableRelease, LogFollower, Outbox, ReleaseEvent, ReleaseOrder};
 use bailiwick_envelope::release::{ReleaseIntent, SealedPartial};
 use bailiwick_types::RequestId;
 use tokio::time::Instant;
 
 use super::checks::refusal_error;
-use crate::follow::connections::{Link, LinkError};
-use crate::follow::jurisdiction_follower::{
-    FollowerError, JurisdictionFollower, run_blocking_in_place,
-};
+use super::releases::Releases;
+use crate::follow::connections::LinkError;
+use crate::follow::jurisdiction_follower::{FollowerError, run_blocking_in_place};
+use crate::follow::leader_connection::LeaderConnection;
 use crate::{OutgoingPartial, register_digest};
 
-impl JurisdictionFollower {
+impl Releases {
     /// Returns whether the first `size` leaves include this approver's release of the request.
-    fn has_leaf(&self, request: RequestId, size: u64) -> bool {
-        self.log
-            .follower()
-            .facts()
-            .request(request)
-            .is_some_and(|history| {
-                history
-                    .releases_of(self.seat)
-                    .any(|release| release.place.index < size)
-            })
+    fn has_leaf(&self, follower: &LogFollower, request: RequestId, size: u64) -> bool {
+        follower.facts().request(request).is_some_and(|history| {
+            history
+                .releases_of(self.member.seat)
+                .any(|release| release.place.index < size)
+        })
     }
 
     /// Checks that one cosigned checkpoint covers both the approvals and this approver's release
     /// leaf, and checks again for a recall or a freeze.
     pub(super) fn find_leaf(
-        &mut self,
-        link: &Link,
+        &self,
+        connection: &mut LeaderConnection<'_>,
         approvable: &ApprovableRelease,
     ) -> Result<ReleaseEvent, FollowerError> {
         let request = approvable.request().id();
         // Look for the leaf first, which is cheaper than verifying the cosignatures.
-        let Some(signed) = self
-            .cosigned
-            .as_ref()
-            .filter(|signed| self.has_leaf(request, signed.checkpoint().size))
+        let Some(signed) = connection
+            .cosigned()
+            .filter(|signed| self.has_leaf(connection.log(), request, signed.checkpoint().size))
             .cloned()
         else {
             return Ok(ReleaseEvent::NotYet);
         };
         let now = clock::now();
-        let checkpoint = match self.verify_cosigned_checkpoint(link, &signed) {
+        let checkpoint = match connection.verify_cosigned_checkpoint(&signed) {
             Ok(checkpoint) => checkpoint,
-            Err(error) => return self.event_for_error(request, error),
+            Err(error) => return self.event_for_error(connection, request, error),
         };
-        self.log.agree(&CommitteesCheckpoint::from(&checkpoint));
-        self.unrecorded_since = None;
-        let follower = self.log.follower();
-        match ReleaseLogged::verify(approvable, &checkpoint, follower, &self.trust, now) {
+        connection.agree(&checkpoint);
+        let follower = connection.log();
+        match ReleaseLogged::verify(approvable, &checkpoint, follower, &self.member.trust, now) {
             Ok(logged) => Ok(ReleaseEvent::Logged {
                 logged,
-                sizes: self.log_sizes(),
+                sizes: connection.log_sizes(),
             }),
-            Err(refusal) => self.event_for_error(request, refusal_error(refusal)),
+            Err(refusal) => self.event_for_error(connection, request, refusal_error(refusal)),
         }
     }
 
@@ -74,17 +68,18 @@ impl JurisdictionFollower {
     /// tree that the release rests on, so that the approver follows no other history after a
     /// restart. The shares are only returned once both are on disk.
     pub(super) async fn seal(
-        &mut self,
+        &self,
+        connection: &LeaderConnection<'_>,
         request: RequestId,
         order: ReleaseOrder,
         count: u32,
     ) -> Result<ReleaseEvent, FollowerError> {
-        let keys = Arc::new(self.approver.keys.clone().lock_owned().await);
+        let keys = Arc::new(self.member.approver.keys.clone().lock_owned().await);
         let ledger = self.ledger.clone();
         let its_keys = keys.clone();
-        let follower = self.log.follower().clone();
-        let approver = self.approver.clone();
-        let jurisdiction = self.shard.jurisdiction;
+        let follower = connection.log().clone();
+        let approver = self.member.approver.clone();
+        let jurisdiction = self.member.shard.jurisdiction;
         let entered = tokio::task::spawn_blocking(move || {
             let keystore = &approver.keystore;
             keystore.persist_step(jurisdiction, &follower, &[])?;
@@ -98,9 +93,10 @@ impl JurisdictionFollower {
             .map_err(FollowerError::from)?;
         let sealed = match sealed? {
             Ok(sealed) => sealed,
-            Err(error) => return self.event_for_error(request, refusal_error(error)),
+            Err(error) => return self.event_for_error(connection, request, refusal_error(error)),
         };
-        self.approver
+        self.member
+            .approver
             .metrics
             .released_records
             .inc_by(u64::from(count));
@@ -112,15 +108,15 @@ impl JurisdictionFollower {
     /// because the log can grow in the meantime.
     pub(super) async fn send(
         &self,
-        link: &Link,
+        connection: &LeaderConnection<'_>,
         outbox: &Outbox,
     ) -> Result<ReleaseEvent, FollowerError> {
-        let register = register_digest(&self.approver.config, &self.trust);
-        let partials = match outbox.partials(register, self.log.follower(), clock::now()) {
+        let register = register_digest(&self.member.approver.config, &self.member.trust);
+        let partials = match outbox.partials(register, connection.log(), clock::now()) {
             Ok(partials) => partials,
             Err(refusal) => return Ok(ReleaseEvent::HeldBack(refusal.into())),
         };
-        let shard = self.shard;
+        let shard = self.member.shard;
         let intent = outbox.sealed.intent();
         let taken = outbox.taken;
         let Some(partial) = partials.get(taken) else {
@@ -129,7 +125,8 @@ impl JurisdictionFollower {
         };
         let partial = self.partial_to_send(intent, partial.clone());
         let message = PutPartial { shard, partial };
-        let put: Result<Accepted, LinkError> = link.call(calls::PUT_PARTIAL, &message).await;
+        let put: Result<Accepted, LinkError> =
+            connection.link.call(calls::PUT_PARTIAL, &message).await;
         match put {
             Ok(_) => Ok(ReleaseEvent::Sent {
                 taken: taken + 1,
@@ -153,7 +150,7 @@ impl JurisdictionFollower {
     /// Returns the partial to send, which is unchanged unless a demonstration has set the `tamper`
     /// hook.
     fn partial_to_send(&self, intent: &ReleaseIntent, sealed: SealedPartial) -> SealedPartial {
-        match &self.approver.options.tamper {
+        match &self.member.approver.options.tamper {
             None => sealed,
             Some(tamper) => tamper(OutgoingPartial {
                 sealed,

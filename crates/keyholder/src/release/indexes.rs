@@ -14,27 +14,27 @@ use bailiwick_types::RequestId;
 use tokio::time::Instant;
 
 use super::checks::{StepError, refusal_error};
-use super::releases::ReleaseToCheck;
-use crate::follow::connections::{Link, LinkError};
-use crate::follow::jurisdiction_follower::JurisdictionFollower;
+use super::releases::{ReleaseToCheck, Releases};
+use crate::follow::connections::LinkError;
+use crate::follow::leader_connection::LeaderConnection;
 
 /// How long the leader may refuse to show an index before that counts as a failure. The index may
 /// have just expired, or this approver may not have folded an erasure yet.
 const SHOWING: Duration = Duration::from_secs(60);
 
-impl JurisdictionFollower {
+impl Releases {
     /// Fetches the index entries for the request's subjects from the leader, and checks that the
     /// selection contains all of them.
     pub(super) async fn check_against_indexes(
-        &mut self,
-        link: &Link,
+        &self,
+        connection: &LeaderConnection<'_>,
         checkpoint: &FoldedCheckpoint,
         request: &LoggedRequest,
         labels: &VerifiedLabels,
         due: &mut ReleaseToCheck,
     ) -> Result<IndexedSelection, StepError> {
-        let log = (checkpoint, self.log.follower());
-        let own_sources = (&self.trust, &self.policies);
+        let log = (checkpoint, connection.log());
+        let own_sources = (&self.member.trust, &self.member.policies);
         let verifier = IndexVerifier::new(log, request, labels, own_sources, clock::now());
         let mut verifier = verifier.map_err(refusal_error)?;
         let request = request.id();
@@ -44,19 +44,19 @@ impl JurisdictionFollower {
                 return self.or_alarm(request, verifier.finish());
             };
             let read = ReadPeriodIndex {
-                shard: self.shard,
+                shard: self.member.shard,
                 request,
                 size: checkpoint.size(),
                 subjects,
             };
             let page: Result<IndexPage, LinkError> =
-                link.call(calls::READ_PERIOD_INDEX, &read).await;
+                connection.link.call(calls::READ_PERIOD_INDEX, &read).await;
             let compared = match page {
                 Ok(page) => verifier.verify_page(&page.shown),
                 Err(LinkError::Refused(refusal @ Refusal::Rejected { .. })) => {
                     let since = *due.fetched.unindexed_since.get_or_insert_with(Instant::now);
                     if since.elapsed() < SHOWING {
-                        tracing::debug!(shard = %self.shard, %request, %refusal, "not shown yet");
+                        tracing::debug!(shard = %self.member.shard, %request, %refusal, "not shown yet");
                         return Err(StepError::Behind);
                     }
                     Err(IndexRefusal::NotShown(first.kid))
@@ -75,8 +75,8 @@ impl JurisdictionFollower {
         compared: Result<T, IndexRefusal>,
     ) -> Result<T, StepError> {
         if let Err(refusal) = &compared {
-            tracing::error!(shard = %self.shard, %request, %refusal, "alarm: the frozen list of records does not match the log's index");
-            self.approver.metrics.contradicted.inc();
+            tracing::error!(shard = %self.member.shard, %request, %refusal, "alarm: the frozen list of records does not match the log's index");
+            self.member.approver.metrics.contradicted.inc();
         }
         compared.map_err(refusal_error)
     }

@@ -25,9 +25,12 @@ use bailiwick_types::{Name, RequestId, Role, SelectionId, ShardId};
 use tokio::task::JoinError;
 use tokio_util::task::AbortOnDropHandle;
 
-use super::releases::{FetchedData, Release, ReleaseToCheck};
+use super::releases::{FetchedData, Release, ReleaseToCheck, Releases};
 use crate::follow::connections::{Link, LinkError};
-use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower};
+use crate::follow::jurisdiction_follower::FollowerError;
+use crate::follow::leader_connection::LeaderConnection;
+use crate::keys::certificates::Certificates;
+use crate::orders::assessment::Orders;
 
 /// The maximum number of requests for which the data needed to check a release is cached or being
 /// fetched at the same time.
@@ -75,7 +78,7 @@ impl InputProgress {
 
 /// Waits for the next task that finishes fetching a release's inputs, or forever if none is
 /// running. The caller must remove the finished task from its release before calling this again.
-pub(crate) async fn next_inputs(releases: &mut BTreeMap<RequestId, Release>) -> InputFetchResult {
+async fn next_inputs(releases: &mut BTreeMap<RequestId, Release>) -> InputFetchResult {
     poll_fn(|context| {
         for (request, release) in releases.iter_mut() {
             if let Some(FetchedData {
@@ -107,28 +110,37 @@ pub(super) async fn read_evidence(link: &Link, read: &ReadEvidence) -> Result<Ev
     Ok(page.into())
 }
 
-impl JurisdictionFollower {
+impl Releases {
+    /// Waits for the next inputs, which the caller must pass to [`Self::handle_fetched_inputs`].
+    pub(crate) async fn next_fetched_inputs(&mut self) -> InputFetchResult {
+        next_inputs(&mut self.states).await
+    }
+
     /// Starts fetching the data needed to check each pending release, without waiting for it.
-    pub(crate) fn request_due_inputs(&mut self, link: &Link) {
+    pub(crate) fn request_due_inputs(&mut self, connection: &LeaderConnection<'_>) {
         let due = self
-            .releases
+            .states
             .iter()
             .filter(|(_, release)| matches!(release, Release::Due(_)))
             .map(|(request, _)| *request)
             .collect();
-        self.request_inputs(link, due);
+        self.request_inputs(connection, due);
     }
 
     /// Starts fetching the inputs of these requests. It skips requests whose selection has not been
     /// folded yet, because the voters' logs are compared at that point in the log.
-    pub(crate) fn request_inputs(&mut self, link: &Link, requests: Vec<RequestId>) {
-        let facts = self.log.follower().facts();
+    pub(crate) fn request_inputs(
+        &mut self,
+        connection: &LeaderConnection<'_>,
+        requests: Vec<RequestId>,
+    ) {
+        let facts = connection.log().facts();
         let is_listed = |request: &RequestId| {
             facts
                 .request(*request)
                 .is_some_and(|history| !history.selections().is_empty())
         };
-        let is_unasked = |request: &RequestId| match self.releases.get(request) {
+        let is_unasked = |request: &RequestId| match self.states.get(request) {
             Some(release) => release
                 .fetched()
                 .is_some_and(|fetched| matches!(fetched.inputs, InputProgress::Unasked)),
@@ -140,9 +152,9 @@ impl JurisdictionFollower {
             .take(KEPT_INPUTS.saturating_sub(self.kept_inputs()))
             .collect();
         for request in unasked {
-            let inputs = InputProgress::Asked(self.spawn_input_fetch(link, request));
+            let inputs = InputProgress::Asked(self.spawn_input_fetch(connection, request));
             let foreseen = || Release::Foreseen(FetchedData::default());
-            let release = self.releases.entry(request).or_insert_with(foreseen);
+            let release = self.states.entry(request).or_insert_with(foreseen);
             if let Some(fetched) = release.fetched_mut() {
                 fetched.inputs = inputs;
             }
@@ -151,7 +163,7 @@ impl JurisdictionFollower {
 
     /// Counts the releases for which the data needed for the checks is cached or being fetched.
     fn kept_inputs(&self) -> usize {
-        self.releases
+        self.states
             .values()
             .filter_map(Release::fetched)
             .filter(|fetched| !matches!(fetched.inputs, InputProgress::Unasked))
@@ -162,18 +174,18 @@ impl JurisdictionFollower {
     /// concurrently.
     fn spawn_input_fetch(
         &self,
-        link: &Link,
+        connection: &LeaderConnection<'_>,
         request: RequestId,
     ) -> AbortOnDropHandle<Result<InputReplies, LinkError>> {
-        let shard = self.shard;
-        let link = link.clone_without_stream();
-        let approver = self.approver.clone();
-        let voters = self.voters.clone();
-        let trust = self.trust.clone();
+        let shard = self.member.shard;
+        let link = connection.link.clone_without_stream();
+        let approver = self.member.approver.clone();
+        let voters = self.member.voters.clone();
+        let trust = self.member.trust.clone();
         let compared = CompareReplica {
             shard,
             request: Some(request),
-            size: self.comparable_size(request),
+            size: self.comparable_size(connection.log(), request),
         };
         AbortOnDropHandle::new(tokio::spawn(async move {
             let order = ReadOrder { shard, request };
@@ -193,7 +205,7 @@ impl JurisdictionFollower {
     /// [`LinkError`] if the leader does not provide them.
     pub(super) async fn cached_or_fetched_inputs(
         &self,
-        link: &Link,
+        connection: &LeaderConnection<'_>,
         request: RequestId,
         due: &mut ReleaseToCheck,
     ) -> Result<Arc<ReleaseInputs>, LinkError> {
@@ -203,12 +215,12 @@ impl JurisdictionFollower {
                 return Ok(inputs);
             }
             InputProgress::Asked(fetch) => fetch,
-            InputProgress::Unasked => self.spawn_input_fetch(link, request),
+            InputProgress::Unasked => self.spawn_input_fetch(connection, request),
         };
         let answers = fetch
             .await
             .map_err(|error| LinkError::Connection(error.to_string()))?;
-        let inputs = self.read_answers(answers?);
+        let inputs = self.read_answers(connection.log(), answers?);
         if self.kept_inputs() < KEPT_INPUTS {
             due.fetched.inputs = InputProgress::Here(inputs.clone());
         }
@@ -218,35 +230,42 @@ impl JurisdictionFollower {
     /// Stores the inputs that have arrived for a request, and advances its release.
     pub(crate) async fn handle_fetched_inputs(
         &mut self,
-        link: &Link,
+        connection: &mut LeaderConnection<'_>,
+        certificates: &mut Certificates,
+        orders: &mut Orders,
         (request, answers): InputFetchResult,
     ) -> Result<(), FollowerError> {
         let inputs = match answers {
-            Ok(Ok(answers)) => InputProgress::Here(self.read_answers(answers)),
+            Ok(Ok(answers)) => InputProgress::Here(self.read_answers(connection.log(), answers)),
             _ => {
                 // No event on the log's stream signals when to ask again, so retry on a timer.
                 self.is_waiting_for_peers = true;
                 InputProgress::Unasked
             }
         };
-        let Some(release) = self.releases.get_mut(&request) else {
+        let Some(release) = self.states.get_mut(&request) else {
             return Ok(());
         };
         if let Some(fetched) = release.fetched_mut() {
             fetched.inputs = inputs;
         }
         let is_due = matches!(release, Release::Due(_));
-        match self.unverified_keys {
-            None if is_due => self.advance_release(link, request).await,
-            _ => Ok(()),
+        if is_due && certificates.are_keys_active() {
+            self.advance_release(connection, certificates, orders, request)
+                .await?;
         }
+        Ok(())
     }
 
-    fn read_answers(&self, (order, evidence, replicas): InputReplies) -> Arc<ReleaseInputs> {
+    fn read_answers(
+        &self,
+        follower: &LogFollower,
+        (order, evidence, replicas): InputReplies,
+    ) -> Arc<ReleaseInputs> {
         Arc::new(ReleaseInputs {
             order,
             evidence,
-            voter_answers: self.extract_fixed_selections(replicas, 0),
+            voter_answers: self.extract_fixed_selections(follower, replicas, 0),
         })
     }
 
@@ -254,6 +273,7 @@ impl JurisdictionFollower {
     /// approver to release. The leader announces the same requests a moment later.
     pub(crate) fn newly_approved_requests(
         &self,
+        certificates: &Certificates,
         follower: &LogFollower,
         leaves: &[OpenedLeaf],
     ) -> Vec<RequestId> {
@@ -272,7 +292,10 @@ impl JurisdictionFollower {
                 .request(*request)
                 .is_some_and(|history| history.releases().is_empty());
             let size = follower.size();
-            is_new && self.own_approval(follower, *request, size).is_some()
+            is_new
+                && self
+                    .own_approval(certificates, follower, *request, size)
+                    .is_some()
         };
         decided.into_iter().filter(is_due).collect()
     }
@@ -283,6 +306,7 @@ impl JurisdictionFollower {
     /// later, with the quorum.
     pub(super) fn own_approval(
         &self,
+        certificates: &Certificates,
         follower: &LogFollower,
         request: RequestId,
         size: u64,
@@ -298,7 +322,7 @@ impl JurisdictionFollower {
             .map(|decision| &decision.approval.statement)
             .filter(|statement| statement.decision == Decision::Approve)
             .collect();
-        let seat = (self.seat.role, self.seat.slot);
+        let seat = (self.member.seat.role, self.member.seat.slot);
         let own_approval = approvals
             .iter()
             .find(|approval| (approval.role, approval.slot) == seat)?;
@@ -307,7 +331,7 @@ impl JurisdictionFollower {
             own_approval
                 .rosters
                 .iter()
-                .filter_map(|roster| self.certificates.get(&roster.certificate))
+                .filter_map(|roster| certificates.verified().get(&roster.certificate))
                 .map(|certificate| certificate.body().committee(role).threshold.needed())
                 .max()
                 .unwrap_or(0)
@@ -323,6 +347,19 @@ impl JurisdictionFollower {
         };
         let is_approved = Role::ALL.into_iter().all(has_quorum);
         is_approved.then(|| (own_approval.selection, own_approval.rosters.clone()))
+    }
+
+    /// Returns the log size at which to compare the voters' logs before a release. It is the size
+    /// at which the request's selection was logged, or slightly less if not all voters can be
+    /// expected to have reached it.
+    fn comparable_size(&self, follower: &LogFollower, request: RequestId) -> u64 {
+        follower
+            .facts()
+            .request(request)
+            .and_then(|history| history.selections().last())
+            .map_or(0, |(_, place)| {
+                follower.smallest_size_containing(place.index)
+            })
     }
 }
 

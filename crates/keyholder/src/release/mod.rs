@@ -2,12 +2,13 @@
 //! sealed partials in the leader's spool, where they wait for the recipient. The checks themselves
 //! are in `bailiwick-disclosure`.
 
-pub(super) mod basis;
+mod basis;
 pub(super) mod checks;
+mod comparison;
 mod delivery;
 pub(super) mod dispute;
 pub(super) mod evidence;
 mod indexes;
-pub(super) mod inputs;
+mod inputs;
 pub(super) mod ledger;
 pub(super) mod releases;

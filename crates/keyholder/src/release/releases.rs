@@ -5,6 +5,8 @@
 //! When the leader changes, intents and sealed partials are sent again. That is safe because the
 //! release leaf is idempotent, and the leader's spool drops duplicates.
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
@@ -14,18 +16,24 @@ use bailiwick_daemon::clock;
 use bailiwick_daemon::exposition::JurisdictionGauge;
 use bailiwick_disclosure::second_looks::next_to_count;
 use bailiwick_disclosure::{
-    ApprovableRelease, DestroyedSecret, DueRelease, ReleaseAction, ReleaseEvent, ReleaseNews,
-    ReleaseRefusal, ReleaseState, RequestEnd,
+    ApprovableRelease, DestroyedSecret, DueRelease, LogFollower, ReleaseAction, ReleaseEvent,
+    ReleaseNews, ReleaseRefusal, ReleaseState, RequestEnd,
 };
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
-use bailiwick_types::RequestId;
+use bailiwick_types::{RequestId, Timestamp};
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::Instant;
 
+use super::comparison::PendingComparison;
 use super::inputs::InputProgress;
+use super::ledger::LedgerFile;
 use crate::follow::connections::{Link, LinkError};
-use crate::follow::jurisdiction_follower::{FollowerError, JurisdictionFollower, tolerate_refusal};
-use crate::follow::voters::PendingComparison;
+use crate::follow::jurisdiction_follower::{FollowerError, tolerate_refusal};
+use crate::follow::leader_connection::LeaderConnection;
+use crate::follow::member::Member;
+use crate::follow::partitions::PartitionLinks;
+use crate::keys::certificates::Certificates;
+use crate::orders::assessment::Orders;
 
 /// The maximum number of releases that are in progress or remembered. The busiest day has a few
 /// hundred requests.
@@ -53,7 +61,48 @@ pub(crate) type ReleaseToCheck = DueRelease<FetchedData>;
 /// leader's answer.
 pub(crate) type PostedIntents = JoinSet<(RequestId, Result<MemberAnswered, LinkError>)>;
 
-impl JurisdictionFollower {
+/// Checks and delivers the releases of one jurisdiction.
+pub(crate) struct Releases {
+    pub(super) member: Arc<Member>,
+    /// The state of each release. Apart from the folded log, this is all that the follower keeps
+    /// about a request.
+    pub(super) states: BTreeMap<RequestId, Release>,
+    /// The time at which all releases were last checked for progress.
+    advanced_at: Timestamp,
+    /// The ledger of the shares that this approver has released.
+    pub(super) ledger: Arc<LedgerFile>,
+    /// The connections to the leaders of the partitions other than the home group.
+    pub(super) partitions: PartitionLinks,
+    pub(super) is_waiting_for_peers: bool,
+}
+
+impl Releases {
+    pub(crate) fn new(member: Arc<Member>, ledger: Arc<LedgerFile>) -> Self {
+        Self {
+            member,
+            states: BTreeMap::new(),
+            advanced_at: Timestamp::default(),
+            ledger,
+            partitions: PartitionLinks::default(),
+            is_waiting_for_peers: false,
+        }
+    }
+
+    /// Returns whether any release is in such a state.
+    pub(crate) fn any(&self, is_in_state: fn(&Release) -> bool) -> bool {
+        self.states.values().any(is_in_state)
+    }
+
+    /// Returns whether a release must be retried, because a partition or a voter has not answered.
+    pub(crate) fn waits_for_peers(&self) -> bool {
+        self.is_waiting_for_peers
+    }
+
+    /// Ends that wait, just before the next attempt.
+    pub(crate) fn end_wait_for_peers(&mut self) {
+        self.is_waiting_for_peers = false;
+    }
+
     /// Queues a request that the leader announces as approved. The queue is bounded, because the
     /// leader is not trusted.
     ///
@@ -61,11 +110,11 @@ impl JurisdictionFollower {
     /// to send are then dropped, and a new release starts with all its checks.
     pub(crate) fn note_approved(&mut self, request: RequestId) {
         let is_too_old = |release: &Release| release.is_over(clock::now());
-        if self.releases.get(&request).is_some_and(is_too_old) {
-            self.releases.remove(&request);
+        if self.states.get(&request).is_some_and(is_too_old) {
+            self.states.remove(&request);
         }
-        if self.releases.len() < PENDING_RELEASES {
-            self.releases.entry(request).or_default();
+        if self.states.len() < PENDING_RELEASES {
+            self.states.entry(request).or_default();
             self.pass_release_event(request, ReleaseEvent::Approved);
         }
     }
@@ -73,10 +122,10 @@ impl JurisdictionFollower {
     /// Passes an event to a release's state machine. Use it only for events that need no immediate
     /// action.
     fn pass_release_event(&mut self, request: RequestId, event: ReleaseEvent) {
-        if let Some(release) = self.releases.remove(&request)
+        if let Some(release) = self.states.remove(&request)
             && let (Some(release), _) = release.apply_event(event)
         {
-            self.releases.insert(request, release);
+            self.states.insert(request, release);
         }
     }
 
@@ -94,11 +143,10 @@ impl JurisdictionFollower {
 
     /// Returns the time until the next approval of a pending release starts to count, because its
     /// time for a second look ends. No event on the log's stream signals that moment.
-    pub(crate) fn next_approval(&self) -> Option<Duration> {
-        let follower = self.log.follower();
-        let wait = self.trust.second_look();
+    pub(crate) fn next_approval(&self, follower: &LogFollower) -> Option<Duration> {
+        let wait = self.member.trust.second_look();
         let next = |request: &RequestId| next_to_count(follower, *request, wait, self.advanced_at);
-        self.releases
+        self.states
             .iter()
             .filter(|(_, release)| matches!(release, Release::Due(_)))
             .filter_map(|(request, _)| next(request))
@@ -110,7 +158,7 @@ impl JurisdictionFollower {
     /// decrypted session parts, and the shares derived from them. The affected releases are checked
     /// again.
     pub(crate) fn drop_opened_parts(&mut self, destroyed: DestroyedSecret) {
-        self.releases = std::mem::take(&mut self.releases)
+        self.states = std::mem::take(&mut self.states)
             .into_iter()
             .filter_map(|(request, release)| {
                 let (release, _) = release.apply_event(ReleaseEvent::Destroyed(destroyed));
@@ -122,12 +170,16 @@ impl JurisdictionFollower {
     /// Prepares all releases for a new leader, which has none of the partials that the old leader
     /// kept for recipients. Those partials are sent again, unless the recipient has acknowledged
     /// them. Checks that relied on the old leader's data are repeated.
-    pub(crate) fn hand_over_releases(&mut self) {
-        let follower = self.log.follower();
-        let seat = self.seat;
+    pub(crate) fn hand_over_releases(
+        &mut self,
+        follower: &LogFollower,
+        certificates: &Certificates,
+        orders: &Orders,
+    ) {
+        let seat = self.member.seat;
         let now = clock::now();
         let size = follower.size();
-        self.releases = std::mem::take(&mut self.releases)
+        self.states = std::mem::take(&mut self.states)
             .into_iter()
             .filter_map(|(request, release)| {
                 let end = RequestEnd::from_history(follower.facts().request(request));
@@ -137,9 +189,11 @@ impl JurisdictionFollower {
                 // after a fork, and so is still incomplete.
                 let is_doubtful = matches!(release, Release::Due(_))
                     && !follower.is_catching_up()
-                    && self.own_approval(follower, request, size).is_none();
+                    && self
+                        .own_approval(certificates, follower, request, size)
+                        .is_none();
                 let event = ReleaseEvent::LeaderChanged {
-                    is_over: end.is_some() || self.earlier.has_lapsed(request, follower, now),
+                    is_over: end.is_some() || orders.earlier().has_lapsed(request, follower, now),
                     is_doubtful,
                 };
                 Some((request, release.apply_event(event).0?))
@@ -148,27 +202,33 @@ impl JurisdictionFollower {
         // Queue this approver's logged releases whose partials are no longer in memory, because the
         // process restarted or they expired.
         let lost = follower.facts().requests().filter(|(request, history)| {
-            history.is_undelivered(seat) && !self.earlier.has_lapsed(**request, follower, now)
+            history.is_undelivered(seat) && !orders.earlier().has_lapsed(**request, follower, now)
         });
         for (request, _) in lost {
-            self.releases.entry(*request).or_default();
+            self.states.entry(*request).or_default();
         }
     }
 
     /// Advances every release as far as the latest cosigned checkpoint allows.
-    pub(crate) async fn advance_releases(&mut self, link: &Link) -> Result<(), FollowerError> {
+    pub(crate) async fn advance_releases(
+        &mut self,
+        connection: &mut LeaderConnection<'_>,
+        certificates: &mut Certificates,
+        orders: &mut Orders,
+    ) -> Result<(), FollowerError> {
         self.advanced_at = clock::now();
-        if self.unverified_keys.is_some() {
+        if !certificates.are_keys_active() {
             return Ok(());
         }
-        let requests: Vec<RequestId> = self.releases.keys().copied().collect();
+        let requests: Vec<RequestId> = self.states.keys().copied().collect();
         for request in requests {
-            self.advance_release(link, request).await?;
+            self.advance_release(connection, certificates, orders, request)
+                .await?;
         }
-        let metrics = &self.approver.metrics;
-        let jurisdiction = self.shard.jurisdiction;
+        let metrics = &self.member.approver.metrics;
+        let jurisdiction = self.member.shard.jurisdiction;
         let waiting = |is_waiting: fn(&Release) -> bool| {
-            self.releases
+            self.states
                 .values()
                 .filter(|release| is_waiting(release))
                 .count()
@@ -177,10 +237,11 @@ impl JurisdictionFollower {
         let over_budget = &metrics.over_budget;
         unsupplied.set(jurisdiction, waiting(Release::is_unsupplied));
         over_budget.set(jurisdiction, waiting(Release::is_over_budget));
-        self.approver
+        self.member
+            .approver
             .reasons
             .retain_waiting(jurisdiction, |request| {
-                let release = self.releases.get(request);
+                let release = self.states.get(request);
                 release.is_some_and(|release| {
                     release.is_over_budget() || release.is_unsupplied() || release.awaits_reviewer()
                 })
@@ -189,15 +250,21 @@ impl JurisdictionFollower {
     }
 
     /// Sends the next partial of each release that is being delivered.
-    pub(crate) async fn send_next_partials(&mut self, link: &Link) -> Result<(), FollowerError> {
+    pub(crate) async fn send_next_partials(
+        &mut self,
+        connection: &mut LeaderConnection<'_>,
+        certificates: &mut Certificates,
+        orders: &mut Orders,
+    ) -> Result<(), FollowerError> {
         let leaving: Vec<RequestId> = self
-            .releases
+            .states
             .iter()
             .filter(|(_, release)| release.is_under_way())
             .map(|(request, _)| *request)
             .collect();
         for request in leaving {
-            self.advance_release(link, request).await?;
+            self.advance_release(connection, certificates, orders, request)
+                .await?;
         }
         Ok(())
     }
@@ -205,14 +272,16 @@ impl JurisdictionFollower {
     /// Advances one release as far as is possible now.
     pub(super) async fn advance_release(
         &mut self,
-        link: &Link,
+        connection: &mut LeaderConnection<'_>,
+        certificates: &mut Certificates,
+        orders: &mut Orders,
         request: RequestId,
     ) -> Result<(), FollowerError> {
-        let Some(release) = self.releases.remove(&request) else {
+        let Some(release) = self.states.remove(&request) else {
             return Ok(());
         };
         let woken = ReleaseEvent::Woken {
-            end: RequestEnd::from_history(self.log.follower().facts().request(request)),
+            end: RequestEnd::from_history(connection.log().facts().request(request)),
             at: Instant::now().into_std(),
             now: clock::now(),
         };
@@ -220,7 +289,14 @@ impl JurisdictionFollower {
         let mut result = Ok(());
         while let Some(next) = action.take() {
             let event = match self
-                .perform_release_action(link, request, &mut release, next)
+                .perform_release_action(
+                    connection,
+                    certificates,
+                    orders,
+                    request,
+                    &mut release,
+                    next,
+                )
                 .await
             {
                 Ok(Some(event)) => event,
@@ -234,7 +310,7 @@ impl JurisdictionFollower {
                 (release, action) = before.apply_event(event);
             }
         }
-        self.releases
+        self.states
             .extend(release.map(|release| (request, release)));
         result
     }
@@ -243,30 +319,38 @@ impl JurisdictionFollower {
     /// if the release must now wait.
     async fn perform_release_action(
         &mut self,
-        link: &Link,
+        connection: &mut LeaderConnection<'_>,
+        certificates: &mut Certificates,
+        orders: &mut Orders,
         request: RequestId,
         release: &mut Option<Release>,
         action: ReleaseAction,
     ) -> Result<Option<ReleaseEvent>, FollowerError> {
         let event = match (action, release) {
             (ReleaseAction::Check, Some(Release::Due(due))) => {
-                self.check(link, request, due).await?
+                self.check(connection, certificates, orders, request, due)
+                    .await?
             }
             (ReleaseAction::PostIntent, Some(Release::Intended(intended))) => {
-                self.post_intent(link, &intended.approvable);
+                self.post_intent(connection, &intended.approvable);
                 ReleaseEvent::IntentPosted
             }
             (ReleaseAction::FindLeaf, Some(Release::Intended(intended))) => {
-                self.find_leaf(link, &intended.approvable)?
+                self.find_leaf(connection, &intended.approvable)?
             }
-            (ReleaseAction::Seal { order, count }, _) => self.seal(request, *order, count).await?,
-            (ReleaseAction::Send, Some(Release::Sealed(outbox))) => self.send(link, outbox).await?,
+            (ReleaseAction::Seal { order, count }, _) => {
+                self.seal(connection, request, *order, count).await?
+            }
+            (ReleaseAction::Send, Some(Release::Sealed(outbox))) => {
+                self.send(connection, outbox).await?
+            }
             (ReleaseAction::WakeSoon, _) => {
                 self.is_waiting_for_peers = true;
                 return Ok(None);
             }
             (ReleaseAction::Refuse(refusal), _) => {
-                self.refuse_release(link, request, &refusal).await?;
+                self.refuse_release(&connection.link, orders, request, &refusal)
+                    .await?;
                 return Ok(None);
             }
             (ReleaseAction::Say(news), _) => {
@@ -287,9 +371,10 @@ impl JurisdictionFollower {
     }
 
     fn report_release_news(&self, request: RequestId, news: &ReleaseNews) {
-        let shard = self.shard;
+        let shard = self.member.shard;
         let note_waiting = |reason| {
-            self.approver
+            self.member
+                .approver
                 .reasons
                 .note_waiting(shard.jurisdiction, request, reason)
         };
@@ -327,14 +412,15 @@ impl JurisdictionFollower {
     async fn refuse_release(
         &self,
         link: &Link,
+        orders: &Orders,
         request: RequestId,
         refusal: &ReleaseRefusal,
     ) -> Result<(), FollowerError> {
-        tracing::warn!(shard = %self.shard, %request, %refusal, "this member refuses to release a request");
-        self.approver.metrics.refused.inc();
+        tracing::warn!(shard = %self.member.shard, %request, %refusal, "this member refuses to release a request");
+        self.member.approver.metrics.refused.inc();
         self.post_refusal(link, request, refusal).await?;
         match refusal.code() {
-            Some(code) => self.refuse_order(link, request, code).await,
+            Some(code) => orders.refuse_order(link, request, code).await,
             None => Ok(()),
         }
     }
@@ -347,8 +433,8 @@ impl JurisdictionFollower {
         request: RequestId,
         refusal: &ReleaseRefusal,
     ) -> Result<(), FollowerError> {
-        let keys = self.approver.keys.lock().await;
-        let signed = keys.refuse(request, self.seat, refusal, clock::now());
+        let keys = self.member.approver.keys.lock().await;
+        let signed = keys.refuse(request, self.member.seat, refusal, clock::now());
         drop(keys);
         let plain = MemberAnswer::Refuse {
             request,
@@ -361,7 +447,7 @@ impl JurisdictionFollower {
         if let Err(LinkError::Refused(Refusal::Malformed(_))) = posted {
             posted = self.send_member_answer(link, plain).await;
         }
-        tolerate_refusal(self.shard, "a refusal", posted.map(|_| ()))
+        tolerate_refusal(self.member.shard, "a refusal", posted.map(|_| ()))
     }
 
     async fn send_member_answer(
@@ -369,7 +455,7 @@ impl JurisdictionFollower {
         link: &Link,
         answer: MemberAnswer,
     ) -> Result<MemberAnswered, LinkError> {
-        let shard = self.shard;
+        let shard = self.member.shard;
         let message = AppendRelease { shard, answer };
         link.call(calls::APPEND_RELEASE, &message).await
     }
@@ -377,14 +463,14 @@ impl JurisdictionFollower {
     /// Posts the release leaf, which must be logged before any share is sent. It does not wait for
     /// the answer, because the leaf arrives through the log, which the approver must keep
     /// cosigning. Posting the same intent again gives the same leaf.
-    fn post_intent(&mut self, link: &Link, approvable: &ApprovableRelease) {
-        let link = link.clone_without_stream();
+    fn post_intent(&self, connection: &mut LeaderConnection<'_>, approvable: &ApprovableRelease) {
+        let link = connection.link.clone_without_stream();
         let request = approvable.request().id();
         let message = AppendRelease {
-            shard: self.shard,
+            shard: self.member.shard,
             answer: MemberAnswer::Release(*approvable.intent()),
         };
-        self.posted.spawn(async move {
+        connection.posted.spawn(async move {
             let posted: Result<MemberAnswered, LinkError> =
                 link.call(calls::APPEND_RELEASE, &message).await;
             (request, posted)
@@ -401,7 +487,7 @@ impl JurisdictionFollower {
         match posted {
             Ok(_) => Ok(()),
             Err(LinkError::Refused(refusal)) if !refusal.is_transient() => {
-                tracing::warn!(shard = %self.shard, %request, %refusal, "the vault refused the release's entry in the log");
+                tracing::warn!(shard = %self.member.shard, %request, %refusal, "the vault refused the release's entry in the log");
                 self.pass_release_event(request, ReleaseEvent::IntentRefused);
                 Ok(())
             }
@@ -412,9 +498,8 @@ impl JurisdictionFollower {
     /// Starts preparing a partial whose release leaf has been folded, using the time while others
     /// cosign it. Only one partial is started per checkpoint, so that the next checkpoint is not
     /// delayed much.
-    pub(crate) fn begin_partial(&mut self) {
-        let follower = self.log.follower();
-        for release in self.releases.values_mut() {
+    pub(crate) fn begin_partial(&mut self, follower: &LogFollower) {
+        for release in self.states.values_mut() {
             if let Release::Intended(intended) = release
                 && intended
                     .approvable

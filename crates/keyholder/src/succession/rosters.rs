@@ -14,20 +14,21 @@ use std::sync::Arc;
 
 use anyhow::Context;
 use bailiwick_daemon::data_lock::DataLock;
-use bailiwick_daemon::{clock, files};
+use bailiwick_daemon::files;
 use bailiwick_disclosure::{
     ApprovableRelease, Checks, DraftKeys, KeptCapsules, MemberKeys, StoredMaterial, TrustFile,
 };
 use bailiwick_envelope::certificate::{KeyCertificate, VerifiedCertificate};
 use bailiwick_envelope::offer::{KeyOffer, ProposedUpdate};
 use bailiwick_types::{CertificateId, Digest};
+use tokio::sync::{Notify, watch};
 
 use super::resupply::{ChangedRosters, Resupplier};
 use crate::config::ApproverConfig;
-use crate::follow::connections::Link;
-use crate::follow::jurisdiction_follower::{
-    FollowerError, JurisdictionFollower, run_blocking_in_background,
-};
+use crate::follow::jurisdiction_follower::FollowerError;
+use crate::follow::leader_connection::LeaderConnection;
+use crate::follow::member::Member;
+use crate::keys::certificates::Certificates;
 use crate::keys::keystore::{Keystore, OfferPurpose};
 use crate::release::checks::{StepError, refusal_error};
 use crate::{Approver, own_trust};
@@ -124,66 +125,53 @@ fn find_certificate(
     anyhow::bail!("this member holds no keys of certificate {id}: another member must sign")
 }
 
-impl JurisdictionFollower {
-    /// Starts using the keys that this approver offered as a successor, for each certificate whose
-    /// roster now names it.
-    pub(crate) async fn adopt_seats(&mut self, link: &Link) -> Result<(), FollowerError> {
-        let identity = self.approver.keys.lock().await.identity();
-        let lifecycle = self.log.follower().key_lifecycle();
-        let unseen = |id: &CertificateId| !self.adopted_seats.contains(id);
-        let certificate_ids: Vec<CertificateId> =
-            lifecycle.successions(&identity).filter(unseen).collect();
-        for id in certificate_ids {
-            if !self.certificates.contains_key(&id) {
-                self.fetch_certificates(link).await?;
-            }
-            if let Some(certificate) = self.certificates.get(&id).cloned() {
-                self.adopt_certificate(&certificate).await?;
-            }
-            self.adopted_seats.insert(id);
+/// Starts the re-supply tasks of one jurisdiction. They end when this is dropped.
+pub(crate) struct ResupplyTasks {
+    member: Arc<Member>,
+    /// The channel that tells the re-supply tasks which key certificates have had a member
+    /// replaced. The next two fields record the state last announced on it, and the number of
+    /// partitions that have such a task.
+    changed: watch::Sender<Arc<ChangedRosters>>,
+    announced: Option<((usize, usize), usize)>,
+    resupplied_partitions: u16,
+    /// Notified when this approver has received its parts of old sessions from other members.
+    resupply_done: Arc<Notify>,
+}
+
+impl ResupplyTasks {
+    pub(crate) fn new(member: Arc<Member>) -> Self {
+        Self {
+            member,
+            changed: watch::Sender::new(Arc::default()),
+            announced: None,
+            resupplied_partitions: 0,
+            resupply_done: Arc::default(),
         }
-        Ok(())
     }
 
-    /// Stores the time at which this approver first sees each key certificate under a cosigned
-    /// checkpoint. The delay for the new reviewers in it runs from then.
-    pub(crate) async fn note_certificates(&mut self, link: &Link) -> Result<(), FollowerError> {
-        let facts = self.log.follower().facts();
-        if self.seen_updates.has_all_certificates(facts) {
-            return Ok(());
-        }
-        let Some(cosigned) = self.fresh_checkpoint(link)? else {
-            return Ok(());
-        };
-        let mut seen = self.seen_updates.clone();
-        seen.note_certificates(facts, cosigned.size(), clock::now());
-        if seen != self.seen_updates {
-            let approver = self.approver.clone();
-            let jurisdiction = self.shard.jurisdiction;
-            self.seen_updates = run_blocking_in_background(move || {
-                let stored = approver.keystore.keep_seen_updates(jurisdiction, &seen);
-                stored.map(|()| seen)
-            })
-            .await??;
-        }
-        Ok(())
+    /// Waits until this approver has received its parts of a key period from other members.
+    pub(crate) async fn period_collected(&self) {
+        self.resupply_done.notified().await;
     }
 
     /// Publishes the changed rosters to the re-supply tasks, and starts such a task for every
     /// partition that has none.
-    pub(crate) async fn start_resupply(&mut self, link: &Link) -> Result<(), FollowerError> {
-        let changed = self
-            .log
-            .follower()
+    pub(crate) async fn start_resupply(
+        &mut self,
+        connection: &mut LeaderConnection<'_>,
+        certificates: &mut Certificates,
+    ) -> Result<(), FollowerError> {
+        let changed = connection
+            .log()
             .key_lifecycle()
             .certificates_with_updates()
             .collect();
-        self.fetch_unknown(link, changed).await?;
-        let follower = self.log.follower();
+        certificates.fetch_unknown(connection, changed).await?;
+        let follower = connection.log();
         let lifecycle = follower.key_lifecycle();
         let now = follower.log_time();
-        let mark = Some((lifecycle.updates_at(now), self.certificates.len()));
-        if self.unverified_keys.is_some()
+        let mark = Some((lifecycle.updates_at(now), certificates.verified().len()));
+        if !certificates.are_keys_active()
             || lifecycle.certificates_with_updates().next().is_none()
             || (self.announced == mark
                 && self.resupplied_partitions == follower.partitions().count())
@@ -193,19 +181,14 @@ impl JurisdictionFollower {
         // Wait for a cosigned checkpoint, because a single voter could show an update that no
         // quorum has committed.
         let size = follower.size();
-        let cosigned = self.fresh_checkpoint(link)?;
+        let cosigned = connection.fresh_checkpoint()?;
         if cosigned.is_none_or(|cosigned| cosigned.size() != size) {
             return Ok(());
         }
-        let mut seen = self.seen_updates.clone();
-        if seen.note(lifecycle, clock::now()) {
-            let keystore = &self.approver.keystore;
-            keystore.keep_seen_updates(self.shard.jurisdiction, &seen)?;
-            self.seen_updates = seen.clone();
-        }
+        let seen = certificates.note_updates(lifecycle)?;
         let rosters = lifecycle
             .certificates_with_updates()
-            .filter_map(|id| self.certificates.get(&id))
+            .filter_map(|id| certificates.verified().get(&id))
             .filter(|certificate| {
                 certificate
                     .body()
@@ -224,10 +207,10 @@ impl JurisdictionFollower {
         let count = follower.partitions().count();
         for partition in self.resupplied_partitions..count {
             let resupplier = Resupplier {
-                approver: self.approver.clone(),
-                shard: self.partition_shard(partition),
-                seat: self.seat,
-                trust: self.trust.clone(),
+                approver: self.member.approver.clone(),
+                shard: self.member.partition_shard(partition),
+                seat: self.member.seat,
+                trust: self.member.trust.clone(),
                 changed: self.changed.subscribe(),
                 period_collected: self.resupply_done.clone(),
             };
