@@ -6,7 +6,9 @@
 //!                  "last"                 the same, and the request asks for the last address
 //! bytes 24 to 31   "pseudo", count u16    the number of pseudonym keys, if there are several
 //! ```
-//! The salt has no room for more. A further fact belongs in the list.
+//! A further fact belongs in the list, unless approvers need it to judge *later* requests. The vaults
+//! delete a list long before its request, so such a fact takes another word in bytes 8 to 11
+//! (docs/decisions/0033-last-address.md).
 
 use crate::extensions::RequestProperties;
 use crate::hold::HoldOrder;
