@@ -369,10 +369,7 @@ fn check_scope(
         if !subjects.is_matched_logins(line) {
             return !covers((from, to));
         }
-        !order_scope
-            .addresses()
-            .filter_map(|address| order_scope.address_minutes(address))
-            .any(covers)
+        !order_scope.covers_logins(line.from, line.to)
     };
     let field = if !accounts
         .iter()

@@ -280,6 +280,22 @@ impl OrderScope {
         })
     }
 
+    /// Returns whether each minute from `from` to before `to` is in the window of one of the order's
+    /// addresses. A request has one line for a user's logins from several addresses, if they overlap.
+    pub fn covers_logins(&self, from: Minute, to: Minute) -> bool {
+        let windows: BTreeSet<_> = self
+            .addresses()
+            .filter_map(|address| self.address_minutes(address))
+            .collect();
+        let mut covered_to = from;
+        for (start, end) in windows {
+            if start <= covered_to {
+                covered_to = covered_to.max(end);
+            }
+        }
+        to <= covered_to
+    }
+
     /// Returns the ports to which the order limits an address, or `None` if it asks for every user.
     pub fn ports(&self, address: IpAddr) -> Option<BTreeSet<u16>> {
         self.uses(address).iter().map(|used| used.port).collect()
@@ -372,6 +388,40 @@ mod tests {
         ] {
             let refusal = order(&invalid).expect_err("invalid");
             assert_eq!(refusal.field, "scope.connections");
+        }
+    }
+
+    #[test]
+    fn logins_may_span_overlapping_windows_but_no_gap() {
+        let at = |time: &str| {
+            parse_time(&format!("2026-11-20T18:{time}Z"))
+                .expect("a time")
+                .0
+        };
+        let mut scope = Order::parse(include_str!("../../../config/order.json"))
+            .expect("an order")
+            .scope;
+        scope.is_current = true;
+        for (address, time) in [
+            ("203.0.113.7", "13"),
+            ("203.0.113.8", "10"),
+            ("203.0.113.9", "19"),
+        ] {
+            scope.subjects.push(address.to_owned());
+            scope.connections.push(Connection {
+                at: Some(at(time)),
+                ..Connection::any(address.parse().expect("an address"))
+            });
+        }
+        for (from, to, is_covered) in [
+            ("08", "16", true),
+            ("17", "22", true),
+            ("07", "12", false),
+            ("08", "17", false),
+            ("15", "18", false),
+        ] {
+            let found = scope.covers_logins(at(from).minute(), at(to).minute());
+            assert_eq!(found, is_covered, "{from} to {to}");
         }
     }
 

@@ -170,7 +170,6 @@ fn a_search_for_more_than_the_order_names_is_refused() {
     assert_eq!(story.case_refusal(&case), beyond);
 }
 
-/// Attack: a clerk presents the user of another port, or opens more logins than the search matched.
 /// Attack: one address is searched at the time that the order gives for another.
 #[test]
 fn each_address_is_searched_at_its_own_time() {
@@ -204,6 +203,7 @@ fn each_address_is_searched_at_its_own_time() {
     }
 }
 
+/// Attack: a clerk presents the user of another port, or opens more logins than the search matched.
 #[test]
 fn an_order_by_address_opens_only_the_login_with_its_port() {
     const ADDRESS: &str = "203.0.113.7";
