@@ -2,6 +2,7 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
 mod couriers;
+mod foreign_policies;
 mod later_pseudonym_keys;
 mod publishing;
 mod stolen_keys;

@@ -49,6 +49,10 @@ const OWN_KEYS: [&str; 9] = [
     "indexes_from",
 ];
 
+/// The setting that adds the policy of each other state whose orders a jurisdiction accepts.
+/// Approvers judge such an order under both policies.
+const FOREIGN_POLICIES: &str = "foreign_policies";
+
 /// Returns the text of the trust file. Its paths are those of an unpacked bundle.
 pub(crate) fn trust_file(
     rosters: Rosters<'_>,
@@ -68,9 +72,17 @@ pub(crate) fn trust_file(
             .get(served.code.as_str())
             .and_then(Value::as_object);
         for (key, value) in general.chain(special.into_iter().flatten()) {
+            if key == FOREIGN_POLICIES {
+                require!(
+                    value.is_boolean(),
+                    "settings: `{key}` must be true or false"
+                );
+                table["policies"] = policy_entries(rosters, served, value.as_bool() == Some(true))?;
+                continue;
+            }
             require!(
                 OWN_KEYS.contains(&key.as_str()),
-                "settings: unknown key `{key}`; expected a jurisdiction or one of {}; or, outside \
+                "settings: unknown key `{key}`; expected a jurisdiction or one of {}, {FOREIGN_POLICIES}; or, outside \
                  a jurisdiction, {BACKUP_KEY}, {}",
                 OWN_KEYS.join(", "),
                 SERVICE_KEYS.join(", ")
@@ -97,7 +109,15 @@ pub(crate) fn is_made_from(text: &str, rosters: Rosters<'_>) -> Result<bool, Cer
         file
     };
     let expected = parse(&trust_file(rosters, &OwnFiles::default())?)?;
-    Ok(without_settings(parse(text)?) == without_settings(expected))
+    let mut given = parse(text)?;
+    for (index, served) in rosters.provider.jurisdictions.iter().enumerate() {
+        if let Some(policies) = given.pointer_mut(&format!("/jurisdictions/{index}/policies"))
+            && *policies == policy_entries(rosters, served, true)?
+        {
+            *policies = policy_entries(rosters, served, false)?;
+        }
+    }
+    Ok(without_settings(given) == without_settings(expected))
 }
 
 impl Bundle {
@@ -113,10 +133,13 @@ impl Bundle {
         let mut tables = Vec::new();
         for (served, section) in rosters.provider.jurisdictions.iter().zip(sections) {
             let generated = jurisdiction_section(rosters, served)?;
-            let table: Map<String, Value> = (OWN_KEYS.into_iter())
+            let mut table: Map<String, Value> = (OWN_KEYS.into_iter())
                 .filter(|key| section.get(key) != generated.get(key))
                 .filter_map(|key| Some((key.to_owned(), section.get(key)?.clone())))
                 .collect();
+            if section.get("policies") != generated.get("policies") {
+                table.insert(FOREIGN_POLICIES.to_owned(), json!(true));
+            }
             tables.push((served.code.to_string(), table));
         }
         let mut settings = Map::new();
@@ -234,11 +257,7 @@ fn jurisdiction_section(
         "jurisdiction": jurisdiction,
         "origin": format!("{}/{jurisdiction}", provider.trust_domain),
         "roster": {"workflow": committee_section(provider), "legal-review": committee_section(counsel)},
-        "policies": [{
-            "jurisdiction": jurisdiction,
-            "path": format!("policies/{jurisdiction}.toml"),
-            "digest": policy.digest(),
-        }],
+        "policies": policy_entries(rosters, served, false)?,
     });
     for (key, list) in lists.into_iter().filter(|(_, list)| !list.is_empty()) {
         table[key] = Value::Array(list);
@@ -254,6 +273,27 @@ fn jurisdiction_section(
         table["search"] = json!(search.kinds);
     }
     Ok(table)
+}
+
+/// Lists a jurisdiction's own policy, and optionally those of the other served states that it answers.
+fn policy_entries(
+    rosters: Rosters<'_>,
+    served: &ServedJurisdiction,
+    has_foreign: bool,
+) -> Result<Value, CeremonyError> {
+    let policy = served.parsed_policy()?;
+    let foreign = rosters.provider.jurisdictions.iter().filter(|other| {
+        has_foreign && other.code != served.code && policy.reach().forums.contains(&other.code)
+    });
+    let mut entries = Vec::new();
+    for listed in std::iter::once(served).chain(foreign) {
+        entries.push(json!({
+            "jurisdiction": listed.code,
+            "path": format!("policies/{}.toml", listed.code),
+            "digest": listed.parsed_policy()?.digest(),
+        }));
+    }
+    Ok(Value::Array(entries))
 }
 
 fn committee_section(roster: &Roster) -> Value {

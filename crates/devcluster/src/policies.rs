@@ -2,7 +2,6 @@
 //! including the authority for drills. One jurisdiction also allows searches by phone number or IP
 //! address.
 
-use anyhow::Context;
 use bailiwick_envelope::ticket::DRILL;
 
 use super::layout::JURISDICTIONS;
@@ -72,30 +71,6 @@ pub(crate) fn policy_abroad(authority: &str) -> String {
         .replacen(&own(SEARCHED), &own(ABROAD), 1)
         .replacen(forums, &format!("{forums}\"{ABROAD}\", "), 1)
         .replacen(listed, &format!("{listed}\"{authority}\", "), 1)
-}
-
-/// Adds the policy of [`SEARCHED`] to the section of [`ABROAD`] in a trust file, because approvers judge
-/// an order under its own state's policy too.
-pub(crate) fn trust_abroad(trust: &str) -> anyhow::Result<String> {
-    let mut file: toml::Value = toml::from_str(trust)?;
-    let sections = file
-        .get_mut("jurisdictions")
-        .and_then(toml::Value::as_array_mut);
-    let (mut foreign, mut own) = (None, None);
-    for section in sections.into_iter().flatten() {
-        match section.get("jurisdiction").and_then(toml::Value::as_str) {
-            Some(SEARCHED) => foreign = section.get("policies").and_then(|all| all.get(0)).cloned(),
-            Some(ABROAD) => {
-                own = section
-                    .get_mut("policies")
-                    .and_then(toml::Value::as_array_mut)
-            }
-            _ => {}
-        }
-    }
-    let (own, foreign) = own.zip(foreign).context("the trust file lacks a policy")?;
-    own.push(foreign);
-    Ok(toml::to_string(&file)?)
 }
 
 /// Returns the text of the policy for the jurisdiction `code`, in which `authority` may issue

@@ -23,12 +23,13 @@ use crate::layout::{
 };
 use crate::passkeys::DevelopmentPasskey;
 use crate::people::{self, PANEL, PANEL_KEY};
-use crate::policies::{ABROAD, policy, policy_abroad, trust_abroad};
+use crate::policies::{ABROAD, policy, policy_abroad};
 
 /// Both organisations' settings. The budgets are generous, and approvals count at once, so that a
 /// newcomer sees the answer without waiting.
 const SETTINGS: &str = "
 second_look = { minutes = 0 }
+foreign_policies = true
 
 [budget]
 records_per_request = 10000
@@ -83,11 +84,7 @@ impl Maker {
         let bundles = published
             .bundle
             .zip(counsel.publish(&own, now, rng)?.bundle);
-        let mut bundles: [Bundle; 2] = bundles.context("both rosters were accepted")?.into();
-        for bundle in bundles.iter_mut().filter(|_| self.searches_abroad) {
-            bundle.trust = trust_abroad(&bundle.trust)?;
-        }
-        Ok(bundles)
+        Ok(bundles.context("both rosters were accepted")?.into())
     }
 
     /// Writes the trust file, the policies, the register, the pseudonym keys and the recipient's card,
