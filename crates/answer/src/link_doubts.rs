@@ -23,6 +23,9 @@ pub struct LinkDoubts {
     pub late_ends: usize,
     /// The further accounts that fit only by late or suspect records.
     pub rivals: u32,
+    /// Whether there are such records whose accounts cannot be told from those of another jurisdiction.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_uncounted_rivals: bool,
 }
 
 impl LinkDoubts {
@@ -50,6 +53,8 @@ impl LinkDoubts {
     pub(crate) fn reservations(self, target: &str, language: Language) -> Vec<String> {
         let sentences = [
             (self.rivals > 0).then(|| text::rivals(language, target, self.rivals)),
+            self.has_uncounted_rivals
+                .then(|| text::uncounted_rivals(language, target)),
             (self.late_links > 0).then(|| text::unnamed_late(language, target)),
             (self.suspect_links > 0).then(|| text::unnamed_suspect(language, target)),
             self.has_doubtful_end

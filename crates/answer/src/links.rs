@@ -39,6 +39,9 @@ pub fn reservations(
     if counts.rivals > 0 {
         reservations.push(text::rivals(language, target, counts.rivals));
     }
+    if counts.has_uncounted_rivals {
+        reservations.push(text::uncounted_rivals(language, target));
+    }
     if counts.has_missing_search {
         reservations.push(text::missing_search(language, target));
     }

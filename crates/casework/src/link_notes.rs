@@ -131,7 +131,7 @@ impl LinkNotes {
         let mut fits = self.fits.clone();
         for (target, elsewhere) in &self.elsewhere {
             let counts = fits.entry(target.clone()).or_default();
-            counts.rivals = counts.rivals.saturating_add(elsewhere.rivals);
+            counts.has_uncounted_rivals = elsewhere.has_uncounted_rivals;
             counts.is_shared = elsewhere.is_shared;
             counts.has_missing_search = elsewhere.has_missing_search;
         }

@@ -460,6 +460,7 @@ impl<'a> OrderLetter<'a> {
             Outcome::Shared => format!("{} {}", self.say(words::SHARED), self.question(position)),
             Outcome::NoneFits(count) => crate::texts::attribution::none_fits(language, *count),
             Outcome::SuccessiveHolders(count) => words::successive_holders(language, *count),
+            Outcome::NoneFitsAnywhere => self.say(words::NONE_FITS_ANYWHERE).to_owned(),
             Outcome::NotEnclosed => self.say(words::NOT_ENCLOSED).to_owned(),
             Outcome::Unassigned { part } => words::unassigned(language, self.annex_number(*part)),
             Outcome::Open => self.say(words::OPEN).to_owned(),

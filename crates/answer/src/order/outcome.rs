@@ -85,6 +85,8 @@ pub enum Outcome {
     NotSearched,
     /// Several jurisdictions have records of the number or address, and the order singles out no account.
     Shared,
+    /// Several jurisdictions have users of the address, and none is shown to have had the order's port and time.
+    NoneFitsAnywhere,
 }
 
 impl Outcome {
@@ -503,24 +505,20 @@ impl TargetInOrder<'_> {
     }
 }
 
-/// Adds a further jurisdiction's statements. The users of an address who are not named become one
-/// count, because its sentence names no jurisdiction.
+/// Adds a further jurisdiction's statements. If both count users of an address, neither count stays:
+/// an account has another pseudonym in each, so their sum could count it twice.
 fn merge(mut all: BTreeSet<Outcome>, further: Vec<Outcome>) -> BTreeSet<Outcome> {
-    let mut further = BTreeSet::from_iter(further);
-    let users = |outcome: &Outcome| match outcome {
-        Outcome::OtherPorts(count) => Some((*count, true)),
-        Outcome::NoneFits(count) => Some((*count, false)),
-        _ => None,
+    let has_users = |outcome: &Outcome| {
+        matches!(
+            outcome,
+            Outcome::OtherPorts(_) | Outcome::NoneFits(_) | Outcome::NoneFitsAnywhere
+        )
     };
-    let counts = (all.iter().find_map(users)).zip(further.iter().find_map(users));
-    all.append(&mut further);
-    if let Some(((first, has_other_ports), (second, also_other_ports))) = counts {
-        all.retain(|outcome| users(outcome).is_none());
-        all.insert(if has_other_ports && also_other_ports {
-            Outcome::OtherPorts(first + second)
-        } else {
-            Outcome::NoneFits(first + second)
-        });
+    let is_in_both = all.iter().any(has_users) && further.iter().any(has_users);
+    all.extend(further);
+    if is_in_both {
+        all.retain(|outcome| !has_users(outcome));
+        all.insert(Outcome::NoneFitsAnywhere);
     }
     all
 }

@@ -652,8 +652,8 @@ fn the_searches_of_two_jurisdictions_give_one_result() {
     for (german, french, said) in [
         (outranked, found(1, 0, 0), Outcome::Open),
         (shared, shared, Outcome::Shared),
-        (found(0, 1, 0), found(0, 1, 0), Outcome::OtherPorts(2)),
-        (found(0, 1, 0), found(0, 1, 2), Outcome::NoneFits(3)),
+        (found(0, 1, 0), found(0, 1, 0), Outcome::NoneFitsAnywhere),
+        (found(0, 1, 0), found(0, 1, 2), Outcome::NoneFitsAnywhere),
     ] {
         let parts = vec![searched("DE", german), searched("FR", french)];
         assert_eq!(outcomes(&outline(parts), &[])[3], [said].into());

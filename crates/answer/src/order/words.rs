@@ -26,6 +26,7 @@ impl Outcome {
             | Self::Ambiguous(_)
             | Self::Shared
             | Self::NoneFits(_)
+            | Self::NoneFitsAnywhere
             | Self::SuccessiveHolders(_) => LABEL_NOT_ATTRIBUTED,
             Self::SearchIncomplete { .. } | Self::RestNotSearched | Self::NotSearched => {
                 LABEL_NOT_SEARCHED

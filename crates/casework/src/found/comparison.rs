@@ -2,7 +2,7 @@
 //!
 //! The people of all results go into one list, to which the rules of `holders` and `logins` apply. Each
 //! jurisdiction then keeps its own people and counts, so its request has nothing of another's result.
-//! An account has another pseudonym in each jurisdiction, so a user who has moved counts as two.
+//! An account has another pseudonym in each jurisdiction, so the counts of two are never added.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -252,7 +252,8 @@ mod tests {
         let totals = SearchTotals::new(&files[..1], &order, &key());
         assert!(totals.fits.is_empty());
         assert!(totals.counts.values().all(|count| count.found == 1));
-        assert_eq!(totals.elsewhere[ADDRESS].rivals, 1);
+        let elsewhere = totals.elsewhere[ADDRESS];
+        assert!(elsewhere.has_uncounted_rivals && elsewhere.rivals == 0);
         let outranked = SearchTotals::new(&files[1..], &order, &key());
         assert_eq!(outranked.outranked, [ADDRESS]);
         assert!(outranked.counts.is_empty());

@@ -45,7 +45,7 @@ impl SearchTotals {
                 outranked.extend(comparison.is_outranked.then(|| target.clone()));
                 if comparison.is_shared || comparison.rivals > 0 {
                     let counts = FitCounts {
-                        rivals: u32::try_from(comparison.rivals).unwrap_or(u32::MAX),
+                        has_uncounted_rivals: comparison.rivals > 0,
                         is_shared: comparison.is_shared,
                         ..FitCounts::default()
                     };

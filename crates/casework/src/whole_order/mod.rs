@@ -84,6 +84,12 @@ impl SearchSummary {
                 1 => searched.needs_choice(),
                 _ => false,
             };
+            // A rival here can be the very account that another jurisdiction has found.
+            let rivals = if searched.comparison.people.is_empty() {
+                searched.rivals.len()
+            } else {
+                0
+            };
             let matches = Matches {
                 accounts: searched.people.len(),
                 other_ports: searched.other_ports(),
@@ -94,8 +100,9 @@ impl SearchSummary {
                 is_shared: searched.comparison.is_shared,
                 requested: 0,
                 doubts: LinkDoubts {
-                    rivals: u32::try_from(searched.rivals.len() + searched.comparison.rivals)
-                        .unwrap_or(u32::MAX),
+                    rivals: u32::try_from(rivals).unwrap_or(u32::MAX),
+                    has_uncounted_rivals: rivals
+                        < searched.rivals.len() + searched.comparison.rivals,
                     late_ends: searched
                         .people
                         .iter()

@@ -460,6 +460,9 @@ links-successive = Accounts that had { $target } one after another, and may have
 links-rivals = Further accounts that fit { $target } only by records that were stored after the order was issued, or that may be forged: { $count }.
 
 # Values: $target
+links-uncounted-rivals = Further records fit { $target }, but were stored after the order was issued or may be forged. They may belong to another account.
+
+# Values: $target
 links-shared = Records in more than one jurisdiction have { $target }. They do not show which account your order means.
 
 # Values: $target
@@ -614,6 +617,7 @@ order-match-count = Accounts that match: { $count }.
 
 order-other-matches = We have not named every account that matches, and your order may concern another one.
 order-shared = Records in more than one jurisdiction have this number or address, and your order does not single out one account.
+order-none-fits-anywhere = Records in more than one jurisdiction have this address. They do not show that any account used it at the time and with the port that your order means, so we name nobody.
 order-ask-for-time = Please tell us which time your order concerns.
 order-ask-for-port = Please give the time to the second and the source port.
 

@@ -544,6 +544,7 @@ fn a_found_account_without_records_has_the_doubts_about_its_link() {
         has_doubtful_end: true,
         late_ends: 0,
         rivals: 2,
+        has_uncounted_rivals: false,
     };
     let matches = Matches {
         accounts: 1,
