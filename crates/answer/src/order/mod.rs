@@ -6,6 +6,7 @@
 //! ```
 //! [`outcomes`] decides what the letter says of each target, and [`print()`] lays it out.
 
+mod compat;
 mod letter;
 mod notes;
 mod outcome;
@@ -30,6 +31,7 @@ use crate::readable::ListedFile;
 use crate::record::AnswerRecord;
 use crate::retention::RetentionLimit;
 
+use compat::OutlineFile;
 pub use letter::print;
 pub(crate) use letter::print_package;
 pub use outcome::{Outcome, outcomes};
@@ -39,7 +41,7 @@ use crate::texts::order as text;
 
 /// An order, and the state of each of its requests. It has no records.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(from = "OutlineFile", into = "OutlineFile")]
 pub struct Outline {
     /// The sender, the authority and the file numbers.
     pub heading: Heading,
@@ -57,11 +59,9 @@ pub struct Outline {
     pub parts: Vec<Part>,
     /// Whether a thief may have hidden records from one of the requests. It is written only if it is
     /// set, so an earlier release refuses only the outlines that it would print wrongly.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub may_lack_records: bool,
     /// The times of storage whose data may be lost, as far as they can affect a result. The list too is
     /// written only if it has entries.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub losses: Vec<Period>,
 }
 
@@ -98,8 +98,9 @@ pub struct Part {
     /// The limits of retention that can affect its result. The list is written only if it has entries.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub retention: Vec<RetentionLimit>,
-    /// When it looked for records. It is written only if the letter can say that it found none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    /// When it looked for records. It is set only if the letter can say that it found none. A file
+    /// has it in the outline's heading.
+    #[serde(skip)]
     pub searched_at: Option<Timestamp>,
     /// The first instant after the cut-off, if it asks for the last address and has selected nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -698,3 +698,23 @@ fn records_of_an_account_that_the_order_does_not_name_are_not_listed() {
         assert_eq!(outline.lists(&enclosure), is_listed, "{account}");
     }
 }
+
+#[test]
+fn the_date_of_a_denial_is_only_where_an_earlier_recipient_ignores_it() {
+    let undated = outline(vec![
+        part("DE", &[0], Status::Opened),
+        part("FR", &[1], no_data()),
+    ]);
+    let mut dated = undated.clone();
+    dated.parts[1].searched_at = Some(Timestamp::from_seconds(1_800_000_000));
+    let mut file = serde_json::to_value(&dated).unwrap();
+    assert_eq!(
+        serde_json::from_str::<Outline>(&file.to_string()).unwrap(),
+        dated
+    );
+    file["heading"]
+        .as_object_mut()
+        .unwrap()
+        .remove("searched_at");
+    assert_eq!(file, serde_json::to_value(&undated).unwrap());
+}

@@ -1,0 +1,81 @@
+//! The JSON form of an [`Outline`], which recipients of earlier releases read too.
+//!
+//! They refuse an unknown field anywhere but in the heading. A fact without which their letter is
+//! still true therefore goes there, and any other stays where they refuse it.
+
+use bailiwick_types::{RequestId, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use super::{Outline, Part, Target};
+use crate::cover::Period;
+use crate::heading::Heading;
+use crate::language::Language;
+
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct OutlineFile {
+    heading: FileHeading,
+    language: Language,
+    legal_basis: String,
+    issued_at: Option<Timestamp>,
+    period: Option<Period>,
+    targets: Vec<Target>,
+    parts: Vec<Part>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    may_lack_records: bool,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    losses: Vec<Period>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct FileHeading {
+    #[serde(flatten)]
+    letter: Heading,
+    /// [`Part::searched_at`] of each part that has one, with its request.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    searched_at: Vec<(RequestId, Timestamp)>,
+}
+
+impl From<Outline> for OutlineFile {
+    fn from(outline: Outline) -> Self {
+        let dated = |part: &Part| Some((part.request, part.searched_at?));
+        Self {
+            heading: FileHeading {
+                letter: outline.heading,
+                searched_at: outline.parts.iter().filter_map(dated).collect(),
+            },
+            language: outline.language,
+            legal_basis: outline.legal_basis,
+            issued_at: outline.issued_at,
+            period: outline.period,
+            targets: outline.targets,
+            parts: outline.parts,
+            may_lack_records: outline.may_lack_records,
+            losses: outline.losses,
+        }
+    }
+}
+
+impl From<OutlineFile> for Outline {
+    fn from(mut file: OutlineFile) -> Self {
+        for part in &mut file.parts {
+            part.searched_at = file
+                .heading
+                .searched_at
+                .iter()
+                .find(|(request, _)| *request == part.request)
+                .map(|(_, at)| *at);
+        }
+        Self {
+            heading: file.heading.letter,
+            language: file.language,
+            legal_basis: file.legal_basis,
+            issued_at: file.issued_at,
+            period: file.period,
+            targets: file.targets,
+            parts: file.parts,
+            may_lack_records: file.may_lack_records,
+            losses: file.losses,
+        }
+    }
+}
