@@ -28,7 +28,7 @@ use bailiwick_policy::{ErrorCause, IntakeFindings, Order, OrderRefusal, Policy};
 use bailiwick_threshold::{Identifier, PseudonymKey, named_pseudonym};
 use bailiwick_types::account::{self, AccountError};
 use bailiwick_types::limits::REQUEST_LIFETIME;
-use bailiwick_types::{Category, Digest, Minute, Name, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Digest, Jurisdiction, Minute, Name, SubjectPseudonym, Timestamp};
 
 use super::answer_limits::AnswerLimits;
 use super::found::{AccountCounts, LateEnd};
@@ -88,6 +88,22 @@ pub struct Entered {
     pub ordered: Option<bailiwick_policy::order::OrderScope>,
     /// What the answer cannot cover.
     pub limits: AnswerLimits,
+    /// The jurisdictions that are known to refuse every order of the request's state.
+    pub out_of_reach: BTreeSet<Jurisdiction>,
+}
+
+impl Entered {
+    /// Notes which of these policies refuse the order's state. An order for the last address need
+    /// not wait for their jurisdictions.
+    #[must_use]
+    pub fn with_reach<'a>(mut self, policies: impl IntoIterator<Item = &'a Policy>) -> Self {
+        self.out_of_reach = policies
+            .into_iter()
+            .filter(|policy| !policy.reach().forums.contains(&self.request.forum))
+            .map(Policy::jurisdiction)
+            .collect();
+        self
+    }
 }
 
 /// The part of an order that a request asks for.
@@ -365,6 +381,7 @@ impl Entry<'_> {
             account_counts: AccountCounts::new(),
             late_ends: Vec::new(),
             elsewhere: BTreeMap::new(),
+            out_of_reach: BTreeSet::new(),
             ordered: Some(order.scope),
         })
     }

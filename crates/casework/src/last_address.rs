@@ -25,7 +25,7 @@ use bailiwick_policy::is_same_reference;
 use bailiwick_policy::last_address::LastAddress;
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::account::unmarked;
-use bailiwick_types::{Category, Jurisdiction, Minute, ShardId, SubjectPseudonym};
+use bailiwick_types::{Category, Jurisdiction, Minute, RequestState, ShardId, SubjectPseudonym};
 use futures::future::{BoxFuture, join_all};
 
 use crate::confirmations::ConfirmationLookup;
@@ -39,6 +39,9 @@ const SAME_ENTRY: Duration = Duration::from_secs(10 * 60);
 
 /// The pseudonyms of some accounts, by their canonical spelling.
 type Accounts = BTreeMap<String, BTreeSet<SubjectPseudonym>>;
+
+/// Earlier requests for an order, each with the accounts' pseudonyms in its jurisdiction.
+type Entries = Vec<(RequestView, Accounts)>;
 
 /// The minute of each account's last address in each jurisdiction.
 #[derive(Default)]
@@ -122,13 +125,31 @@ impl LastAddresses {
         }
     }
 
-    /// Returns the first minute of an account's window in `place`. If the newest address is
-    /// elsewhere, that is the cut-off's own minute, in which `place` has none.
+    /// Returns the first minute of an account's window in `place`. Without an address there, it does
+    /// not depend on other jurisdictions. An outdated address must stay closed, so that window has
+    /// only the cut-off's own minute, in which `place` has none.
     fn start(&self, place: Jurisdiction, account: &str, end: Minute) -> Minute {
-        match self.newest(account) {
+        match self.minute_in(place, account) {
             None => Minute(0),
-            Some(newest) if self.minute_in(place, account) == Some(newest) => newest,
+            Some(own) if self.newest(account) == Some(own) => own,
             Some(_) => Minute(end.0.saturating_sub(1)),
+        }
+    }
+
+    /// Refuses to open an address of one of `names` in `here` while any jurisdiction that
+    /// accepts the order is `silent`, because the order may have opened another minute there.
+    fn check_answered(
+        &self,
+        here: Jurisdiction,
+        names: &[String],
+        mut silent: impl Iterator<Item = Jurisdiction>,
+    ) -> Result<(), FitError> {
+        let opens_address = self
+            .newest_in(here, names)
+            .is_some_and(|own| !own.is_empty());
+        match silent.next() {
+            Some(place) if opens_address => Err(FitError::EntriesUnknown(place)),
+            _ => Ok(()),
         }
     }
 
@@ -170,6 +191,8 @@ pub(crate) enum FitError {
     TooOld,
     /// The order has opened another minute of an account, or still may.
     SecondMinute,
+    /// This jurisdiction did not say whether the order has opened a minute there.
+    EntriesUnknown(Jurisdiction),
 }
 
 /// Makes each window of IP addresses begin with its account's newest minute, if the order asks for
@@ -192,10 +215,20 @@ pub(crate) async fn fit_request(
     let named = key.pseudonyms_by_account(names);
     let accounts = with_found_people(named.clone(), &request.scope, key);
 
-    let earlier = entries_in(lookup, here, (request, cutoff), &accounts);
-    let mut earlier = earlier.await.map_err(FitError::Lookup)?;
-    earlier.extend(entries_elsewhere(lookup, &others, entered, cutoff).await);
-    let entries = earlier.iter().map(|(view, _)| view);
+    // This machine cannot have entered the order where it has no key.
+    let mut reachable = &others - &entered.out_of_reach;
+    reachable.retain(|place| lookup.keys.contains_key(place));
+
+    // The approvers here check their own log, so an incomplete list is enough.
+    let (mut earlier, _) = entries_in(lookup, here, (request, cutoff), &accounts)
+        .await
+        .map_err(FitError::Lookup)?;
+    let (elsewhere, unlisted) = entries_elsewhere(lookup, &others, entered, cutoff).await;
+    earlier.extend(elsewhere);
+    let entries = earlier
+        .iter()
+        .map(|(view, _)| view)
+        .filter(|view| is_same_reference(&view.request.reference, &request.reference));
     let end = end_of_order(cutoff, (here, own_end), entries);
 
     let own = match ask(lookup, (here, key), &accounts, end).await {
@@ -211,6 +244,12 @@ pub(crate) async fn fit_request(
     let mut found = LastAddresses::look_up_in(lookup, others, names, end).await;
     found.minutes.insert(here, own);
     unasked.named.extend(found.unasked.keys());
+    let silent = found.unasked.keys().copied().chain(unlisted);
+    found.check_answered(
+        here,
+        names,
+        silent.filter(|place| reachable.contains(place)),
+    )?;
     for (view, accounts) in &earlier {
         let is_superseded =
             view.request.jurisdiction == here && view.request.generation < request.generation;
@@ -274,53 +313,70 @@ fn end_of_order<'a>(
     if is_same_entry { end } else { local_end }
 }
 
-/// Finds the requests for the same order in those of `places` that answer.
+/// Finds the requests for the same order in `places`. Also returns the places that may have more.
 async fn entries_elsewhere(
     lookup: ConfirmationLookup<'_>,
     places: &BTreeSet<Jurisdiction>,
     entered: &Entered,
     cutoff: LastAddress,
-) -> Vec<(RequestView, Accounts)> {
+) -> (Entries, Vec<Jurisdiction>) {
     let find = |place: Jurisdiction| async move {
         let key = lookup.keys.get(&place)?;
         let accounts = key.pseudonyms_by_account(&entered.document.accounts);
         let entries = entries_in(lookup, place, (&entered.request, cutoff), &accounts);
         tokio::time::timeout(PATIENCE, entries).await.ok()?.ok()
     };
-    let found = join_all(places.iter().copied().map(find)).await;
-    found.into_iter().flatten().flatten().collect()
+    let replies = join_all(places.iter().copied().map(find)).await;
+    let (mut all, mut unlisted) = (Vec::new(), Vec::new());
+    for (place, reply) in places.iter().zip(replies) {
+        let (entries, is_complete) = reply.unwrap_or_default();
+        all.extend(entries);
+        unlisted.extend((!is_complete).then_some(*place));
+    }
+    (all, unlisted)
 }
 
 /// Finds the requests in `place` that ask for the last address of one of `accounts`, for the same
-/// order as `request`.
+/// order as `request`. Also returns whether the vault's list goes back to the order's issue.
 async fn entries_in(
     lookup: ConfirmationLookup<'_>,
     place: Jurisdiction,
     (request, cutoff): (&DisclosureRequest, LastAddress),
     accounts: &Accounts,
-) -> Result<Vec<(RequestView, Accounts)>, CallFailure> {
+) -> Result<(Entries, bool), CallFailure> {
     let mut entries = Vec::new();
     let subjects: Vec<_> = accounts.values().flatten().copied().collect();
     if subjects.is_empty() {
-        return Ok(entries);
+        return Ok((entries, true));
     }
-    for summary in find_requests(lookup.cluster, place, subjects, None)
-        .await?
-        .requests
-    {
-        if summary.authority != request.authority
-            || !is_same_reference(&summary.reference, &request.reference)
-        {
+    let list = find_requests(lookup.cluster, place, subjects, None).await?;
+    let is_complete = match list.requests.first().filter(|_| list.more) {
+        Some(oldest) => {
+            read_request(lookup.cluster, place, oldest.id)
+                .await?
+                .logged_at
+                < cutoff.issued_at()
+        }
+        None => true,
+    };
+    for summary in list.requests {
+        let is_same_case = is_same_reference(&summary.reference, &request.reference);
+        // A correction recalls the earlier request, and can change the reference.
+        let may_be_corrected = matches!(
+            summary.state,
+            RequestState::Recalled | RequestState::Withdrawn
+        );
+        if summary.authority != request.authority || !(is_same_case || may_be_corrected) {
             continue;
         }
         let view = read_request(lookup.cluster, place, summary.id).await?;
-        let is_same_order =
-            cutoff.issued_at() <= view.logged_at || view.request.generation < request.generation;
+        let is_same_order = cutoff.issued_at() <= view.logged_at
+            || (is_same_case && view.request.generation < request.generation);
         if is_same_order && view.request.last_address_lines().next().is_some() {
             entries.push((view, accounts.clone()));
         }
     }
-    Ok(entries)
+    Ok((entries, is_complete))
 }
 
 /// Asks each partition of a jurisdiction that can have addresses of `accounts`.

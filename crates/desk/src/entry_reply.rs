@@ -154,6 +154,22 @@ pub(super) fn submission_problem(error: SubmissionError) -> Problem {
             let reason = "this order was entered for another minute of an account: withdraw that request if nothing has been released for it, or ask the authority for a new order";
             Problem::input("order.scope.last_address", "second_minute", reason)
         }
+        SubmissionError::EntriesUnknown(place) => {
+            let reason = format!(
+                "could not find out whether this order has already opened one in {place}: enter it again when that jurisdiction answers"
+            );
+            Problem::new(
+                unavailable,
+                "order.scope.last_address",
+                "entries_unknown",
+                &reason,
+            )
+        }
+        SubmissionError::LaterAddress => {
+            let reason =
+                "a later address of an account was stored in the meantime: enter the order again";
+            Problem::input("order.scope.last_address", "later_address", reason)
+        }
         SubmissionError::Seal(error) => {
             Problem::new(unavailable, "certificate", "not_sealed", &error.to_string())
         }

@@ -382,7 +382,8 @@ impl Desk {
                 case: &case,
             }),
         };
-        let submission = submit(&self.cluster, entered, options)
+        let policies: Vec<_> = self.policies.values().map(|file| &file.policy).collect();
+        let submission = submit(&self.cluster, entered.with_reach(policies), options)
             .await
             .map_err(submission_problem)?;
         let mut warnings = warning_lines(&submission.warnings)?;

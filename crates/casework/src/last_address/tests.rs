@@ -8,6 +8,7 @@ use bailiwick_types::Timestamp;
 
 use super::*;
 use crate::entry::tests::ORDER;
+use crate::submission::SubmissionError;
 
 const END: Minute = Minute(100);
 
@@ -95,5 +96,38 @@ fn an_order_with_only_a_date_keeps_the_cutoff_of_its_first_entry() {
         let own = (places()[0], cutoff.end(at("15:00")));
         let found = end_of_order(cutoff, own, [&earlier].into_iter());
         assert_eq!(found, at(expected).minute());
+    }
+}
+
+#[test]
+fn a_jurisdiction_without_an_address_does_not_learn_that_another_has_one() {
+    let ([.., us], mut found) = (places(), replies());
+    found.minutes.insert(us, BTreeMap::new());
+    assert_eq!(found.start(us, "ada", END), found.start(us, "eve", END));
+}
+
+#[test]
+fn no_address_is_opened_while_a_jurisdiction_that_accepts_the_order_is_silent() {
+    let [de, fr, us] = places();
+    let check = |here, silent: Option<Jurisdiction>| {
+        replies().check_answered(here, &["ada".to_owned()], silent.into_iter())
+    };
+    assert!(matches!(check(fr, Some(us)), Err(FitError::EntriesUnknown(place)) if place == us));
+    assert!(check(fr, None).is_ok());
+    assert!(check(de, Some(us)).is_ok(), "Germany opens no address");
+}
+
+#[test]
+fn a_login_after_the_lookup_has_its_own_error() {
+    for is_for_last_address in [true, false] {
+        let failure = CallFailure::Refused(bailiwick_api::Refusal::Rejected {
+            code: bailiwick_types::RejectionCode::RequestState,
+            message: String::new(),
+        });
+        let error = SubmissionError::of_submit(failure, is_for_last_address);
+        assert_eq!(
+            matches!(error, SubmissionError::LaterAddress),
+            is_for_last_address
+        );
     }
 }

@@ -4,7 +4,7 @@ use bailiwick_client::CallFailure;
 use bailiwick_client::intake::SealOrderError;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_service::failure::ToFailure;
-use bailiwick_types::RequestId;
+use bailiwick_types::{Jurisdiction, RejectionCode, RequestId};
 
 use super::warning::Warning;
 use crate::last_address::FitError;
@@ -27,6 +27,10 @@ pub enum SubmissionError {
     LastAddressTooOld,
     /// The order asks for the last address, and has opened another minute of an account, or still may.
     SecondMinute,
+    /// The order asks for the last address, and this jurisdiction did not say whether it has opened one there.
+    EntriesUnknown(Jurisdiction),
+    /// The order asks for the last address, and a later one was stored after the look-up.
+    LaterAddress,
     /// The order could not be encrypted to the approvers.
     Seal(SealOrderError),
     /// The vaults refused the request, or did not answer.
@@ -44,6 +48,18 @@ pub enum SubmissionError {
     },
 }
 
+impl SubmissionError {
+    /// Explains why the vaults did not take a request. A new request has no state, so they use that
+    /// code only for an outdated last address.
+    pub(crate) fn of_submit(failure: CallFailure, is_for_last_address: bool) -> Self {
+        if is_for_last_address && failure.rejection_code() == Some(&RejectionCode::RequestState) {
+            Self::LaterAddress
+        } else {
+            Self::Submit(failure)
+        }
+    }
+}
+
 /// A step that ends the requests which a new one replaces.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClosingStep {
@@ -59,6 +75,7 @@ impl From<FitError> for SubmissionError {
             FitError::Lookup(failure) => Self::Lookup(failure),
             FitError::TooOld => Self::LastAddressTooOld,
             FitError::SecondMinute => Self::SecondMinute,
+            FitError::EntriesUnknown(place) => Self::EntriesUnknown(place),
         }
     }
 }
@@ -95,6 +112,18 @@ impl From<SubmissionError> for Failure {
                 "nothing was entered",
                 "this order was already entered for an account's last address, and would now open another minute",
                 "withdraw the earlier request if nothing has been released for it; otherwise ask the authority for a new order",
+            ),
+            SubmissionError::EntriesUnknown(place) => Self::refused(
+                "nothing was entered",
+                format!(
+                    "could not find out whether this order has already opened a last address in {place}"
+                ),
+                "enter it again when that jurisdiction answers; `--kind phone` and orders with a period need not wait",
+            ),
+            SubmissionError::LaterAddress => Self::refused(
+                "nothing was entered",
+                "a later address of an account was stored in the meantime",
+                "enter the order again",
             ),
             SubmissionError::Seal(SealOrderError::Certificate(error)) => {
                 error.to_failure(not_sealed)

@@ -196,6 +196,7 @@ pub fn submit<'a>(
             .map_err(SubmissionError::Seal)?;
         let proofs = usize::from(entered.found.is_some());
         let small_count = attachments.small.len() - proofs;
+        let is_for_last_address = entered.request.asks_for_last_address();
         let (view, stored) = intake
             .submit_extended(
                 (entered.request, extensions),
@@ -204,7 +205,7 @@ pub fn submit<'a>(
                 attachments.small,
             )
             .await
-            .map_err(SubmissionError::Submit)?;
+            .map_err(|failure| SubmissionError::of_submit(failure, is_for_last_address))?;
 
         let aliases = options.pseudonyms.aliases_in(&view.request.scope);
         if !aliases.is_empty() && view.state.is_open() {

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use bailiwick_casework::custody::own_keys;
 use bailiwick_casework::entry::Entered;
-use bailiwick_casework::profile::pseudonym_key;
+use bailiwick_casework::profile::{policies, pseudonym_key};
 use bailiwick_casework::submission::{
     Duplicates, NamesakeCheck, Options, SubmissionError, Warning, submit,
 };
@@ -63,14 +63,18 @@ pub(crate) async fn submit_request(
         namesake_check,
     };
     let purpose = entered.request.purpose;
-    let submission = submit(&caller.cluster, entered, options)
-        .await
-        .inspect_err(|error| {
-            if let SubmissionError::Unfinished { warnings, .. } = error {
-                print_warnings(warnings);
-            }
-        })
-        .map_err(|error| failure_of(error, purpose))?;
+    let submission = submit(
+        &caller.cluster,
+        entered.with_reach(&policies(profile)),
+        options,
+    )
+    .await
+    .inspect_err(|error| {
+        if let SubmissionError::Unfinished { warnings, .. } = error {
+            print_warnings(warnings);
+        }
+    })
+    .map_err(|error| failure_of(error, purpose))?;
     print_warnings(&submission.warnings);
     if submission.was_entered_before {
         print_entered_before(&submission.view);

@@ -219,6 +219,7 @@ async fn make_and_submit(
         found: None,
         account_counts: AccountCounts::new(),
         late_ends: Vec::new(),
+        out_of_reach: Default::default(),
         elsewhere: std::collections::BTreeMap::new(),
         ordered: None,
         limits: AnswerLimits::default(),

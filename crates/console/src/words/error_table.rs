@@ -66,7 +66,9 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
             CODE_REQUEST_RECIPIENT
         }
         ("second_minute", _) => CODE_SECOND_MINUTE,
-        ("upgrade_first", "order.scope.last_address") => CODE_LAST_ADDRESS_TOO_OLD,
+        ("entries_unknown", _) => CODE_ENTRIES_UNKNOWN,
+        ("later_address", _) => CODE_LATER_ADDRESS,
+        ("upgrade_first", "last_address") => CODE_LAST_ADDRESS_TOO_OLD,
         ("request-policy" | "request-no-policy", _) => CODE_REQUEST_POLICY,
         (
             "request-too-many-open"
