@@ -201,7 +201,27 @@ impl OrderLetter<'_> {
                 reservations.extend(doubts.reservations(target, language));
             }
         }
+        if (counts_accounts || matches!(outcome, Outcome::Disclosed { .. }))
+            && self.has_partial_count(position)
+        {
+            reservations.push(words::counted_apart(language, target));
+        }
         reservations
+    }
+
+    /// Returns whether the letter can count a target's accounts in one of several searched jurisdictions.
+    /// It does not show whether the others have any.
+    fn has_partial_count(&self, position: usize) -> bool {
+        let (mut places, mut most) = (BTreeSet::new(), 0);
+        for part in &self.outline.parts {
+            if let Status::Searched(report) = &part.status
+                && let Some(matches) = report.matches.get(&position)
+            {
+                places.insert(part.jurisdiction);
+                most = most.max(matches.accounts);
+            }
+        }
+        places.len() > 1 && most > 1
     }
 
     /// Returns the parts on which a statement rests, with their positions: its own, and the searches

@@ -718,3 +718,33 @@ fn the_date_of_a_denial_is_only_where_an_earlier_recipient_ignores_it() {
         .remove("searched_at");
     assert_eq!(file, serde_json::to_value(&undated).unwrap());
 }
+
+#[test]
+fn a_count_of_one_among_several_jurisdictions_says_so() {
+    let searched = |place| {
+        let matches = Matches {
+            accounts: 2,
+            is_ambiguous: true,
+            is_successive: true,
+            ..Matches::default()
+        };
+        let report = SearchReport {
+            matches: [(2, matches)].into(),
+            is_whole: true,
+            is_closed: true,
+            ..SearchReport::default()
+        };
+        part(place, &[2], Status::Searched(report))
+    };
+    for (parts, is_said) in [
+        (vec![searched("DE")], false),
+        (vec![searched("DE"), searched("FR")], true),
+    ] {
+        let text = text_of(&print(&outline(parts), &[]).bytes).unwrap();
+        assert_eq!(
+            text.replace('\n', " ")
+                .contains("each jurisdiction separately"),
+            is_said
+        );
+    }
+}

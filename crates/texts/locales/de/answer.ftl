@@ -413,6 +413,7 @@ order-match-count = Passende Konten: { $count }.
 order-other-matches = Wir haben nicht alle passenden Konten genannt, und Ihre Anordnung kann ein anderes betreffen.
 order-shared = Daten in mehr als einem Rechtsraum enthalten diese Nummer oder Adresse, und Ihre Anordnung lässt offen, welches Konto gemeint ist.
 order-none-fits-anywhere = Daten in mehr als einem Rechtsraum enthalten diese Adresse. Sie zeigen nicht, dass ein Konto sie zu der Zeit und mit dem Port benutzt hat, die Ihre Anordnung meint. Wir nennen deshalb niemanden.
+order-counted-apart = Wir zählen die Konten zu { $target } für jeden Rechtsraum getrennt.
 order-ask-for-time = Bitte teilen Sie uns mit, welche Zeit Ihre Anordnung betrifft.
 order-ask-for-port = Bitte geben Sie die Zeit auf die Sekunde genau und den Quellport an.
 order-period-searched = Nach dieser Adresse haben wir im Zeitraum { $period } UTC gesucht.

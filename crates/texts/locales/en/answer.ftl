@@ -618,6 +618,9 @@ order-match-count = Accounts that match: { $count }.
 order-other-matches = We have not named every account that matches, and your order may concern another one.
 order-shared = Records in more than one jurisdiction have this number or address, and your order does not single out one account.
 order-none-fits-anywhere = Records in more than one jurisdiction have this address. They do not show that any account used it at the time and with the port that your order means, so we name nobody.
+
+# Values: $target
+order-counted-apart = We count the accounts for { $target } in each jurisdiction separately.
 order-ask-for-time = Please tell us which time your order concerns.
 order-ask-for-port = Please give the time to the second and the source port.
 

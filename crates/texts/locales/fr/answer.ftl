@@ -417,6 +417,7 @@ order-match-count = Comptes correspondants : { $count }.
 order-other-matches = Nous n'avons pas désigné tous les comptes correspondants, et votre injonction peut en viser un autre.
 order-shared = Des données de plusieurs ressorts contiennent ce numéro ou cette adresse, et votre injonction ne permet pas d'isoler un compte.
 order-none-fits-anywhere = Des données de plusieurs ressorts contiennent cette adresse. Elles n'établissent pas qu'un compte l'a utilisée à l'heure et avec le port visés par votre injonction. Nous ne désignons donc personne.
+order-counted-apart = Nous dénombrons les comptes correspondant à { $target } séparément pour chaque ressort.
 order-ask-for-time = Veuillez préciser le moment visé par votre injonction.
 order-ask-for-port = Veuillez indiquer l'heure à la seconde près et le port source.
 order-period-searched = Nous avons recherché cette adresse sur la période { $period } UTC.
