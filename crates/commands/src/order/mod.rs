@@ -8,6 +8,7 @@
 pub(crate) mod found;
 pub mod read;
 pub mod received;
+pub(crate) mod requests;
 pub(crate) mod submission;
 pub mod verify;
 
