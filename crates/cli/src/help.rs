@@ -96,6 +96,10 @@ const EXAMPLES: &[(&str, &str)] = &[
         "order enter",
         "signed.json --recipient desk-1.card.toml \\\n    --findings findings.json",
     ),
+    (
+        "order correct",
+        "signed.json --replaces 25388b61 \\\n    --recipient desk-1.card.toml --findings findings.json",
+    ),
     ("request show", "2026/4711"),
     ("request watch", "2026/4711 --until in-review"),
     (

@@ -5,6 +5,7 @@
 //! encrypted to the approvers. A defect in an order is reported with the refusal code that the
 //! authority will receive.
 
+mod correct;
 pub(crate) mod found;
 pub mod read;
 pub mod received;
@@ -82,6 +83,16 @@ pub enum OrderVerb {
     Template(TemplateOptions),
     /// Enter a request for what an order asks for, or for less.
     Enter(Box<EnterOptions>),
+    /// Stop the requests for a mistyped or corrected order, and enter its new text.
+    Correct {
+        /// A request for the earlier text: its id, or at least 8 digits of it; may be repeated. If an
+        /// officer signed that text, its other requests are stopped too, in every jurisdiction.
+        #[arg(long, value_name = "REQUEST", required = true)]
+        replaces: Vec<RequestName>,
+        /// The new text, and what to ask for.
+        #[command(flatten)]
+        options: Box<EnterOptions>,
+    },
     /// Sign an order as its officer, on the officer's own device. The authority sends the result.
     Sign {
         /// The order (JSON).
@@ -205,6 +216,10 @@ pub fn run(verb: &OrderVerb, global: &GlobalOptions) -> Result<(), Failure> {
         OrderVerb::Enter(options) => {
             global.with_caller(async |caller| enter(caller, options).await)
         }
+        OrderVerb::Correct { replaces, options } => global.with_caller(async |caller| {
+            Box::pin(correct::stop_earlier(caller, replaces, options)).await?;
+            enter(caller, options).await
+        }),
         OrderVerb::Sign { file, key, out } => {
             found::check_signable(profile, file)?;
             let text = read_text(file)?;
@@ -334,7 +349,8 @@ async fn warn_of_others(caller: &Caller, view: &RequestView) {
             let id = &other.id.to_string()[..8];
             output::note(&format!(
                 "request {id} has the same file number, and is not answered yet. If it was entered for \
-                 a mistyped order, end it: bailiwick request recall {id} --reason TEXT"
+                 a mistyped order, end it: bailiwick request recall {id} --reason TEXT. `bailiwick order correct` \
+                 does both steps at once"
             ));
         }
     }
