@@ -291,6 +291,7 @@ Check and change the cluster as an operator:
   {program} --profile {root}/profiles/{OPERATOR}.toml key show {jurisdiction}
   {program} --profile {root}/profiles/{OPERATOR}.toml operator freeze {jurisdiction} --reason 'a drill'
 
+To have German orders searched in France too, start a new cluster with `dev --search-abroad`.
 The public log of {forum} is at {log}
 The start page is {start}. Ctrl-C stops the cluster; its data is kept.
 "#
