@@ -398,7 +398,7 @@ impl Court<'_> {
             order.targets = self.accounts(2, "DE", &[]);
             candidates.extend(self.numbers_around(order.window));
         }
-        // A letter counts the users of an address if none of them had the order's port.
+        // If nobody had the order's port, the letter must not count a moved user as two.
         let world = &self.story.world;
         let counted = candidates
             .iter()

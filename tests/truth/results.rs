@@ -285,7 +285,10 @@ impl Results {
     fn has_rest(&self, target: &Target) -> bool {
         let says = |claim| self.says(target, None, claim);
         says(Claim::PeriodSearched)
-            && (says(Claim::NobodyFound) || says(Claim::OtherPorts) || says(Claim::NoneFits))
+            && (says(Claim::NobodyFound)
+                || says(Claim::OtherPorts)
+                || says(Claim::NoneFits)
+                || says(Claim::NoneFitsAnywhere))
     }
 
     fn says(&self, target: &Target, account: Option<&str>, claim: Claim) -> bool {
@@ -397,11 +400,16 @@ impl<'a, 'b> Row<'a, 'b> {
                     && !self.judge.has_data(target, place);
                 (is_true && is_searched(at)?, Class::NoData)
             }
-            (Claim::Users, [count]) => {
+            (Claim::NoneFitsAnywhere, _) => {
                 if order.has_user_in_two_places(world, target) {
                     self.judge
                         .meet(Case::UserInTwoJurisdictions, &target.subject());
                 }
+                let is_true =
+                    order.is_in_two_places(world, target) && !order.is_clear(world, target);
+                (is_true, Class::NoData)
+            }
+            (Claim::Users, [count]) => {
                 let users = order.users(world, target, &self.results.places);
                 (users.contains(&count.parse()?), Class::Summary)
             }
@@ -564,6 +572,18 @@ impl<'a, 'b> Row<'a, 'b> {
                     Class::Summary,
                 )
             }
+            (Claim::RivalsElsewhere, _) => {
+                let mut links = world
+                    .accounts
+                    .iter()
+                    .flat_map(|account| order.all_links(world, account, target));
+                let has_rival = links.any(|link| order.doubts(world, link.stored));
+                (
+                    has_rival && order.is_in_two_places(world, target),
+                    Class::Summary,
+                )
+            }
+            (Claim::CountedSeparately, _) => (order.searched.len() > 1, Class::Summary),
             (Claim::KeptAddresses | Claim::KeptNumbers, [place, days, from]) => {
                 let searched = world.during(Stage::Orders);
                 let is_true = (searched.from..searched.to)

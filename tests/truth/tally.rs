@@ -62,7 +62,7 @@ pub(crate) enum Case {
     AddressWithoutPeriod,
     /// Two jurisdictions have records of the same number or address.
     TwoJurisdictions,
-    /// A letter counts an address's users, one of whom used it in two jurisdictions.
+    /// Nobody fits an address, which one account used in two jurisdictions.
     UserInTwoJurisdictions,
     /// One of two jurisdictions refuses to search.
     RefusedSearch,
