@@ -16,7 +16,7 @@ use crate::compat::adoption::{ShardHead, adopt, check_undecodable};
 use crate::compat::block_commands::{ListCommand, single_block, single_outcome};
 use crate::compat::conversion::into_job;
 use crate::compat::wire::{Command, CommandBody};
-use crate::compat::{Feature, has_feature, old_endings};
+use crate::compat::{Feature, has_feature};
 use crate::continuation;
 use crate::holds;
 use crate::job::Job;
@@ -277,7 +277,6 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
         } => reports::keep(machine, shard, backend.as_ref(), &endings),
         Job::AcceptEndings(until) => unconfirmed::accept(machine, until),
         Job::ConfirmEndings => unconfirmed::confirm(machine),
-        Job::RefuseOldEndings => old_endings::refuse(machine),
         Job::CountBlocks => stored_blocks::begin(machine),
         Job::IndexPeriods => indexes::build(machine),
         Job::LogLookups { case, accounts } => lookups::log(machine, case, accounts),

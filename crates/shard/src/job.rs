@@ -111,7 +111,6 @@ pub(crate) enum Job {
     },
     AcceptEndings(Timestamp),
     ConfirmEndings,
-    RefuseOldEndings,
     CountBlocks,
     IndexPeriods,
     LogLookups {
@@ -242,7 +241,6 @@ impl Job {
                 | Self::KeepEndings { .. }
                 | Self::AcceptEndings(_)
                 | Self::ConfirmEndings
-                | Self::RefuseOldEndings
                 | Self::Decide(_)
                 | Self::RecordRelease(_)
                 | Self::RefuseRelease(..)

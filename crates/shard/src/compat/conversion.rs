@@ -14,7 +14,7 @@ use bailiwick_types::codec;
 
 use super::adopted::adopted;
 use super::wire::{CommandBody, has_seals};
-use super::{Feature, StatementRules, old_endings};
+use super::{Feature, StatementRules};
 use crate::administration::enrolment::Kind;
 use crate::job::Job;
 use crate::machine::{Machine, Stop};
@@ -57,9 +57,6 @@ fn check_content(machine: &Machine<'_>, body: &CommandBody) -> Result<(), Stop> 
     }
     let is_malformed = match body {
         CommandBody::Decide { approval } if approval.is_by_passkey() => {
-            return Err(Rejection::Malformed.into());
-        }
-        CommandBody::EndNumbers { .. } if old_endings::are_refused(machine.reader())? => {
             return Err(Rejection::Malformed.into());
         }
         CommandBody::ProposeChange(change) => has_seals(change),
@@ -253,7 +250,6 @@ pub(crate) fn into_job(machine: &Machine<'_>, body: CommandBody) -> Result<Job, 
         Wire::OpenSession { header } => Job::OpenSession(header),
         Wire::AcknowledgeSession { acknowledgement } => Job::AcknowledgeSession(acknowledgement),
         Wire::EndNumbers { shard, endings } => Job::EndNumbers { shard, endings },
-        Wire::RefuseOldEndings => Job::RefuseOldEndings,
         Wire::ReportEndings {
             shard,
             backend,

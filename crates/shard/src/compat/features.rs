@@ -283,8 +283,6 @@ features! {
     /// other edges may have made of the thief's endings.
     DoubtfulRecords = 18,
 
-    /// A new group rejects the first command for endings, which deletes without a delay.
-    OldEndingsRefused = 19,
     /// A group remembers a revoked enrolment until its name is enrolled again.
     RememberedRevocations = 19,
     /// A group keeps its own regions, number of replicas and retirement.

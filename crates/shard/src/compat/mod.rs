@@ -14,7 +14,6 @@
 //! | `adopted` | the version that a shard has adopted, and so the features that it has |
 //! | `adoption` | how a shard moves to a newer version, and what it does with an unknown one |
 //! | `statement_rules` | the rules by which each version accepts a statement about a case |
-//! | `old_endings` | whether a shard still accepts the first command for endings |
 //! | `short_rosters` | the limit on roster updates in a shard without [`Feature::LongRosters`] |
 //! | `period_scans` | the code that ends key periods in a shard without [`Feature::LivePeriods`] |
 
@@ -23,7 +22,6 @@ pub(crate) mod adoption;
 pub(crate) mod block_commands;
 pub(crate) mod conversion;
 mod features;
-pub(crate) mod old_endings;
 pub(crate) mod period_scans;
 pub(crate) mod short_rosters;
 mod statement_rules;

@@ -658,8 +658,6 @@ pub enum CommandBody {
     /// Stores up to [`ENTRY_BLOCKS`](bailiwick_types::limits::ENTRY_BLOCKS) blocks of one edge, in
     /// order. Each is checked and stored like a [`CommandBody::AppendRanked`], or rejected on its own.
     AppendBlocks(Vec<ListedBlock>),
-    /// The group rejects [`CommandBody::EndNumbers`] from now on.
-    RefuseOldEndings,
     /// A step in adopting or changing the group's regions, number of replicas or retirement.
     Residency(ResidencyStep),
 }

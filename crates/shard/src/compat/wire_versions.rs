@@ -171,7 +171,6 @@ impl CommandBody {
             Self::EnterExtended(_) | Self::NoteRequest(..) | Self::PublishExtendedSigners(_) => {
                 Feature::Extensions
             }
-            Self::RefuseOldEndings => Feature::OldEndingsRefused,
             Self::RecordLoss { .. } => Feature::Losses,
             Self::Residency(_) => Feature::Residency,
             Self::KeepObjection { .. } => Feature::SealedObjections,

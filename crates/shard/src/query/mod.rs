@@ -52,9 +52,6 @@ pub use crate::administration::root::{extended_rosters, root, rosters as signer_
 pub use crate::administration::theft_preview::preview as preview_theft;
 pub use crate::administration::thefts::{declarations as theft_declarations, declared as thefts};
 pub use crate::compat::adopted::adopted as adopted_version;
-pub use crate::compat::old_endings::{
-    are_refused as refuses_old_endings, must_refuse as must_refuse_old_endings,
-};
 pub use crate::holds::guard::kept_by_requests;
 pub use crate::holds::{count_ending as holds_ending, load as hold, open_count as open_holds};
 pub use crate::log::{leaves, leaves_per_message, log_size};

@@ -26,7 +26,6 @@
 //! 18    -    STORED            (empty)                                      the blocks stored, as one hash
 //!                              "tree"                                       the state of their Merkle tree
 //! 19    -    ADOPTED           (empty)                                      CommandVersion
-//!                              "no-end-numbers"                             (empty)
 //! 20    p    SESSIONS          session u32                                  SessionRow
 //! 21    p    HEADERS           session u32                                  canonical header
 //! 22    p    ANSWERS           session u32 | role u8 | slot u8 | verdict u8 canonical answer

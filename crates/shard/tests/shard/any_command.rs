@@ -293,7 +293,6 @@ fn simple(world: &World) -> Vec<(&'static str, CommandBody)> {
         ("edge-1", crate::unconfirmed::over_budget(world)),
         ("operator", CommandBody::AcceptEndings(world.now)),
         ("vault-1", CommandBody::ConfirmEndings),
-        ("vault-1", CommandBody::RefuseOldEndings),
         ("vault-1", CommandBody::PassTime),
         ("vault-1", CommandBody::Settle),
         ("vault-1", CommandBody::Forget),

@@ -376,23 +376,3 @@ fn endings_have_a_daily_budget() {
     world.wait(86_400);
     assert_eq!(end(&mut world, &[ago(200)]), [EndingOutcome::Ended]);
 }
-
-#[test]
-fn a_new_group_rejects_the_old_command_for_endings() {
-    let mut new = ready();
-    let mut used = new.clone();
-    confirm(&mut used, &[(1, 10)]);
-    assert!(!query::must_refuse_old_endings(&used.store).unwrap());
-    assert_eq!(end(&mut used, &[ago(5)]).len(), 1);
-
-    assert!(query::must_refuse_old_endings(&new.store).unwrap());
-    new.by("vault-1", CommandBody::RefuseOldEndings);
-    assert!(!query::must_refuse_old_endings(&new.store).unwrap());
-    confirm(&mut new, &[(1, 10)]);
-    let body = CommandBody::EndNumbers {
-        shard: new.shard,
-        endings: vec![(subject(1), ago(5))],
-    };
-    let rejection = crate::signed::refused(&mut new, "edge-1", body);
-    assert_eq!(rejection, bailiwick_shard::Rejection::Malformed);
-}

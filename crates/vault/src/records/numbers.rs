@@ -113,15 +113,6 @@ impl Vault {
             Feature::NumberStates.version(),
             calls::END_NUMBERS.unsigned(),
         )?;
-        if self
-            .query(shard, |store| query::refuses_old_endings(store))
-            .await?
-        {
-            return Err(Refusal::Rejected {
-                code: RejectionCode::UpgradeFirst,
-                message: format!("{shard} does not accept this form of ending: upgrade the edge"),
-            });
-        }
         let reported = endings.clone();
         let body = CommandBody::EndNumbers { shard, endings };
         let mut outcomes = match self.propose_repeatable(call, shard, body, proof).await? {

@@ -323,8 +323,5 @@ fn activations(store: &dyn ReadStore, shard: ShardId) -> Result<Vec<CommandBody>
     if query::adopted_version(store)? < CommandVersion::NEWEST {
         activations.push(CommandBody::Adopt(CommandVersion::NEWEST));
     }
-    if query::must_refuse_old_endings(store)? {
-        activations.push(CommandBody::RefuseOldEndings);
-    }
     Ok(activations)
 }
