@@ -6,6 +6,7 @@
 mod detours;
 mod outbox;
 mod typed;
+mod voters;
 
 use std::any::Any;
 use std::collections::BTreeMap;
@@ -19,7 +20,7 @@ use bailiwick_transport::{
     CallError, ConnectError, ConnectOptions, Connection, ExpectedPeer, Operation, Pool,
     PoolOptions, Procedure, Purpose, TlsIdentity,
 };
-use bailiwick_types::{Name, NodeId, Region, RejectionCode, ShardId, codec};
+use bailiwick_types::{Jurisdiction, Name, NodeId, Region, RejectionCode, ShardId, codec};
 use bytes::Bytes;
 use futures::StreamExt;
 use futures::future::BoxFuture;
@@ -34,6 +35,7 @@ use crate::{calls, lock};
 use detours::Detours;
 use outbox::Outbox;
 pub use typed::SendError;
+use voters::Voters;
 
 /// The first pause between two attempts. It doubles up to [`BACKOFF_CEILING`], with jitter.
 const BACKOFF: Duration = Duration::from_millis(10);
@@ -169,6 +171,7 @@ struct Inner {
     /// The vaults that acknowledged data that no other voter had, with the time of the discovery.
     /// Each is avoided for [`DISTRUSTED_FOR`].
     doubted: Mutex<BTreeMap<Name, Instant>>,
+    voters: Mutex<BTreeMap<Jurisdiction, Voters>>,
     outbox: Outbox,
     /// The origin of the log of each group that has asked for a signature.
     signing_origins: Mutex<BTreeMap<ShardId, String>>,
@@ -219,6 +222,7 @@ impl Cluster {
                 leaders,
                 unreachable,
                 doubted,
+                voters: Mutex::default(),
                 outbox: Outbox::default(),
                 signing_origins: Mutex::default(),
             }),
@@ -353,7 +357,8 @@ impl Cluster {
         let mut blanks = Vec::new();
         loop {
             if let Some(address) = waiting.next() {
-                let ask = self.call_once(address, Procedure::Directory, Bytes::new(), deadline);
+                let ask =
+                    self.call_once(None, address, Procedure::Directory, Bytes::new(), deadline);
                 asked.push(async move { (address, ask.await) });
             }
             let answer = match tokio::time::timeout(STAGGER, asked.next()).await {
@@ -536,7 +541,10 @@ impl Cluster {
         deadline: Duration,
     ) -> BoxFuture<'a, Result<Bytes, CallFailure>> {
         Box::pin(async move {
-            match self.call_once(address, procedure, payload, deadline).await {
+            match self
+                .call_once(None, address, procedure, payload, deadline)
+                .await
+            {
                 Ok((_, reply)) => Ok(reply),
                 Err(error) => Err(error.into_failure(procedure, address)),
             }
@@ -565,7 +573,7 @@ impl Cluster {
             .saturating_duration_since(Instant::now())
             .min(ATTEMPT_TIMEOUT + wait)
             .max(Duration::from_millis(1));
-        self.call_once(&address, procedure, payload.clone(), deadline)
+        self.call_once(shard, &address, procedure, payload.clone(), deadline)
             .await
             .map_err(|error| self.handle_failure(shard, procedure, &address, error))
     }
@@ -810,6 +818,7 @@ impl Cluster {
 
     async fn call_once(
         &self,
+        shard: Option<ShardId>,
         address: &str,
         procedure: Procedure,
         payload: Bytes,
@@ -823,6 +832,17 @@ impl Cluster {
             && !region.is_some_and(|region| regions.contains(region))
         {
             return Err(AskError::Connect("its region is not allowed".to_owned()));
+        }
+        if let Some(ShardId { jurisdiction, .. }) = shard
+            && !self
+                .may_serve(jurisdiction, connection.peer(), deadline)
+                .await
+        {
+            self.mark_unreachable(address);
+            return Err(AskError::Connect(format!(
+                "{} is neither among the trust file's voters of {jurisdiction} nor in their regions",
+                connection.peer().id
+            )));
         }
         let left = deadline
             .saturating_sub(begun.elapsed())

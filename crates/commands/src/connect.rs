@@ -34,10 +34,21 @@ pub fn cluster(profile: &Profile) -> Result<Cluster, Failure> {
         tls: identity(profile)?,
         deadline,
     });
+    trust_voters(&cluster, profile);
     Ok(match profile.signing_key()? {
         Some(key) => cluster.with_signing_key(key),
         None => cluster,
     })
+}
+
+/// Limits a client to the regions of the voters in the profile's trust file. The commands that need that
+/// file report its faults. An operator is exempt, because a freeze must reach a group wherever it is.
+pub(crate) fn trust_voters(cluster: &Cluster, profile: &Profile) {
+    if cluster.tls().identity().role != PeerRole::Operator
+        && let Ok(trust) = profile.trust_file()
+    {
+        cluster.trust_voters(&trust);
+    }
 }
 
 /// Creates a client for the profile's edge, without connecting yet.

@@ -281,6 +281,7 @@ impl Desk {
         let sealed: Vec<Jurisdiction> = custodies.keys().copied().collect();
         let source = TrustSource::open(&config.trust, &config.data, config.trust_signer);
         let trusted = service::load_trust(&source, &sealed)?;
+        cluster.trust_voters(&trusted.trust);
         let inbox = Arc::new(inbox(&config, &custodies)?);
         Ok(Self {
             leaders: LeaderWatch::start(cluster.clone(), jurisdictions),

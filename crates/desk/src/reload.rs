@@ -111,6 +111,7 @@ impl Desk {
         inbox_keys.save(self.inbox.unreadable)?;
         self.source.save(version)?;
         self.cluster.set_seeds(next.config.seeds.clone());
+        self.cluster.trust_voters(&next.trust);
         self.inbox.set_keys(inbox_keys.all());
         Ok(next)
     }

@@ -236,6 +236,7 @@ fn start_custodies(
         .iter()
         .map(|(jurisdiction, path)| Ok((*jurisdiction, files::read_pseudonym_key(path)?)))
         .collect::<anyhow::Result<Vec<_>>>()?;
+    cluster.trust_voters(&identity.trust);
     let start = |(jurisdiction, pseudonym_key): (Jurisdiction, PseudonymKey)| {
         let trusted = identity.trust.jurisdiction(jurisdiction);
         let custody = Custody {

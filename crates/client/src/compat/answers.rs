@@ -202,7 +202,7 @@ async fn send_to_leader<Request: Serialize, Reply: DeserializeOwned>(
     let address = leader_address(cluster, shard, request)
         .await
         .map_err(SendError::Failed)?;
-    cluster.send_to_node(&address, call, message).await
+    cluster.send_to_member(shard, &address, call, message).await
 }
 
 /// Returns the address of the vault that answers a read of `request`.

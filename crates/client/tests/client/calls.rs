@@ -328,3 +328,29 @@ async fn a_lookup_by_case_reference_outlasts_an_election() {
     let found = find_request(&cluster, &reference, None, None).await;
     assert!(matches!(found, Err(FindError::Unknown { .. })), "{found:?}");
 }
+
+/// The leader is vault-1. Its claim to be vault-2's neighbour counts only once vault-2 has shown its region.
+#[tokio::test]
+async fn an_unlisted_leader_is_called_only_in_the_region_of_a_listed_voter() {
+    let leader = alone(vec![answer(&stored())]).await;
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
+    let addresses = [leader.address()];
+    let listed = Vault::of("vault-2", listener, move |_, _| {
+        answer(&directory(&addresses))
+    });
+    let limited = |seeds: &[&Vault], deadline| {
+        let edge = cluster(seeds, "edge", deadline);
+        edge.set_voters(
+            home().jurisdiction,
+            ["vault-2".parse().expect("a name")].into(),
+        );
+        edge
+    };
+    append(&limited(&[&leader], SHORT))
+        .await
+        .expect_err("no listed voter is known");
+    assert!(leader.asked(Operation::AppendBlock).is_empty());
+    append(&limited(&[&leader, &listed], SOON))
+        .await
+        .expect("stored");
+}

@@ -70,7 +70,7 @@ use tokio_util::sync::CancellationToken;
 use super::OpenOptions;
 use super::access::check_not_stopped;
 use crate::caller::Caller;
-use crate::connect::{DEADLINE, identity};
+use crate::connect::{DEADLINE, identity, trust_voters};
 
 /// The capacity of the queue of requests to open. Further calls wait until there is room.
 const OPEN_QUEUE_CAPACITY: usize = 16;
@@ -178,6 +178,7 @@ pub(super) async fn run_with_profile_file(
         output: caller.output,
     };
     bailiwick_daemon::revocations::follow_cluster(&caller.cluster, stop.clone());
+    trust_voters(&caller.cluster, &caller.profile);
     create_private_folder(&options.folder).for_file(&options.folder)?;
     let (asked, mut waiting) = mpsc::channel(OPEN_QUEUE_CAPACITY);
     let (searches, mut waiting_searches) = mpsc::channel(OPEN_QUEUE_CAPACITY);
@@ -239,11 +240,14 @@ pub(super) async fn run_with_profile_file(
     }
 }
 
-/// Gives `cluster` the seeds that the profile, or its newest bundle, names now.
+/// Gives `cluster` the seeds and voters that the profile, or its newest bundle, names now.
 fn reload_seeds(cluster: &Cluster, profile_file: &Path) {
     match Profile::load(profile_file) {
         Ok(profile) if profile.seeds.is_empty() => tracing::warn!("the profile has no seeds"),
-        Ok(profile) => cluster.set_seeds(profile.seeds),
+        Ok(profile) => {
+            trust_voters(cluster, &profile);
+            cluster.set_seeds(profile.seeds);
+        }
         Err(failure) => tracing::warn!(why = failure.why, "cannot read the profile again"),
     }
 }

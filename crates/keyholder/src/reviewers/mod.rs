@@ -132,8 +132,14 @@ impl ReviewService {
         });
         let mut custodies = BTreeMap::new();
         for jurisdiction in &config.jurisdictions {
+            let trust = approver.jurisdiction_trust(*jurisdiction)?;
+            let voters = trust
+                .voters()
+                .iter()
+                .filter_map(|voter| voter.name().parse().ok());
+            cluster.set_voters(*jurisdiction, voters.collect());
             let custody = CustodyData {
-                policies: policy_copies(config, approver.jurisdiction_trust(*jurisdiction)?)?,
+                policies: policy_copies(config, trust)?,
                 earlier: Mutex::default(),
             };
             custodies.insert(*jurisdiction, custody);
