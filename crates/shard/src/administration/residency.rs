@@ -6,7 +6,8 @@
 //! ```
 //! Each group of a jurisdiction verifies the signatures for itself. A freeze or any other change cancels
 //! a waiting one. A change that only removes regions or adds replicas takes effect at once. A group without
-//! a key certificate has no records, so its leader may still replace the rules.
+//! a key certificate has no records, so its leader may still replace the rules. A partition's rules bind
+//! before it has keys, as soon as it inherits them from a home group that has some.
 
 use bailiwick_envelope::residency::{Residency, ResidencyAct, ResidencyEvent};
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -40,6 +41,8 @@ pub enum ResidencyStep {
     Settle,
     /// The leader says that no replica is left in the former regions.
     Complete,
+    /// Like `Adopt`, but the rules are the binding ones of the home group.
+    Inherit(Residency, Vec<Region>),
 }
 
 /// A group's rules, and the change that waits.
@@ -53,6 +56,8 @@ pub struct ResidencyRow {
     pub revision: u32,
     /// The latest change that has not taken effect, which may have expired.
     pub waiting: Option<WaitingResidency>,
+    /// Whether the group has copied binding rules of its home group.
+    pub is_inherited: bool,
 }
 
 /// A change of a group's rules that at least one operator has signed.
@@ -104,7 +109,7 @@ impl ResidencyRow {
 /// What one replica says about its group's rules.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ResidencyStatus {
-    /// Whether the group has a key certificate. Only then can it have records, and do its rules bind.
+    /// Whether the group has a key certificate. Only then can it have records.
     pub has_keys: bool,
     /// The rules, once the group has adopted some.
     pub row: Option<ResidencyRow>,
@@ -113,7 +118,7 @@ pub struct ResidencyStatus {
 impl ResidencyStatus {
     /// Returns the rules if they bind.
     pub fn binding(self) -> Option<ResidencyRow> {
-        self.row.filter(|_| self.has_keys)
+        self.row.filter(|row| self.has_keys || row.is_inherited)
     }
 }
 
@@ -140,7 +145,14 @@ pub fn events(store: &dyn ReadStore) -> Result<Vec<ResidencyEvent>, StoreError> 
 pub(crate) fn apply(machine: &mut Machine<'_>, step: ResidencyStep) -> Result<Outcome, Stop> {
     let known: Option<ResidencyRow> = read(machine.reader(), RESIDENCY, RULES)?;
     let row = match (step, known) {
+        (ResidencyStep::Adopt(..), Some(row)) if row.is_inherited => {
+            return Err(refuse("the group has inherited its regions already"));
+        }
         (ResidencyStep::Adopt(rules, leaving), known) => adopt(machine, known, rules, leaving)?,
+        (ResidencyStep::Inherit(rules, leaving), known) => ResidencyRow {
+            is_inherited: true,
+            ..adopt(machine, known, rules, leaving)?
+        },
         (_, None) => return Err(refuse("the group has not adopted its regions yet")),
         (ResidencyStep::Restrict(rules), Some(row)) => restrict(machine, row, rules)?,
         (ResidencyStep::Consent(rules), Some(row)) => consent(machine, row, rules)?,
@@ -187,6 +199,7 @@ fn adopt(
         leaving: Vec::new(),
         revision: 0,
         waiting: None,
+        is_inherited: false,
     });
     row.waiting = None;
     row.replace(rules, leaving);

@@ -147,3 +147,19 @@ fn rules_bind_from_the_first_key_certificate() {
     assert_eq!(row(&world).admitted(), [name("eu")]);
     refused(&mut world, "vault-1", adopting(rules(&["us"], 3)));
 }
+
+#[test]
+fn inherited_rules_bind_before_the_keys_arrive() {
+    let inheriting =
+        |region| CommandBody::Residency(ResidencyStep::Inherit(rules(&[region], 3), Vec::new()));
+    let mut world = World::blank();
+    world.genesis();
+    world.by("vault-1", adopting(rules(&["eu", "us"], 3)));
+    for region in ["ch", "eu"] {
+        world.by("vault-1", inheriting(region));
+        assert_eq!(row(&world).admitted(), [name(region)]);
+        refused(&mut world, "vault-1", adopting(rules(&["eu", "us"], 3)));
+    }
+    world.furnish();
+    refused(&mut world, "vault-1", inheriting("us"));
+}

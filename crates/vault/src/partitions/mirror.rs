@@ -214,6 +214,9 @@ impl Vault {
             .map(|found| found.certificate)
             .filter(|certificate| !has.contains(&certificate.body.id()))
             .collect();
+        if has.is_empty() && !missing.is_empty() {
+            self.check_ready_for_keys(shard).await?;
+        }
         for certificate in missing {
             // The partition needs these to count the successors that the certificate keeps.
             self.mirror_roster_updates(shard, &mirrored.certificates)

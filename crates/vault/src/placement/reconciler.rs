@@ -553,6 +553,7 @@ mod tests {
             leaving: Vec::new(),
             revision: 0,
             waiting: None,
+            is_inherited: false,
         };
         let abroad = Step::AddLearner(NodeId(4));
         assert!(objection(&own, &view, &report, &abroad).is_some());

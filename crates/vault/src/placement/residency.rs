@@ -3,6 +3,7 @@
 //!
 //! Until a group has keys, its leader copies those rules: a home group from the directory, and another
 //! partition from its home group. From then on only operators change them, and the directory follows.
+//! A home group uses a new partition only once that is bound to the same regions, and so hears no other.
 
 use std::time::Duration;
 
@@ -36,6 +37,11 @@ const IDLE_PERIOD: Duration = Duration::from_secs(10);
 fn listed_rules(entry: &JurisdictionEntry) -> Residency {
     let is_retired = entry.state != JurisdictionState::Serving;
     Residency::new(entry.allowed_regions.clone(), entry.replicas, is_retired)
+}
+
+/// Returns whether a group has exactly these rules, and no change that could replace them later.
+fn is_copy(row: &ResidencyRow, rules: &Residency, leaving: &[Region]) -> bool {
+    row.rules == *rules && row.leaving == leaving && row.waiting.is_none()
 }
 
 fn entry_of(view: &ClusterView, code: Jurisdiction) -> Result<&JurisdictionEntry, Refusal> {
@@ -133,18 +139,9 @@ impl Vault {
         let entry = entry_of(&view, shard.jurisdiction)?;
         let take = |step| self.propose_own(shard, CommandBody::Residency(step));
         let status = self.own_residency(shard)?;
-        let Some(row) = status.clone().binding() else {
-            let (rules, leaving) = self.rules_to_adopt(shard, entry).await?;
-            // A list without this vault's own region would cut the group off from its replicas.
-            if !rules.regions.contains(&self.config.region)
-                && !leaving.contains(&self.config.region)
-            {
-                return Err(Refusal::Unavailable);
-            }
-            return match status.row {
-                Some(row) if row.rules == rules && row.leaving == leaving => Ok(()),
-                _ => take(ResidencyStep::Adopt(rules, leaving)).await.map(drop),
-            };
+        let row = match status.row {
+            Some(row) if status.has_keys => row,
+            present => return self.copy_rules(shard, entry, present).await,
         };
         if row.due_at(clock::now()).is_some() {
             take(ResidencyStep::Settle).await?;
@@ -170,19 +167,36 @@ impl Vault {
         Ok(())
     }
 
-    /// Returns the rules that a group should copy, with the regions that are being left.
-    async fn rules_to_adopt(
+    /// Gives a group the rules that it should copy, unless the `present` ones are those.
+    async fn copy_rules(
         &self,
         shard: ShardId,
         entry: &JurisdictionEntry,
-    ) -> Result<(Residency, Vec<Region>), Refusal> {
-        if shard.partition == 0 {
-            return Ok((listed_rules(entry), entry.leaving_regions.clone()));
+        present: Option<ResidencyRow>,
+    ) -> Result<(), Refusal> {
+        let (rules, leaving, binds) = if shard.partition == 0 {
+            (listed_rules(entry), entry.leaving_regions.clone(), false)
+        } else {
+            let home = ShardId::home(shard.jurisdiction);
+            let status = self.call_group(home, READ_RESIDENCY, &home).await?;
+            let row = status.row.ok_or(Refusal::Unavailable)?;
+            (row.rules, row.leaving, status.has_keys)
+        };
+        // A list without this vault's own region would cut the group off from its replicas.
+        if !rules.regions.contains(&self.config.region) && !leaving.contains(&self.config.region) {
+            return Err(Refusal::Unavailable);
         }
-        let home = ShardId::home(shard.jurisdiction);
-        let status = self.call_group(home, READ_RESIDENCY, &home).await?;
-        let row = status.row.ok_or(Refusal::Unavailable)?;
-        Ok((row.rules, row.leaving))
+        if present.is_some_and(|row| row.is_inherited == binds && is_copy(&row, &rules, &leaving)) {
+            return Ok(());
+        }
+        let step = if binds {
+            ResidencyStep::Inherit(rules, leaving)
+        } else {
+            ResidencyStep::Adopt(rules, leaving)
+        };
+        self.propose_own(shard, CommandBody::Residency(step))
+            .await
+            .map(drop)
     }
 
     /// Returns whether all members of a group are in these regions. Each must be answering, because
@@ -248,7 +262,7 @@ impl Vault {
         Ok(Accepted)
     }
 
-    /// Returns a group's rules according to most of its members, or `None` if it has no keys.
+    /// Returns a group's rules according to most of its members, or `None` if they do not bind yet.
     async fn binding_rules(&self, group: &GroupEntry) -> Result<Option<Residency>, Refusal> {
         if !group.begun {
             return Ok(None);
@@ -274,7 +288,10 @@ impl Vault {
             } else {
                 self.ask_node(node, READ_RESIDENCY, &shard).await.ok()?
             };
-            Some(status.has_keys.then_some(status.row?.rules))
+            status
+                .row
+                .is_some()
+                .then(|| status.binding().map(|row| row.rules))
         });
         let mut answers: Vec<Option<Residency>> =
             join_all(asked).await.into_iter().flatten().collect();
@@ -319,7 +336,7 @@ impl Vault {
         })
     }
 
-    /// Returns whether a new partition has the rules of its home group, which this vault leads.
+    /// Returns whether a new partition is bound to the rules of its home group, which this vault leads.
     pub(crate) async fn has_inherited(&self, shard: ShardId) -> Result<bool, Refusal> {
         let code = shard.jurisdiction;
         let Some(home) = self.own_residency(ShardId::home(code))?.binding() else {
@@ -331,7 +348,24 @@ impl Vault {
         })?;
         let status = self.call_group(shard, READ_RESIDENCY, &shard).await?;
         Ok(status
+            .binding()
+            .is_some_and(|row| is_copy(&row, &home.rules, &home.leaving)))
+    }
+
+    /// Makes a home group wait with a partition's first keys until that has the same rules, because
+    /// the keys make them final.
+    pub(crate) async fn check_ready_for_keys(&self, shard: ShardId) -> Result<(), Refusal> {
+        let Some(home) = self
+            .own_residency(ShardId::home(shard.jurisdiction))?
+            .binding()
+        else {
+            return Ok(());
+        };
+        let status = self.call_group(shard, READ_RESIDENCY, &shard).await?;
+        status
             .row
-            .is_some_and(|row| row.rules == home.rules && row.leaving == home.leaving))
+            .filter(|row| is_copy(row, &home.rules, &home.leaving))
+            .map(drop)
+            .ok_or(Refusal::Unavailable)
     }
 }

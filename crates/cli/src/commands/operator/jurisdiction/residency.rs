@@ -16,8 +16,9 @@ use bailiwick_vault::calls::{CHANGE_RESIDENCY, FOLLOW_RESIDENCY, READ_RESIDENCY}
 
 use super::{Admin, entry_of};
 
-/// How long the command waits for the directory to have rules that are in force.
-const FOLLOWED_WITHIN: Duration = Duration::from_secs(10);
+/// How long the command waits for the directory to have rules that are in force. An unused partition
+/// takes up to eleven seconds to copy them.
+const FOLLOWED_WITHIN: Duration = Duration::from_secs(15);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The consequence that a change which needs consent adds to its confirmation.
