@@ -13,7 +13,7 @@ use bailiwick_tests::joiner::{done_as, operate, operated, refused};
 use bailiwick_tests::{Running, cluster, eventually};
 use bailiwick_topology::ClusterView;
 use bailiwick_transport::Operation;
-use bailiwick_types::{CommandKey, ShardId};
+use bailiwick_types::{CommandKey, Jurisdiction, ShardId};
 use bailiwick_vault::calls::CHANGE_RESIDENCY;
 
 use super::binary;
@@ -41,12 +41,12 @@ async fn a_jurisdiction_with_records_is_deleted_only_frozen_and_by_their_count()
     put(&cluster, "resident", RECORDS).await?;
     not_deleted(&cluster, &["--yes"], "FR is serving").await?;
     let retire = ["operator", "jurisdiction", "retire", "FR", "--yes"];
-    let widen = "operator jurisdiction change DE --region eu --region us --replicas 5 --yes";
+    let widen = "operator jurisdiction change DE --region eu --region us --yes";
     let widen: Vec<&str> = widen.split(' ').collect();
     for command in [&retire[..], &widen[..]] {
         for _ in 0..2 {
-            let said = refused(&cluster, binary(), command).await?;
-            ensure!(said.contains("another operator must run"), "{said}");
+            let first = operated(&cluster, binary(), command).await?;
+            ensure!(first["awaits"] == "a second operator", "{first}");
         }
         let second = done_as(&cluster, binary(), SECOND_OPERATOR, command).await?;
         ensure!(
@@ -150,9 +150,37 @@ async fn one_operator_changes_no_directory(cluster: &Running) -> anyhow::Result<
     Ok(())
 }
 
+/// Sends the directory the command with which programs up to 1.2.0 give DE five replicas.
+async fn an_earlier_program_adds_replicas(cluster: &Running) -> anyhow::Result<()> {
+    let reach = cluster.as_peer(cluster.tls(OPERATOR)?);
+    let jurisdiction: Jurisdiction = "DE".parse()?;
+    let expected = eventually("the new region", RETURN * 2, || async {
+        let view: ClusterView = reach.call(None, Operation::ReadDirectory, &()).await?;
+        let entry = view.jurisdiction(jurisdiction).context("it is listed")?;
+        Ok((entry.allowed_regions.len() == 2).then_some(entry.version))
+    })
+    .await?;
+    let change = ChangeJurisdiction {
+        jurisdiction,
+        expected,
+        allowed_regions: None,
+        replicas: Some(5),
+        policy: None,
+    };
+    let message = (
+        CommandKey([3; 16]),
+        DirectoryCommandBody::ChangeJurisdiction(change),
+    );
+    let Accepted = reach
+        .call(None, Operation::ChangeDirectory, &message)
+        .await?;
+    Ok(())
+}
+
 /// Checks that the confirmed change of DE takes effect by itself, and that the audit log has
 /// each of its steps, and the download of a snapshot.
 async fn germany_enters_a_region(cluster: &Running, program: &str) -> anyhow::Result<()> {
+    an_earlier_program_adds_replicas(cluster).await?;
     let explain = ["operator", "placement", "explain", "--jurisdiction", "DE"];
     eventually("five voters", RETURN * 2, || async {
         let replicas = operated(cluster, binary(), &explain).await?;
@@ -185,9 +213,10 @@ async fn germany_enters_a_region(cluster: &Running, program: &str) -> anyhow::Re
         let log = log.to_string();
         for said in [
             "adopts: regions eu; replicas 3",
-            "operator-1 proposes: regions eu, us; replicas 5",
-            "operator-2 confirms: regions eu, us; replicas 5",
-            "applies: regions eu, us; replicas 5",
+            "operator-1 proposes: regions eu, us; replicas 3",
+            "operator-2 confirms: regions eu, us; replicas 3",
+            "applies: regions eu, us; replicas 3",
+            "operator-1 applies: regions eu, us; replicas 5",
             "operator-1 downloaded a snapshot of DE/0",
         ] {
             ensure!(log.contains(said), "{said}: {log}");

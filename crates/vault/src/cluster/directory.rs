@@ -78,7 +78,7 @@ impl Vault {
         if let DirectoryCommandBody::DeleteJurisdiction { jurisdiction, .. } = body {
             self.check_deletable(jurisdiction).await?;
         }
-        self.check_directory_decides(&body).await?;
+        let body = self.change_groups_first(call, body).await?;
         tracing::info!(by = %call.peer, change = ?body, "an operator is changing the directory");
         self.propose_to_directory(call, body).await
     }

@@ -34,7 +34,7 @@ const PAUSE: Duration = Duration::from_millis(500);
 const IDLE_PERIOD: Duration = Duration::from_secs(10);
 
 /// Returns the rules that the directory has for a jurisdiction.
-fn listed_rules(entry: &JurisdictionEntry) -> Residency {
+pub(super) fn listed_rules(entry: &JurisdictionEntry) -> Residency {
     let is_retired = entry.state != JurisdictionState::Serving;
     Residency::new(entry.allowed_regions.clone(), entry.replicas, is_retired)
 }
@@ -263,7 +263,10 @@ impl Vault {
     }
 
     /// Returns a group's rules according to most of its members, or `None` if they do not bind yet.
-    async fn binding_rules(&self, group: &GroupEntry) -> Result<Option<Residency>, Refusal> {
+    pub(super) async fn binding_rules(
+        &self,
+        group: &GroupEntry,
+    ) -> Result<Option<Residency>, Refusal> {
         if !group.begun {
             return Ok(None);
         }
@@ -302,38 +305,6 @@ impl Vault {
         let count = |answer: &Option<Residency>| answers.iter().filter(|it| *it == answer).count();
         let agreed = answers.iter().find(|it| 2 * count(it) > nodes.len());
         agreed.cloned().ok_or(Refusal::Unavailable)
-    }
-
-    /// Refuses an operator's change of the directory that concerns rules which the groups keep.
-    pub(crate) async fn check_directory_decides(
-        &self,
-        body: &DirectoryCommandBody,
-    ) -> Result<(), Refusal> {
-        let jurisdiction = match body {
-            DirectoryCommandBody::RetireJurisdiction { jurisdiction, .. } => *jurisdiction,
-            DirectoryCommandBody::ChangeJurisdiction(change)
-                if change.allowed_regions.is_some() || change.replicas.is_some() =>
-            {
-                change.jurisdiction
-            }
-            _ => return Ok(()),
-        };
-        let view = self.linearizable_directory().await?;
-        let Some(home) = view.group_of(ShardId::home(jurisdiction)) else {
-            return Ok(());
-        };
-        match self.versions.serve(VERSION, READ_RESIDENCY) {
-            // No group has rules of its own while some vault is too old for them.
-            Err(Refusal::NotFound(_)) => return Ok(()),
-            served => served?,
-        }
-        let is_free = self.binding_rules(home).await?.is_none();
-        refuse_unless(is_free, RejectionCode::ChangeTwoPersons, || {
-            format!(
-                "the groups of {jurisdiction} keep their own regions, replicas and retirement: \
-                 upgrade this program, and run the command again"
-            )
-        })
     }
 
     /// Returns whether a new partition is bound to the rules of its home group, which this vault leads.

@@ -18,7 +18,7 @@ use bailiwick_envelope::residency::Residency;
 use bailiwick_service::failure::OrFail;
 use bailiwick_shard::directory::{ChangeJurisdiction, DirectoryCommandBody};
 use bailiwick_topology::{ClusterView, JurisdictionEntry, JurisdictionState};
-use bailiwick_types::{Jurisdiction, Region, RejectionCode, ShardId, Timestamp};
+use bailiwick_types::{Jurisdiction, Region, RejectionCode, ShardId};
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
@@ -317,19 +317,19 @@ impl Admin<'_> {
         if !self.confirm(confirm, &consequences)? {
             return Ok(());
         }
-        let mut from = None;
+        let mut waiting = None;
         if let Some(rules) = rules {
-            from = self
+            waiting = self
                 .ask_for_rules(&what, &view, entry, expected, rules)
                 .await?;
             if change.policy.is_none() {
-                return self.show(jurisdiction, from).await;
+                return self.show(jurisdiction, waiting).await;
             }
             change.expected = entry_of(&self.view().await?, jurisdiction)?.version;
         }
         self.change(&what, DirectoryCommandBody::ChangeJurisdiction(change))
             .await?;
-        self.show(jurisdiction, from).await
+        self.show(jurisdiction, waiting).await
     }
 
     async fn retire(
@@ -352,8 +352,8 @@ impl Admin<'_> {
         }
         if let Some(kept) = kept {
             let rules = Residency::new(kept.regions, kept.replicas, true);
-            let from = self.ask_for_rules(&what, &view, entry, expected, rules);
-            return self.show(jurisdiction, from.await?).await;
+            let waiting = self.ask_for_rules(&what, &view, entry, expected, rules);
+            return self.show(jurisdiction, waiting.await?).await;
         }
         let body = DirectoryCommandBody::RetireJurisdiction {
             jurisdiction,
@@ -449,11 +449,11 @@ impl Admin<'_> {
             .collect()
     }
 
-    /// Prints a jurisdiction's present rules, and the time `from` which a confirmed change applies.
+    /// Prints a jurisdiction's present rules, and the field that describes a `waiting` change.
     async fn show(
         &self,
         jurisdiction: Jurisdiction,
-        from: Option<Timestamp>,
+        waiting: Option<(&'static str, String)>,
     ) -> Result<(), Failure> {
         let view = self.view().await?;
         let entry = entry_of(&view, jurisdiction)?;
@@ -465,7 +465,7 @@ impl Admin<'_> {
             ("replicas", entry.replicas.to_string()),
             ("version", entry.version.to_string()),
         ];
-        fields.extend(from.map(|from| ("changes at", from.to_string())));
+        fields.extend(waiting);
         self.output.fields(&fields);
         Ok(())
     }

@@ -5,13 +5,14 @@ use std::time::{Duration, Instant};
 
 use bailiwick_client::SendError;
 use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::authorisation::Action;
 use bailiwick_envelope::residency::Residency;
 use bailiwick_service::failure::OrFail;
 use bailiwick_shard::ResidencyRow;
 use bailiwick_shard::directory::DirectoryRejection;
 use bailiwick_topology::{ClusterView, JurisdictionEntry};
-use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
+use bailiwick_types::{Jurisdiction, ShardId};
 use bailiwick_vault::calls::{CHANGE_RESIDENCY, FOLLOW_RESIDENCY, READ_RESIDENCY};
 
 use super::{Admin, entry_of};
@@ -48,7 +49,8 @@ impl Admin<'_> {
         Ok(status.has_keys.then_some(rules))
     }
 
-    /// Asks every group for new rules. Returns when they will take effect, or `None` if they have.
+    /// Asks every group for new rules. Returns the field of the output that says what they wait for, if
+    /// they are not in force.
     pub(super) async fn ask_for_rules(
         &self,
         what: &str,
@@ -56,7 +58,7 @@ impl Admin<'_> {
         entry: &JurisdictionEntry,
         expected: Option<u64>,
         rules: Residency,
-    ) -> Result<Option<Timestamp>, Failure> {
+    ) -> Result<Option<(&'static str, String)>, Failure> {
         let (jurisdiction, found) = (entry.jurisdiction, entry.version);
         if let Some(expected) = expected.filter(|expected| *expected != found) {
             let stale = DirectoryRejection::Version {
@@ -92,16 +94,20 @@ impl Admin<'_> {
             }
         }
         if waiting.contains(&None) {
-            return Err(Failure::refused(
-                what,
-                "your consent is recorded, but nothing has changed yet",
-                "another operator must run the same command within three days",
-            ));
+            note(
+                "nothing has changed yet: another operator must run the same command within three days",
+            );
+            return Ok(Some(("awaits", "a second operator".to_owned())));
         }
         if waiting.is_empty() {
             self.update_directory(what, jurisdiction, &rules).await?;
         }
-        Ok(waiting.into_iter().flatten().map(|it| it.due_at).max())
+        let due_at = waiting
+            .into_iter()
+            .flatten()
+            .map(|change| change.due_at)
+            .max();
+        Ok(due_at.map(|due_at| ("changes at", due_at.to_string())))
     }
 
     /// Has the directory take over the rules. It asks the groups' followers too, which may be a moment behind.

@@ -1,0 +1,99 @@
+//! Handles a change of regions or replicas, or a retirement, that an operator sends to the directory, as
+//! programs up to 1.2.0 do.
+//!
+//! A change that needs two operators is refused. For any other, the caller is redirected to each group's
+//! leader in turn, and at last to the directory's. Each group thus sees the operator's own certificate,
+//! and takes no vault's word for the change.
+
+use bailiwick_api::Refusal;
+use bailiwick_envelope::residency::Residency;
+use bailiwick_shard::Feature;
+use bailiwick_shard::directory::DirectoryCommandBody;
+use bailiwick_types::RejectionCode;
+
+use super::residency::listed_rules;
+use crate::Vault;
+use crate::calls::READ_RESIDENCY;
+use crate::proposals::{CallContext, refuse_unless};
+
+impl Vault {
+    /// Applies an operator's change of the directory to the rules that the groups keep. Returns the
+    /// command that the directory then needs.
+    pub(crate) async fn change_groups_first(
+        &self,
+        call: &CallContext<'_>,
+        mut body: DirectoryCommandBody,
+    ) -> Result<DirectoryCommandBody, Refusal> {
+        let has_policy = matches!(&body, DirectoryCommandBody::ChangeJurisdiction(change) if change.policy.is_some());
+        let (jurisdiction, expected, regions, replicas, is_retired) = match &mut body {
+            DirectoryCommandBody::RetireJurisdiction {
+                jurisdiction,
+                expected,
+            } => (*jurisdiction, expected, None, None, true),
+            DirectoryCommandBody::ChangeJurisdiction(change)
+                if change.allowed_regions.is_some() || change.replicas.is_some() =>
+            {
+                let regions = change.allowed_regions.clone();
+                (
+                    change.jurisdiction,
+                    &mut change.expected,
+                    regions,
+                    change.replicas,
+                    false,
+                )
+            }
+            _ => return Ok(body),
+        };
+        match self
+            .versions
+            .serve(Feature::Residency.version(), READ_RESIDENCY)
+        {
+            // No group has rules of its own while some vault is too old for them.
+            Err(Refusal::NotFound(_)) => return Ok(body),
+            served => served?,
+        }
+        let view = self.current_directory().await.ok_or(Refusal::Unavailable)?;
+        let Some(entry) = view.jurisdiction(jurisdiction) else {
+            return Ok(body);
+        };
+        let wanted = Residency::new(
+            regions.unwrap_or_else(|| entry.allowed_regions.clone()),
+            replicas.unwrap_or(entry.replicas),
+            is_retired,
+        );
+        for group in &view.groups {
+            if group.shard.jurisdiction != jurisdiction {
+                continue;
+            }
+            let Some(kept) = self.binding_rules(group).await? else {
+                continue;
+            };
+            refuse_unless(
+                !wanted.needs_consent(&kept),
+                RejectionCode::ChangeTwoPersons,
+                || {
+                    format!(
+                        "a new region, fewer replicas and the retirement of {jurisdiction} take two \
+                     operators and a day: upgrade this program, and run the command again"
+                    )
+                },
+            )?;
+            if kept == wanted {
+                // The directory may have followed the groups while the caller was on its way back.
+                if listed_rules(entry) == wanted && !has_policy {
+                    *expected = entry.version;
+                }
+            } else if *expected == entry.version {
+                if self.group(group.shard).is_err() {
+                    let leader = bailiwick_random::choose(&group.members)
+                        .and_then(|member| view.node(*member))
+                        .map(|node| (node.id, node.address.clone()));
+                    return Err(Refusal::NotLeader { leader });
+                }
+                self.change_residency(call, (group.shard, wanted.clone()), None)
+                    .await?;
+            }
+        }
+        Ok(body)
+    }
+}
