@@ -14,7 +14,7 @@ use crate::Vault;
 
 /// The time between two searches for expired files.
 const PERIOD_SECONDS: u64 = 3600;
-/// The time until the next search if the directory or the folder did not answer.
+/// The time until the next search if the directory or the folder did not answer, or a group is leaving.
 const RETRY_SECONDS: u64 = 20;
 
 impl Vault {
@@ -25,23 +25,27 @@ impl Vault {
             if now.abs_diff(last) >= pause
                 && let Some(view) = self.current_directory().await
             {
-                (last, pause) = (now, PERIOD_SECONDS);
-                if let Err(error) = self.delete_expired(uploader, &view, now).await {
-                    let error = format!("{error:#}");
-                    tracing::error!(error, "cannot delete expired backups");
-                    pause = RETRY_SECONDS;
-                }
+                last = now;
+                pause = self
+                    .delete_expired(uploader, &view, now)
+                    .await
+                    .unwrap_or_else(|error| {
+                        let error = format!("{error:#}");
+                        tracing::error!(error, "cannot delete expired backups");
+                        RETRY_SECONDS
+                    });
             }
             tokio::time::sleep(TICK).await;
         }
     }
 
+    /// Deletes the expired files, and returns the seconds until the next search.
     async fn delete_expired(
         &self,
         uploader: &Uploader,
         view: &ClusterView,
         now: u64,
-    ) -> anyhow::Result<()> {
+    ) -> anyhow::Result<u64> {
         let listed = uploader.target.list(&format!("{}/", view.cluster)).await?;
         // The directory's time keeps one vault's wrong clock from emptying a shared folder.
         let confirmed = self
@@ -66,11 +70,27 @@ impl Vault {
             }
         }
         let region = self.backup_region(&uploader.section);
-        let is_forbidden = |shard| is_forbidden(view, shard, region);
-        for name in expired(&listed, oldest, &spared, is_forbidden) {
+        let forbidden: BTreeSet<ShardId> = listed
+            .iter()
+            .filter_map(|name| StoredFile::parse(name)?.shard)
+            .filter(|shard| is_forbidden(view, *shard, region))
+            .collect();
+        let mut departed = BTreeSet::new();
+        for shard in &forbidden {
+            if self.has_left(view, *shard, region).await {
+                departed.insert(*shard);
+            } else {
+                tracing::info!(%shard, %region, "keeping backups until the vaults confirm that their group has left");
+            }
+        }
+        for name in expired(&listed, oldest, &spared, |shard| departed.contains(&shard)) {
             uploader.target.delete(name).await?;
         }
-        Ok(())
+        Ok(if departed == forbidden {
+            PERIOD_SECONDS
+        } else {
+            RETRY_SECONDS
+        })
     }
 }
 

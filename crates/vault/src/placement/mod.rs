@@ -2,6 +2,7 @@
 //! belongs. The directory's leader moves groups there step by step, and each vault starts and
 //! deletes its own replicas.
 
+mod departures;
 mod directory_changes;
 mod folder_check;
 mod group_reports;

@@ -81,7 +81,23 @@ impl Vault {
 
     pub(crate) async fn read_residency(&self, shard: ShardId) -> Result<ResidencyStatus, Refusal> {
         self.versions.serve(VERSION, READ_RESIDENCY)?;
-        self.own_residency(shard)
+        match self.own_residency(shard) {
+            // After a restart, a replica that the directory does not place here stays closed.
+            Err(Refusal::NoSuchShard(_)) if self.may_have_closed_group() => {
+                Err(Refusal::Unavailable)
+            }
+            status => status,
+        }
+    }
+
+    fn may_have_closed_group(&self) -> bool {
+        let open = self.groups.load();
+        let is_open =
+            |id: &GroupId| *id == GroupId::DIRECTORY || open.values().any(|open| open == id);
+        !self
+            .host
+            .stored_groups()
+            .is_ok_and(|stored| stored.iter().all(is_open))
     }
 
     /// Restricts a group's rules at once, or records an operator's consent to other rules.

@@ -5,7 +5,7 @@
 //! files that a vault wrote before it lost the leadership, or before its region was disallowed.
 //! File names select the candidates, but each file's header decides.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -262,7 +262,7 @@ impl Vault {
     }
 
     /// Deletes the files that are expired according to both this vault's replica of the directory
-    /// and the directory's leader.
+    /// and the directory's leader. The vaults must also confirm that a group has left the region.
     pub(super) async fn delete_expired_snapshots(
         &self,
         section: &SnapshotsSection,
@@ -281,11 +281,12 @@ impl Vault {
         };
         let mut expired = self.expired_snapshots(section, view.clone()).await;
         expired.retain(|file| known.iter().any(|known| known.path == file.path));
+        let mut staying = BTreeSet::new();
         for ExpiredSnapshot {
             path,
             header,
+            may_stay,
             is_last,
-            ..
         } in expired
         {
             // If the group has lost its voters, its last snapshot may be the only copy left.
@@ -296,6 +297,14 @@ impl Vault {
             // a replica. That replica has not agreed to the group's deletion.
             let is_unlisted = view.groups.iter().all(|group| group.id != header.group);
             if header.jurisdiction.is_some() && is_unlisted && !self.host.is_blank(header.group) {
+                continue;
+            }
+            if let Some(shard) = header.shard()
+                && !may_stay
+                && (staying.contains(&shard)
+                    || !self.has_left(&view, shard, &self.config.region).await)
+            {
+                staying.insert(shard);
                 continue;
             }
             match tokio::fs::remove_file(&path).await {
