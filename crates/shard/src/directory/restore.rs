@@ -5,10 +5,12 @@
 //! numbers and rules are kept, and all groups are placed again. The result depends only on the
 //! directory's state and the list of nodes, so every restored node computes the same one.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use bailiwick_topology::placement::directory_voters;
 use bailiwick_topology::{ClusterView, GroupEntry};
-use bailiwick_types::VaultNode;
 use bailiwick_types::store::{StoreError, WriteStore};
+use bailiwick_types::{Jurisdiction, Region, VaultNode};
 
 use super::command::DirectoryRejection;
 use super::placement::place;
@@ -29,7 +31,7 @@ pub enum RelocateError {
     #[error("{jurisdiction}: {reason}")]
     Placement {
         /// The jurisdiction.
-        jurisdiction: bailiwick_types::Jurisdiction,
+        jurisdiction: Jurisdiction,
         /// The reason that placement failed.
         reason: DirectoryRejection,
     },
@@ -45,9 +47,41 @@ pub enum RelocateError {
 /// Returns [`RelocateError`] and leaves the rows unchanged.
 pub fn relocate(
     store: &mut dyn WriteStore,
+    nodes: Vec<VaultNode>,
+) -> Result<ClusterView, RelocateError> {
+    relocate_within(store, nodes, &[])
+}
+
+/// Works like [`relocate`], but first replaces the regions of the jurisdictions that `regions` names.
+///
+/// # Errors
+/// Returns [`RelocateError`] and leaves the rows unchanged.
+pub fn relocate_within(
+    store: &mut dyn WriteStore,
     mut nodes: Vec<VaultNode>,
+    regions: &[(Jurisdiction, Region)],
 ) -> Result<ClusterView, RelocateError> {
     let mut state: DirectoryState = read(store, DIRECTORY, &[])?.ok_or(RelocateError::Blank)?;
+    let mut replacements: BTreeMap<Jurisdiction, BTreeSet<Region>> = BTreeMap::new();
+    for (jurisdiction, region) in regions {
+        replacements
+            .entry(*jurisdiction)
+            .or_default()
+            .insert(region.clone());
+    }
+    for entry in &mut state.view.jurisdictions {
+        if let Some(regions) = replacements.remove(&entry.jurisdiction) {
+            entry.allowed_regions = regions.into_iter().collect();
+            entry.leaving_regions.clear();
+        }
+    }
+    if let Some((jurisdiction, _)) = replacements.pop_first() {
+        let reason = DirectoryRejection::UnknownJurisdiction(jurisdiction);
+        return Err(RelocateError::Placement {
+            jurisdiction,
+            reason,
+        });
+    }
     state.view.nodes.clear();
     state.view.standings.clear();
     state.view.directory_voters.clear();

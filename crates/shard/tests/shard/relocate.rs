@@ -3,7 +3,7 @@
 
 use bailiwick_shard::directory::{
     CreateJurisdiction, DirectoryCommand, DirectoryCommandBody as Body, DirectoryRejection,
-    RelocateError, apply, description, relocate,
+    RelocateError, apply, description, relocate, relocate_within,
 };
 use bailiwick_topology::ClusterView;
 use bailiwick_types::store::MemoryStore;
@@ -95,4 +95,23 @@ fn a_used_number_and_a_missing_region_are_refused_and_change_nothing() {
     assert_eq!(store, before);
     let blank = relocate(&mut MemoryStore::default(), vec![node(1, "eu")]);
     assert!(matches!(blank, Err(RelocateError::Blank)));
+}
+
+#[test]
+fn given_regions_replace_those_of_the_directory() {
+    let mut store = started();
+    let nodes = vec![
+        node(5, "eu"),
+        node(6, "eu"),
+        node(7, "eu"),
+        node(8, "us"),
+        node(9, "ca"),
+    ];
+    let in_canada = |code: &str| [(code.parse().unwrap(), name("ca"))];
+    assert!(relocate_within(&mut store, nodes.clone(), &in_canada("DE")).is_err());
+    let after = relocate_within(&mut store, nodes, &in_canada("US")).unwrap();
+    for group in &after.groups {
+        let is_named = group.shard.jurisdiction.as_str() == "US";
+        assert_eq!(group.voters == [NodeId(9)], is_named, "{}", group.shard);
+    }
 }

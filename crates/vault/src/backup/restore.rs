@@ -4,7 +4,7 @@
 //! but the new vaults get node numbers that were never used, so that an old vault that reappears is
 //! not accepted. Every new vault is restored from the same files and list of nodes, and so computes
 //! the same placement. If the directory has survived, a vault restores only groups for which the
-//! directory lists it as a voter.
+//! directory lists it as a voter. Either way, a group gets no voter outside its snapshot's regions.
 //!
 //! A group resumes from its snapshot, and nothing is merged. Writes acknowledged after the snapshot
 //! are lost, so an audit log must not come back below its last cosigned size. If no better snapshot
@@ -19,7 +19,7 @@ use bailiwick_daemon::files;
 use bailiwick_envelope::continuation::{Continuation, TreeHead};
 use bailiwick_service::config::VaultConfig;
 use bailiwick_shard::audit::ShardAudit;
-use bailiwick_shard::directory::{self, RelocateError, relocate};
+use bailiwick_shard::directory::{self, RelocateError, relocate_within};
 use bailiwick_shard::{query, record_loss};
 use bailiwick_topology::ClusterView;
 use bailiwick_types::store::StoreError;
@@ -210,6 +210,7 @@ pub struct RestorePlan {
     node: NodeId,
     data: PathBuf,
     nodes: Option<Vec<VaultNode>>,
+    regions: Vec<(Jurisdiction, Region)>,
     _lock: DataLock,
 }
 
@@ -227,6 +228,19 @@ pub fn plan_restore(
     config: &VaultConfig,
     options: RestoreOptions,
 ) -> Result<RestorePlan, RestoreError> {
+    plan_restore_within(config, options, &[])
+}
+
+/// Works like [`plan_restore`]. After the loss of all vaults, `regions` replace those that the directory's
+/// snapshot has for their jurisdictions. Each group's own snapshot must still allow them.
+///
+/// # Errors
+/// [`RestoreError`], which says why the restore is refused.
+pub fn plan_restore_within(
+    config: &VaultConfig,
+    options: RestoreOptions,
+    regions: &[(Jurisdiction, Region)],
+) -> Result<RestorePlan, RestoreError> {
     let lock = DataLock::take(&config.data)?;
     let mark = config.data.join(UNFINISHED);
     if mark.exists() {
@@ -240,7 +254,7 @@ pub fn plan_restore(
     let whole = here.is_none();
     let view = match here {
         Some(view) => view,
-        None => relocate_directory(config, &snapshots, options.nodes.as_ref())?,
+        None => relocate_directory(config, &snapshots, options.nodes.as_ref(), regions)?,
     };
     let mut plan = RestorePlan {
         cluster: view.cluster,
@@ -250,6 +264,7 @@ pub fn plan_restore(
         node: config.node,
         data: config.data.clone(),
         nodes: options.nodes.clone(),
+        regions: regions.to_vec(),
         _lock: lock,
     };
     for snapshot in snapshots {
@@ -341,6 +356,7 @@ fn relocate_directory(
     config: &VaultConfig,
     snapshots: &[VerifiedSnapshot],
     nodes: Option<&Vec<VaultNode>>,
+    regions: &[(Jurisdiction, Region)],
 ) -> Result<ClusterView, RestoreError> {
     let nodes = nodes.ok_or(RestoreError::Incomplete("the list of new nodes"))?;
     let directory = snapshots
@@ -348,7 +364,7 @@ fn relocate_directory(
         .find(|snapshot| snapshot.directory.is_some())
         .ok_or(RestoreError::Incomplete("the directory's snapshot"))?;
     let mut rows = directory.directory_rows()?;
-    let view = relocate(&mut rows, nodes.clone())?;
+    let view = relocate_within(&mut rows, nodes.clone(), regions)?;
     view.node(config.node)
         .filter(|node| {
             let seed = config.seeds.iter().find(|seed| seed.id == config.node);
@@ -393,8 +409,26 @@ impl RestorePlan {
             let group = header.group;
             return Err(RestoreError::UnknownGroup { subject, group });
         };
-        if !known.voters.contains(&config.node) {
-            self.elsewhere.push((subject, known.voters.clone()));
+        let mut voters = Vec::new();
+        for node in known.voters.iter().filter_map(|id| view.node(*id)) {
+            if header.allowed_regions.contains(&node.region) {
+                voters.push(node.id);
+            } else if whole {
+                // That vault could be restored neither with this file nor without it.
+                return Err(RestoreError::ForbiddenRegion {
+                    jurisdiction: shard.jurisdiction,
+                    region: node.region.clone(),
+                    allowed: header.allowed_regions.clone(),
+                });
+            } else {
+                self.warnings.push(format!(
+                    "{subject} starts without node {}, because its file does not allow the region {}",
+                    node.id, node.region
+                ));
+            }
+        }
+        if !voters.contains(&config.node) {
+            self.elsewhere.push((subject, voters));
             return Ok(());
         }
         let continuation = check_log(&snapshot, options)?;
@@ -413,7 +447,7 @@ impl RestorePlan {
         self.groups.push(PlannedGroup {
             continuation,
             lost_from,
-            voters: known.voters.clone(),
+            voters,
             learners: Vec::new(),
             snapshot,
         });
@@ -484,7 +518,7 @@ impl RestorePlan {
         files::replace(&mark, b"").map_err(failed)?;
         let node = OfflineNode::open(self.node, self.data.clone())?;
         for planned in &self.groups {
-            restore_one(&node, planned, self.nodes.as_ref())?;
+            restore_one(&node, planned, self.nodes.as_ref(), &self.regions)?;
         }
         node.close();
         std::fs::remove_file(&mark).map_err(failed)?;
@@ -496,6 +530,7 @@ fn restore_one(
     node: &OfflineNode,
     planned: &PlannedGroup,
     nodes: Option<&Vec<VaultNode>>,
+    regions: &[(Jurisdiction, Region)],
 ) -> Result<(), RestoreError> {
     let header = &planned.snapshot.header;
     let snapshot = planned
@@ -515,7 +550,7 @@ fn restore_one(
         let (None, Some(nodes)) = (header.shard(), nodes) else {
             return Ok(());
         };
-        relocate(rows, nodes.clone())
+        relocate_within(rows, nodes.clone(), regions)
             .map(drop)
             .map_err(|error| StoreError(error.to_string()))
     })?;

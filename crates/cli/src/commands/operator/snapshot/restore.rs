@@ -3,6 +3,7 @@
 
 use std::path::PathBuf;
 
+use anyhow::Context;
 use bailiwick_commands::confirmation::ensure_yes;
 use bailiwick_commands::output::Output;
 use bailiwick_commands::setup::NodesFile;
@@ -11,7 +12,7 @@ use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy, chain};
 use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::continuation::Continuation;
 use bailiwick_service::config::VaultConfig;
-use bailiwick_types::{Jurisdiction, NodeId};
+use bailiwick_types::{Jurisdiction, NodeId, Region};
 use bailiwick_vault::backup::{
     self, KnownCheckpoints, LogFault, RestoreError, RestoreOptions, RestorePlan,
 };
@@ -36,6 +37,10 @@ pub struct RestoreArguments {
     /// The new nodes, after the loss of all (TOML, as for `operator init`).
     #[arg(long, value_name = "FILE")]
     pub nodes: Option<PathBuf>,
+    /// A jurisdiction's region, if the directory's file has others than its own file allows; may be
+    /// repeated. Must be given on every node.
+    #[arg(long = "region", value_name = "CODE=REGION", value_parser = parse_region, requires = "nodes", conflicts_with = "backup_key")]
+    pub regions: Vec<(Jurisdiction, Region)>,
     /// How far each log must go.
     #[command(flatten)]
     pub logs: LogOptions,
@@ -49,6 +54,13 @@ pub struct RestoreArguments {
     /// Do not ask for confirmation.
     #[arg(long)]
     pub yes: bool,
+}
+
+fn parse_region(text: &str) -> anyhow::Result<(Jurisdiction, Region)> {
+    let (code, region) = text
+        .split_once('=')
+        .context("expected CODE=REGION, such as DE=eu")?;
+    Ok((code.parse()?, region.parse()?))
 }
 
 /// How far each log must go before a node may continue it.
@@ -166,8 +178,8 @@ fn restore(
     let mut options = restore_options(arguments, what)?;
     let backup = &arguments.backup;
     let _work = backup.add_files(&arguments.config, config, &mut options)?;
-    let plan =
-        backup::plan_restore(config, options).map_err(|error| restore_failure(what, &error))?;
+    let plan = backup::restore::plan_restore_within(config, options, &arguments.regions)
+        .map_err(|error| restore_failure(what, &error))?;
     let mut report = report_of(config, &plan);
     if arguments.dry_run {
         print_plan(&report, output);
@@ -279,7 +291,10 @@ fn restore_failure(what: &str, error: &RestoreError) -> Failure {
         RestoreError::OtherCluster { .. } | RestoreError::OtherTrustDomain { .. } => {
             "a snapshot can only be restored into its own cluster"
         }
-        RestoreError::ForbiddenRegion { .. } => "restore it on a node of an allowed region",
+        RestoreError::ForbiddenRegion { .. } => {
+            "restore it on a node of an allowed region; if the directory's file places it in another, \
+             give --region CODE=REGION on every node"
+        }
         RestoreError::Log { fault, .. } => match fault {
             LogFault::Unknown { .. } => {
                 "give --checkpoint from an approver (`operator snapshot checkpoint`), or \
@@ -299,7 +314,9 @@ fn restore_failure(what: &str, error: &RestoreError) -> Failure {
             "leave --nodes and the directory's file out, or empty the folder"
         }
         RestoreError::NotListed(_) => "make --nodes match the node's configuration",
-        RestoreError::Relocate(_) => "correct --nodes: node numbers cannot be used again",
+        RestoreError::Relocate(_) => {
+            "correct --nodes or --region: node numbers cannot be used again"
+        }
         RestoreError::Mark { .. } => "empty the data folder and start again",
         _ => "give the files of exactly those groups that belong on this node",
     };
