@@ -171,10 +171,19 @@ pub(super) async fn run(
     if !options.endings {
         note_unsearchable(&survey, &described);
     }
-    let needs_salt = described.conceals_addresses
-        && survey.has_addresses
-        && survey.without_id > 0
-        && !journal.has_line_ids();
+    let needs_salt = described.conceals_addresses && survey.has_addresses && survey.without_id > 0;
+    if needs_salt && journal.has_line_ids() {
+        return Err(Failure::usage(
+            format!("nothing of {} was imported", file.display()),
+            "the edge conceals IP addresses, but the first release's ids depend on the file's content, and would \
+             let its addresses be tested",
+            format!(
+                "leave --line-ids out and delete {}.progress, which stores that release's records again; or use \
+                 an edge without `conceal_addresses`",
+                file.display()
+            ),
+        ));
+    }
     if needs_salt {
         output::note(&format!(
             "the edge conceals IP addresses, so it recognises them only by their places in this file. If you \
