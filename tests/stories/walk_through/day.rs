@@ -193,6 +193,7 @@ pub(crate) async fn of_a_team(cluster: &Running) -> anyhow::Result<()> {
         super::numbers::a_number_from_before_the_window(cluster).boxed_local(),
         super::numbers::the_current_number(cluster).boxed_local(),
         super::numbers::the_last_address(cluster).boxed_local(),
+        super::numbers::a_mended_typo(cluster).boxed_local(),
         super::users::an_order_finds_a_user_who_moved(cluster).boxed_local(),
         super::users::a_user_gets_their_own_data(cluster).boxed_local(),
         an_emergency(cluster).boxed_local(),

@@ -1,12 +1,14 @@
 //! Tests orders for phone numbers that users confirmed long before the order's time window,
-//! and orders without a window.
+//! orders without a window, and the correction of an order.
 
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
+use bailiwick_api::request::FindNamed;
+use bailiwick_client::calls;
 use bailiwick_devcluster::layout::{BACKEND, INTAKE, RECIPIENT};
-use bailiwick_tests::Running;
-use bailiwick_types::Timestamp;
+use bailiwick_tests::{Running, failed};
+use bailiwick_types::{RequestState, ShardId, Timestamp};
 use serde_json::{Value, json};
 
 use super::day::COURT_OFFICER;
@@ -194,5 +196,71 @@ pub(crate) async fn the_last_address(cluster: &Running) -> anyhow::Result<()> {
         .err()
         .context("an earlier cut-off opens another minute")?;
     ensure!(said.contains("another minute"), "{said}");
+
+    // A late record makes France the place of the newest address, but Germany has opened a minute.
+    order["issued_at"] = json!(issued.to_string());
+    let late = format!(
+        "account,residence,address,port,seen_at\nquinn,FR,192.0.2.127,40001,{}\n",
+        before(30, 0)
+    );
+    let files = [("late.csv", late), ("order.json", order.to_string())];
+    let case = Case::open(cluster, "2026/122", &files)?;
+    case.types(BACKEND, "record import late.csv").await?;
+    case.signs(COURT_OFFICER, "order").await?;
+    let said = case
+        .tries(INTAKE, ENTER)
+        .await?
+        .err()
+        .context("France opens another minute")?;
+    ensure!(said.contains("another minute"), "{said}");
+    Ok(())
+}
+
+/// A mistyped order names strangers in two jurisdictions. Its correction stops both requests, but not
+/// that of another order with the same file number.
+pub(crate) async fn a_mended_typo(cluster: &Running) -> anyhow::Result<()> {
+    let at = day(bailiwick_client::now(), 5);
+    let rows = [
+        ("sam", "DE", 1),
+        ("sol", "FR", 2),
+        ("sue", "DE", 3),
+        ("sid", "DE", 4),
+    ]
+    .map(|(account, place, last)| format!("{account},{place},+491511234567{last},{at}\n"));
+    let users = format!("account,residence,phone,confirmed_at\n{}", rows.concat());
+    let mut mistyped: Value = serde_json::from_str(&order("2026/123", "sam")?)?;
+    mistyped["scope"]["subjects"] = json!(["sam", "sol"]);
+    let files = [
+        ("users.csv", users),
+        ("order.json", mistyped.to_string()),
+        ("other.json", order("2026/123", "sue")?),
+        ("mended.json", order("2026/123", "sid")?),
+    ];
+    let case = Case::open(cluster, "2026/123", &files)?;
+    case.types(BACKEND, "record import users.csv").await?;
+    for file in ["order", "other", "mended"] {
+        case.signs(COURT_OFFICER, file).await?;
+    }
+    let entered = case.types(INTAKE, ENTER).await?;
+    case.types(INTAKE, &ENTER.replace("order-", "other-"))
+        .await?;
+
+    let id = entered["request"].as_str().context("an id")?;
+    let correct = ENTER.replace("enter order-", &format!("correct --replaces {id} mended-"));
+    case.types(INTAKE, &correct).await?;
+    let reach = cluster.stage.cluster(INTAKE).map_err(failed)?;
+    for (place, expected) in [("DE", (1, 2)), ("FR", (1, 0))] {
+        let shard = ShardId::home(place.parse()?);
+        let name = "2026/123".to_owned();
+        let list = reach
+            .send(shard, calls::FIND_NAMED, &FindNamed { shard, name })
+            .await?;
+        let states = || list.requests.iter().map(|request| request.state);
+        let withdrawn = states()
+            .filter(|state| *state == RequestState::Withdrawn)
+            .count();
+        let open = states().filter(|state| state.is_open()).count();
+        ensure!((withdrawn, open) == expected, "{place}: {list:?}");
+    }
     Ok(())
 }
