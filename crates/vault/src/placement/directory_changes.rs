@@ -56,11 +56,6 @@ impl Vault {
         let Some(entry) = view.jurisdiction(jurisdiction) else {
             return Ok(body);
         };
-        let wanted = Residency::new(
-            regions.unwrap_or_else(|| entry.allowed_regions.clone()),
-            replicas.unwrap_or(entry.replicas),
-            is_retired,
-        );
         for group in &view.groups {
             if group.shard.jurisdiction != jurisdiction {
                 continue;
@@ -68,16 +63,18 @@ impl Vault {
             let Some(kept) = self.binding_rules(group).await? else {
                 continue;
             };
-            refuse_unless(
-                !wanted.needs_consent(&kept),
-                RejectionCode::ChangeTwoPersons,
-                || {
-                    format!(
-                        "a new region, fewer replicas and the retirement of {jurisdiction} take two \
+            let wanted = Residency::new(
+                regions.as_ref().unwrap_or(&kept.regions).clone(),
+                replicas.unwrap_or(kept.replicas),
+                is_retired || kept.is_retired,
+            );
+            let is_harmless = !wanted.needs_consent(&kept);
+            refuse_unless(is_harmless, RejectionCode::ChangeTwoPersons, || {
+                format!(
+                    "a new region, fewer replicas and the retirement of {jurisdiction} take two \
                      operators and a day: upgrade this program, and run the command again"
-                    )
-                },
-            )?;
+                )
+            })?;
             if kept == wanted {
                 // The directory may have followed the groups while the caller was on its way back.
                 if listed_rules(entry) == wanted && !has_policy {
@@ -90,7 +87,7 @@ impl Vault {
                         .map(|node| (node.id, node.address.clone()));
                     return Err(Refusal::NotLeader { leader });
                 }
-                self.change_residency(call, (group.shard, wanted.clone()), None)
+                self.change_residency(call, (group.shard, wanted), None)
                     .await?;
             }
         }
