@@ -481,6 +481,7 @@ impl Relay {
                 Ok(reply) => return Ok((self.lie)(operation, reply)),
                 Err(CallError::Refused { code, message }) => match codec::decode(&message) {
                     Ok(bailiwick_api::Refusal::NotLeader { leader }) => self.redirect(leader).await,
+                    Ok(bailiwick_api::Refusal::NoSuchShard(_)) => self.redirect::<()>(None).await,
                     _ => return Err(Refusal::new(code, message)),
                 },
                 Err(error) => return Err(to_refusal(&error)),

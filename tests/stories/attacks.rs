@@ -6,6 +6,7 @@ use bailiwick_tests::shared::Shared;
 
 mod certificates;
 mod edges;
+mod false_leader;
 mod members;
 mod recipients;
 mod roles;

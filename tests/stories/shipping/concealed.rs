@@ -3,11 +3,12 @@
 
 use std::time::Duration;
 
-use anyhow::ensure;
+use anyhow::{Context, ensure};
 use bailiwick_client::normalise::{RecordKey, format_record_id};
-use bailiwick_devcluster::layout::VAULTS;
+use bailiwick_devcluster::layout::{BACKEND, VAULTS};
 use bailiwick_envelope::record::{IpEvent, IpRecord, Plaintext, TransportProtocol};
 use bailiwick_tests::importing::Import;
+use bailiwick_tests::joiner::done_as;
 use bailiwick_tests::{Running, files, inside, offsets_of, rewrite, window};
 use bailiwick_types::{RecordId, Timestamp};
 
@@ -120,5 +121,18 @@ async fn imports_once(cluster: &Running, at: &str) -> anyhow::Result<()> {
             "{said}"
         );
     }
+    let path = file.display().to_string();
+    let imported = done_as(
+        cluster,
+        BINARY,
+        BACKEND,
+        &["record", "import", "--line-ids", &path],
+    )
+    .await;
+    let said = imported
+        .err()
+        .context("imported with ids that test guesses")?
+        .to_string();
+    ensure!(said.contains("leave --line-ids out"), "{said}");
     Ok(())
 }
