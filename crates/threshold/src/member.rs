@@ -12,14 +12,20 @@ use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::header::{HeaderBody, SealedPart, VerifiedHeader};
 use bailiwick_envelope::release::RecordValues;
 use bailiwick_envelope::search::{SEARCH_BLOCK, SearchValue};
-use bailiwick_envelope::{MacTag, SigningKey};
+use bailiwick_envelope::{HpkeTag, MacTag, SigningKey};
 use bailiwick_types::{Digest, Role, SessionId, Slot, SlotMask};
 use subtle::{Choice, ConstantTimeEq};
 
 use crate::hpke::{self, DecapsulationKey};
 use crate::keys::{Chain, SessionKey, context_hash, decode_sets, holder_sets_with};
 use crate::prf::Prf;
-use crate::session::part_info;
+
+/// Encodes the HPKE context of a member's part, `info = E("part", H("hb", hb), R, m)`.
+pub(crate) fn part_info(body_hash: &Digest, role: Role, slot: Slot) -> Vec<u8> {
+    HpkeTag::Part.info(|e| {
+        e.digest(body_hash).u8(role.code()).u8(slot.number());
+    })
+}
 
 /// The part does not decrypt, or a key does not match its commitment. The error does not say which,
 /// so that a member's answers to crafted headers cannot serve as an oracle.

@@ -20,8 +20,7 @@ use subtle::ConstantTimeEq;
 
 use crate::hpke::{self, DecapsulationKey, SealToError};
 use crate::keys::{SessionKey, context_hash, decode_sets, encode_sets, holder_sets_with};
-use crate::member::{PartError, header_commitment, open_held_keys};
-use crate::session::part_info;
+use crate::member::{PartError, header_commitment, open_held_keys, part_info};
 
 /// The reason why an approver does not re-supply a session's keys to a successor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]

@@ -14,7 +14,7 @@ use bailiwick_envelope::header::{
     Commitment, HeaderBody, SealedPart, SessionHeader, edge_certificate_hash,
 };
 use bailiwick_envelope::record::Plaintext;
-use bailiwick_envelope::{DecodeError, HpkeTag, IdentityKey, SUITE, Signature, SigningKey};
+use bailiwick_envelope::{DecodeError, IdentityKey, SUITE, Signature, SigningKey};
 use bailiwick_types::limits::{BLOCK_RECORDS, SESSION_BLOCKS, SESSION_LIFETIME_CEILING};
 use bailiwick_types::{
     Digest, Jurisdiction, KeyId, Name, RecordId, Role, SessionId, SessionNonce, ShardId, Slot,
@@ -24,6 +24,7 @@ use rand_core::CryptoRng;
 
 use crate::hpke::{self, SealToError};
 use crate::keys::{Chain, SessionKey, context_hash, encode_sets};
+use crate::member::part_info;
 use crate::prf::Prf;
 use crate::sealing::{BlockKeys, UnsealedDetails, UnsealedRow, seal_rows};
 use crate::search::{SearchKeys, TokenRequest};
@@ -248,13 +249,6 @@ fn deal_parts(
         parts.push(SealedPart { role, slot, sealed });
     }
     Ok(parts)
-}
-
-/// Encodes the HPKE context of a member's part, `info = E("part", H("hb", hb), R, m)`.
-pub(crate) fn part_info(body_hash: &Digest, role: Role, slot: Slot) -> Vec<u8> {
-    HpkeTag::Part.info(|e| {
-        e.digest(body_hash).u8(role.code()).u8(slot.number());
-    })
 }
 
 /// The key ratchet of a session. On entering block `b`, it derives the block keys and the next

@@ -188,18 +188,6 @@ shapes! {
         pub arrivals: Vec<ArrivalDetail>,
     }
 
-    /// One of the files that came with an order.
-    #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-    #[non_exhaustive]
-    pub struct OrderFile {
-        /// The total number of files.
-        pub count: u32,
-        /// The file's contents in base64. Absent if the file is not kept, or if it differs from the
-        /// file that the order names.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        pub contents: Option<String>,
-    }
-
     /// The order behind a request, as it was entered at this desk.
     #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
     #[non_exhaustive]
@@ -276,7 +264,6 @@ redacted_debug!(
     ArrivalNotes,
     TypedField,
     ArrivalDetail,
-    OrderFile,
     KeptOrder
 );
 
@@ -315,14 +302,6 @@ impl ArrivalTime {
     /// Creates a correction to this time.
     pub fn new(received_at: Moment) -> Self {
         Self { received_at }
-    }
-}
-
-impl OrderFile {
-    /// Creates the reply for one of `count` files.
-    pub fn new(count: usize, contents: Option<String>) -> Self {
-        let count = u32::try_from(count).unwrap_or(u32::MAX);
-        Self { count, contents }
     }
 }
 

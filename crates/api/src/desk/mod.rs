@@ -25,7 +25,7 @@ use crate::schema::{enumerations, shapes};
 pub use arrivals::{
     ARRIVAL_BODY_BYTES, ArrivalDetail, ArrivalList, ArrivalNotes, ArrivalTime, Assignment,
     AuthorityCard, AuthorityCards, CardSearch, EnterIn, Handover, KeptOrder, NewArrival, OfArrival,
-    OfArrivalFile, OfArrivalLetter, OfOrderFile, OrderFile, TypedField,
+    OfArrivalFile, OfArrivalLetter, OfOrderFile, TypedField,
 };
 pub use authorities::{
     AuthorityDetail, AuthorityList, ChangeDetail, ChangeList, ChangeTaken, OfChange,
@@ -36,8 +36,8 @@ pub use found::{
 };
 pub use holds::{HoldDetail, HoldList, HoldPart, HoldSigned, OfHold, PlaceHold};
 pub use office::{
-    AskedHoldings, AuthorityTitle, EnteredRequest, LetterKind, LetterPart, LetterText,
-    OfficeDetail, SignerDetail, Task, TaskKind, TaskList,
+    AskedHoldings, EnteredRequest, LetterKind, LetterPart, LetterText, OfficeDetail, SignerDetail,
+    Task, TaskKind, TaskList,
 };
 pub use other_work::{
     AccountList, AuthorityRecord, ErasureReceipts, HoldCase, HoldCases, HoldLink, NamedAccounts,
@@ -445,6 +445,27 @@ shapes! {
         pub missing: Vec<Jurisdiction>,
     }
 
+    /// One of the files that came with an order.
+    #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[non_exhaustive]
+    pub struct OrderFile {
+        /// The total number of files.
+        pub count: u32,
+        /// The file's contents in base64. Absent if the file is not kept, or if it differs from the
+        /// file that the order names.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub contents: Option<String>,
+    }
+
+    /// An authority's display name.
+    #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+    pub struct AuthorityTitle {
+        /// The authority's id.
+        pub authority: Name,
+        /// The authority's name as people write it.
+        pub title: String,
+    }
+
     /// A request in another jurisdiction.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     pub struct AskedElsewhere {
@@ -616,4 +637,12 @@ macro_rules! redacted_debug {
     )+};
 }
 pub(crate) use redacted_debug;
-redacted_debug!(OrderPackage, EnterRequest);
+redacted_debug!(OrderPackage, EnterRequest, OrderFile);
+
+impl OrderFile {
+    /// Creates the reply for one of `count` files.
+    pub fn new(count: usize, contents: Option<String>) -> Self {
+        let count = u32::try_from(count).unwrap_or(u32::MAX);
+        Self { count, contents }
+    }
+}

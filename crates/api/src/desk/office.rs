@@ -6,7 +6,7 @@ use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Category, Jurisdiction, Name, RequestId, Slot};
 use serde::{Deserialize, Serialize};
 
-use super::redacted_debug;
+use super::{AuthorityTitle, redacted_debug};
 use crate::moment::Moment;
 use crate::request::RequestState;
 use crate::schema::{enumerations, shapes};
@@ -125,15 +125,6 @@ shapes! {
         /// The display names of authorities, from the desk's register.
         #[serde(default)]
         pub authorities: Vec<AuthorityTitle>,
-    }
-
-    /// An authority's display name.
-    #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-    pub struct AuthorityTitle {
-        /// The authority's id.
-        pub authority: Name,
-        /// The authority's name as people write it.
-        pub title: String,
     }
 
     /// The desk's most urgent tasks.

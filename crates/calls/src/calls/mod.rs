@@ -21,6 +21,18 @@
 //! [`Refusal::NotFound`] has several meanings, so never match on it. [`Call::explain`] returns a
 //! [`VaultRefusal`], which has a variant for each.
 
+/// Declares the calls, each as `CONSTANT = Procedure: Call<Request, Reply>`.
+macro_rules! calls {
+    ($($name:ident = $procedure:ident: $kind:ident<$request:ty, $reply:ty>;)*) => {
+        $(
+            #[doc = concat!("The call of [`Procedure::", stringify!($procedure), "`].")]
+            pub const $name: $kind<$request, $reply> =
+                $kind::new(Procedure::$procedure);
+        )*
+    };
+}
+
+mod key_holder;
 mod refusal;
 mod table;
 
@@ -35,6 +47,7 @@ use bytes::Bytes;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+pub use key_holder::*;
 pub use refusal::VaultRefusal;
 pub use table::*;
 
