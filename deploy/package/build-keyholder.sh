@@ -20,9 +20,9 @@ export CARGO_ENCODED_RUSTFLAGS CFLAGS="${c_flags[*]}" CC_SHELL_ESCAPED_FLAGS=1
 export CARGO_INCREMENTAL=0 SOURCE_DATE_EPOCH=0 LC_ALL=C
 unset "${!AWS_LC_@}" CARGO_BUILD_BUILD_DIR
 
-# Cargo merges the features of all packages in one build, which would add libraries to the key holder.
+# Cargo merges the features of all packages in one build, which would add libraries and the feature `full` to the key holder.
 for program in bailiwick-keyholder bailiwick-sandbox; do
-    cargo build --profile dist --locked --target-dir "$target" --package "$program"
+    cargo build --profile dist --locked --target-dir "$target" --package "$program" --no-default-features
     install -D -m 0755 "$target/dist/$program" "$out/$program"
     strip --remove-section=.comment --remove-section=.note "$out/$program"
 done

@@ -7,7 +7,10 @@
 use bailiwick_envelope::case::PendingStep;
 
 use crate::cluster::{GroupStatus, ReplicaCondition, ReplicaStatus};
-use crate::desk::{RequestDetail, TaskKind};
+use crate::desk::RequestDetail;
+#[cfg(feature = "full")]
+use crate::desk::TaskKind;
+#[cfg(feature = "full")]
 use crate::moment::Moment;
 use crate::queue::QueueEntry;
 
@@ -45,6 +48,7 @@ impl RequestDetail {
     }
 }
 
+#[cfg(feature = "full")]
 impl TaskKind {
     /// Works like [`Self::for_step`], for one line of a request's `waits_for`.
     pub fn awaited(waits_for: &str) -> Option<(Self, Option<Moment>)> {

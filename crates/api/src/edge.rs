@@ -405,6 +405,8 @@ worded_enum! {
 }
 
 enumerations! {
+    TransportProtocol: [TransportProtocol::Tcp, TransportProtocol::Udp];
+    IpEvent: [IpEvent::Login, IpEvent::Session, IpEvent::Message];
     CustodyBasis as "CustodyBasis": CustodyBasis::ALL;
     RecordStatus as "RecordStatus": RecordStatus::ALL;
 }

@@ -6,7 +6,6 @@
 //! `maximum`, `minLength`, `maxLength`, `minItems`, `maxItems` and `$ref`. Each custom format is
 //! validated by the parser of its Rust type.
 
-use bailiwick_envelope::record::{IpEvent, TransportProtocol};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{
     Category, Digest, HoldId, Jurisdiction, Name, RequestId, Role, Slot, Timestamp,
@@ -345,8 +344,6 @@ enumerations! {
     Role: Role::ALL;
     Category: Category::ALL;
     Purpose: [Purpose::Identify, Purpose::History, Purpose::Search];
-    TransportProtocol: [TransportProtocol::Tcp, TransportProtocol::Udp];
-    IpEvent: [IpEvent::Login, IpEvent::Session, IpEvent::Message];
     RequestState: RequestState::ALL;
 }
 

@@ -174,6 +174,7 @@ struct Inner {
     voters: Mutex<BTreeMap<Jurisdiction, Voters>>,
     outbox: Outbox,
     /// The origin of the log of each group that has asked for a signature.
+    #[cfg(feature = "full")]
     signing_origins: Mutex<BTreeMap<ShardId, String>>,
 }
 
@@ -224,6 +225,7 @@ impl Cluster {
                 doubted,
                 voters: Mutex::default(),
                 outbox: Outbox::default(),
+                #[cfg(feature = "full")]
                 signing_origins: Mutex::default(),
             }),
             signing_key: None,
@@ -265,10 +267,12 @@ impl Cluster {
         }
     }
 
+    #[cfg(feature = "full")]
     pub(crate) fn signing_key(&self) -> Option<&SigningKey> {
         self.signing_key.as_deref()
     }
 
+    #[cfg(feature = "full")]
     pub(crate) fn signing_origins(&self) -> &Mutex<BTreeMap<ShardId, String>> {
         &self.inner.signing_origins
     }

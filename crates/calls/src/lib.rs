@@ -25,11 +25,14 @@ pub mod orders;
 pub mod partitions;
 pub mod proxy;
 pub mod pseudonym_keys;
+#[cfg(feature = "full")]
 pub mod signing;
+#[cfg(feature = "full")]
 pub mod trust;
 
 pub use calls::VaultRefusal;
 pub use cluster::{CallFailure, Cluster, ClusterOptions, SendError};
+#[cfg(feature = "full")]
 pub use trust::{JurisdictionTrust, TrustFile};
 
 use std::sync::{Mutex, MutexGuard};

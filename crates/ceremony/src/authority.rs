@@ -5,13 +5,18 @@
 
 use std::ops::Range;
 
+#[cfg(feature = "full")]
 use bailiwick_envelope::sha256;
-use bailiwick_types::{Digest, Identity, Timestamp};
+use bailiwick_types::Timestamp;
+#[cfg(feature = "full")]
+use bailiwick_types::{Digest, Identity};
+#[cfg(feature = "full")]
 use rcgen::{
-    BasicConstraints, CertificateParams, CertificateRevocationListParams,
-    CertificateSigningRequestParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyIdMethod,
-    KeyPair, KeyUsagePurpose, PublicKeyData, RevokedCertParams, SanType,
+    BasicConstraints, CertificateRevocationListParams, ExtendedKeyUsagePurpose, IsCa, Issuer,
+    KeyIdMethod, KeyUsagePurpose, RevokedCertParams, SanType,
 };
+use rcgen::{CertificateParams, CertificateSigningRequestParams, DnType, KeyPair, PublicKeyData};
+#[cfg(feature = "full")]
 use time::OffsetDateTime;
 use x509_parser::pem::{Pem, parse_x509_pem};
 use x509_parser::prelude::{CertificateRevocationList, FromDer};
@@ -27,11 +32,13 @@ const AUTHORITIES_BYTES: usize = 64 << 10;
 const LISTS_BYTES: usize = 1 << 20;
 
 /// A certificate authority with its private key.
+#[cfg(feature = "full")]
 pub struct Authority {
     issuer: Issuer<'static, KeyPair>,
     certificate: String,
 }
 
+#[cfg(feature = "full")]
 impl Authority {
     /// Creates a certificate authority with a new key.
     ///
@@ -264,6 +271,7 @@ fn to_timestamp(at: ASN1Time) -> Timestamp {
     Timestamp::from_seconds(u64::try_from(at.timestamp()).unwrap_or(0))
 }
 
+#[cfg(feature = "full")]
 fn to_date_time(at: Timestamp) -> Result<OffsetDateTime, CeremonyError> {
     let seconds = i64::try_from(at.seconds()).map_err(certificate_error)?;
     OffsetDateTime::from_unix_timestamp(seconds).map_err(certificate_error)

@@ -7,12 +7,10 @@ use std::collections::BTreeMap;
 use bailiwick_types::Region;
 use serde_json::{Value, json};
 
+use crate::configuration::BACKUP_KEY;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::own_files::OwnFiles;
 use crate::roster::Roster;
-
-/// The key of the settings, and of a vault's configuration, that describes backups.
-pub(crate) const BACKUP_KEY: &str = "backup";
 
 /// Returns a TOML text with the section `[backup]` for each region that has settings. The caller
 /// checks the section's keys.

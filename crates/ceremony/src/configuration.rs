@@ -8,11 +8,13 @@ use std::path::{Path, PathBuf};
 use bailiwick_types::{Jurisdiction, Name};
 use serde_json::{Value, json};
 
-use crate::backups::BACKUP_KEY;
 use crate::bundle::Bundle;
 use crate::card::Kind;
 use crate::error::{CeremonyError, invalid_input_error};
 use crate::roster::Member;
+
+/// The key of the settings, and of a vault's configuration, that describes backups.
+pub(crate) const BACKUP_KEY: &str = "backup";
 
 /// The port of a vault's health listener.
 pub const VAULT_HEALTH_PORT: u16 = 7421;

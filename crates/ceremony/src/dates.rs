@@ -1,6 +1,7 @@
 //! Finds rosters and bundles that were signed while a clock was wrong. A machine that took such a
 //! bundle would lose its working certificate, and a postdated revocation list would hide later ones.
 
+#[cfg(feature = "full")]
 use std::time::Duration;
 
 use bailiwick_types::Timestamp;
@@ -8,7 +9,9 @@ use bailiwick_types::Timestamp;
 use crate::authority::{certificate_validity, latest_list_date};
 use crate::bundle::Bundle;
 use crate::error::{CeremonyError, require};
+#[cfg(feature = "full")]
 use crate::lists::ListContent;
+#[cfg(feature = "full")]
 use crate::organisation::Organisation;
 use crate::roster::Roster;
 use crate::validity::BACKDATED;
@@ -17,8 +20,10 @@ const REMEDY: &str = "either this clock or the signer's is wrong; if it is the s
                       and run `bailiwick org renew` there";
 
 /// The longest usual time between two revocation lists. A timer signs one every day.
+#[cfg(feature = "full")]
 const USUAL_PAUSE: Duration = Duration::from_secs(3 * 86_400);
 
+#[cfg(feature = "full")]
 impl Organisation {
     /// Returns a warning if the clock seems to have jumped since either organisation last signed a
     /// revocation list. `kept_lists` has the lists of the last exchange with the vaults, as PEM.

@@ -3,7 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use bailiwick_envelope::{IdentityKey, SigningKey};
+use bailiwick_envelope::IdentityKey;
+#[cfg(feature = "full")]
+use bailiwick_envelope::SigningKey;
 
 use crate::card::Kind;
 use crate::document::Document;
@@ -80,6 +82,7 @@ impl Roster {
     }
 
     /// Returns the planned successions, which lead a verifier from an earlier key to the present one.
+    #[cfg(feature = "full")]
     pub(crate) fn handovers(&self) -> Vec<Succession> {
         self.successions
             .iter()
@@ -122,6 +125,7 @@ impl Roster {
     }
 
     /// Returns the roster's file. `peer` is the other organisation's accepted roster.
+    #[cfg(feature = "full")]
     pub(crate) fn sign(
         &self,
         peer: Option<&Self>,
@@ -166,6 +170,7 @@ impl Roster {
     }
 
     /// Describes each succession since `accepted`, for the other organisation's administrator.
+    #[cfg(feature = "full")]
     pub(crate) fn describe_successions(&self, accepted: &Self) -> Vec<String> {
         let organisation = &self.organisation;
         let mut lines = Vec::new();

@@ -1,13 +1,20 @@
 //! Adds later pseudonym keys (docs/explanation/cryptography.md section 20). A roster lists them in order, and
 //! never drops or changes one, because records may be stored under each.
 
+#[cfg(feature = "full")]
 use std::time::Duration;
 
-use bailiwick_envelope::pseudonym_keys::{KEYS, NOTICE};
-use bailiwick_types::{Digest, Jurisdiction, Minute, Timestamp};
+use bailiwick_envelope::pseudonym_keys::KEYS;
+#[cfg(feature = "full")]
+use bailiwick_envelope::pseudonym_keys::NOTICE;
+#[cfg(feature = "full")]
+use bailiwick_types::{Digest, Timestamp};
+use bailiwick_types::{Jurisdiction, Minute};
+#[cfg(feature = "full")]
 use rand_core::CryptoRng;
 
 use crate::error::{CeremonyError, require};
+#[cfg(feature = "full")]
 use crate::organisation::Organisation;
 use crate::roster::{PseudonymSuccessor, Roster};
 
@@ -21,6 +28,7 @@ impl Roster {
     }
 
     /// Returns the digests of all pseudonym keys, including the later ones.
+    #[cfg(feature = "full")]
     pub(crate) fn pseudonym_digests(&self) -> Vec<Digest> {
         let later = self.pseudonym_successors.iter().map(|key| key.digest);
         let first = self.pseudonym_keys.values().copied();
@@ -54,6 +62,7 @@ impl Roster {
     }
 }
 
+#[cfg(feature = "full")]
 impl Organisation {
     /// Gives every jurisdiction a new pseudonym key, and returns its earliest start. That
     /// is after `delay` and the starts of the earlier keys. Removed jurisdictions get one too, because they may

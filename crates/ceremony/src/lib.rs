@@ -16,11 +16,13 @@
 //! and their signatures take their randomness from the TLS library, and everything else takes `rng`.
 
 pub mod authority;
+#[cfg(feature = "full")]
 mod backups;
 mod bundle;
 mod card;
 mod code;
 pub mod configuration;
+#[cfg(feature = "full")]
 mod consent;
 mod continuity;
 mod dates;
@@ -31,12 +33,15 @@ mod facts;
 mod key_chain;
 mod later_pseudonym_keys;
 mod lists;
+#[cfg(feature = "full")]
 mod membership;
+#[cfg(feature = "full")]
 mod organisation;
 mod other_organisation;
 mod own_files;
 mod publishing;
 mod recovery_wait;
+#[cfg(feature = "full")]
 mod renewal;
 mod roster;
 mod sealed_bundle;
@@ -44,6 +49,7 @@ mod services;
 mod shared_keys;
 mod signed;
 mod succession;
+#[cfg(feature = "full")]
 mod succession_request;
 mod succession_rule;
 #[cfg(test)]
@@ -51,28 +57,33 @@ mod tests;
 mod trust;
 mod validity;
 
+#[cfg(feature = "full")]
 pub use authority::Authority;
 pub use bundle::{Bundle, UnpackedFile};
 pub use card::{Card, EncryptionKey, Kind, Passkey};
 pub use code::Code;
 pub use document::Document;
 pub use error::CeremonyError;
+#[cfg(feature = "full")]
 pub use organisation::{
     COURIER_DAYS, Courier, Organisation, OrganisationKeys, Proposal, Publication, State,
 };
 pub use own_files::OwnFiles;
 pub use publishing::{BundleVersion, states_a_version};
 pub use recovery_wait::{RECOVERY_DAYS, Wait};
+#[cfg(feature = "full")]
 pub use renewal::Renewal;
 pub use roster::{DepartedMember, Member, PseudonymSuccessor, Roster, Rosters, ServedJurisdiction};
 pub use sealed_bundle::{BundleManifest, PART_BYTES, SealedBundle};
 pub use services::{ConsoleSettings, ConsoleTls, EdgeSettings, MetricsSettings, ServiceSettings};
 pub use signed::DOCUMENT_BYTES;
 pub use succession::Succession;
+#[cfg(feature = "full")]
 pub use succession_request::{ConsentFile, SuccessionRequest};
 pub use trust::DEFAULT_SETTINGS;
 pub use validity::{CERTIFICATE_DAYS, LIST_DAYS};
 
+#[cfg(feature = "full")]
 #[doc(hidden)]
 #[deprecated(note = "use `Publication`")]
 pub type Published = Publication;

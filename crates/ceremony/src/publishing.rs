@@ -17,19 +17,24 @@ use serde::{Deserialize, Serialize};
 
 use crate::authority::check_lists;
 use crate::bundle::Bundle;
+#[cfg(feature = "full")]
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::lists::ListContent;
+#[cfg(feature = "full")]
 use crate::own_files::OwnFiles;
 use crate::roster::Roster;
+#[cfg(feature = "full")]
 use crate::validity::{LIST_DAYS, days};
 
 /// The key of the settings that turns publishing on.
 pub(crate) const PUBLISHING_KEY: &str = "publishing";
 /// The only key in that table.
+#[cfg(feature = "full")]
 pub(crate) const LIMIT_KEY: &str = "confirm_within";
 /// The number of low bits in a list's number that count the lists of one version.
 const COUNT_BITS: u32 = 32;
 /// The units of a time limit, with their lengths in seconds.
+#[cfg(feature = "full")]
 const UNITS: [(char, u64); 4] = [('d', 86_400), ('h', 3600), ('m', 60), ('s', 1)];
 
 /// The place of a bundle among those of its organisation. A later key comes after all versions of an
@@ -49,6 +54,7 @@ impl fmt::Display for BundleVersion {
 }
 
 /// Returns the time limit in the settings in seconds, or `None` if publishing is off.
+#[cfg(feature = "full")]
 pub(crate) fn limit_seconds(own_files: &OwnFiles) -> Result<Option<u64>, CeremonyError> {
     let Some(table) = own_files.parsed_settings()?.remove(PUBLISHING_KEY) else {
         return Ok(None);
@@ -65,6 +71,7 @@ pub(crate) fn limit_seconds(own_files: &OwnFiles) -> Result<Option<u64>, Ceremon
     })
 }
 
+#[cfg(feature = "full")]
 fn parse_limit(text: &str) -> Option<u64> {
     UNITS.into_iter().find_map(|(unit, seconds)| {
         let count: u64 = text.strip_suffix(unit)?.parse().ok()?;
@@ -73,6 +80,7 @@ fn parse_limit(text: &str) -> Option<u64> {
 }
 
 /// Writes a time limit as the settings do.
+#[cfg(feature = "full")]
 pub(crate) fn format_limit(seconds: u64) -> String {
     let (unit, length) = (UNITS.into_iter())
         .find(|(_, length)| seconds.is_multiple_of(*length))
@@ -86,6 +94,7 @@ pub(crate) fn stated_version(list_number: u64) -> u64 {
 }
 
 /// Returns the number after which the lists of a version are counted.
+#[cfg(feature = "full")]
 pub(crate) fn first_list_number(version: u64) -> Result<u64, CeremonyError> {
     // The state is TOML, which has only signed integers.
     require!(

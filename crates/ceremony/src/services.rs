@@ -5,12 +5,16 @@
 
 use std::net::{IpAddr, SocketAddr};
 
+#[cfg(feature = "full")]
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
+#[cfg(feature = "full")]
 use crate::error::{CeremonyError, invalid_input_error, require};
+#[cfg(feature = "full")]
 use crate::own_files::OwnFiles;
+#[cfg(feature = "full")]
 use crate::roster::Roster;
 
 /// The keys of the settings that [`ServiceSettings`] holds.
@@ -83,6 +87,7 @@ pub struct ConsoleTls {
 
 impl ServiceSettings {
     /// Reads the tables from the settings of the organisation that has the roster `own`.
+    #[cfg(feature = "full")]
     pub(crate) fn read(own: &Roster, own_files: &OwnFiles) -> Result<Self, CeremonyError> {
         let mut all = own_files.parsed_settings()?;
         let settings = Self {
@@ -118,6 +123,7 @@ impl ServiceSettings {
 }
 
 /// Removes and parses one table. `listen` describes the value of the key that all three tables have.
+#[cfg(feature = "full")]
 fn take_table<T: DeserializeOwned>(
     settings: &mut Map<String, Value>,
     key: &str,
@@ -132,6 +138,7 @@ fn take_table<T: DeserializeOwned>(
 }
 
 /// Removes and parses one key. `form` describes the values that it can have.
+#[cfg(feature = "full")]
 fn take<T: DeserializeOwned>(
     settings: &mut Map<String, Value>,
     key: &str,

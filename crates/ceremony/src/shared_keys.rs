@@ -10,9 +10,11 @@ use bailiwick_envelope::{HashTag, HpkeTag, hash};
 use bailiwick_threshold::{DecapsulationKey, hpke};
 use bailiwick_types::{Digest, Name};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+#[cfg(feature = "full")]
 use rand_core::CryptoRng;
 use zeroize::Zeroizing;
 
+#[cfg(feature = "full")]
 use crate::card::EncryptionKey;
 use crate::error::{CeremonyError, invalid_input_error};
 
@@ -31,16 +33,19 @@ impl SharedKeys {
     }
 
     /// Adds a random key, and returns its digest.
+    #[cfg(feature = "full")]
     pub(crate) fn generate(&mut self, rng: &mut impl CryptoRng) -> Digest {
         let mut key = Zeroizing::new([0; 32]);
         rng.fill_bytes(key.as_mut());
         self.insert(&key)
     }
 
+    #[cfg(feature = "full")]
     pub(crate) fn extend(&mut self, other: Self) {
         self.0.extend(other.0);
     }
 
+    #[cfg(feature = "full")]
     pub(crate) fn digests(&self) -> Vec<Digest> {
         self.0.keys().copied().collect()
     }
@@ -52,6 +57,7 @@ impl SharedKeys {
     }
 
     /// Encrypts the keys with the given digests to one receiver.
+    #[cfg(feature = "full")]
     pub(crate) fn seal(
         &self,
         digests: &[Digest],

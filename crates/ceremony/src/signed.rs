@@ -93,6 +93,7 @@ impl Document {
     }
 
     /// Signs a document that encloses a value as TOML.
+    #[cfg(feature = "full")]
     pub(crate) fn sign_with(
         self,
         value: &impl Serialize,

@@ -10,7 +10,9 @@
 //! A succession is *planned* if the old key has consented, and a *recovery* if a quorum has.
 //! `succession_rule` decides which of them count.
 
-use bailiwick_envelope::{Encoder, IdentityKey, Signature, SignatureTag, SigningKey, keys};
+use bailiwick_envelope::{Encoder, IdentityKey, Signature, SignatureTag};
+#[cfg(feature = "full")]
+use bailiwick_envelope::{SigningKey, keys};
 use bailiwick_types::digest::parse_hex;
 use bailiwick_types::{Name, Threshold};
 use serde::{Deserialize, Serialize};
@@ -90,12 +92,14 @@ impl Terms {
             .u64(self.version);
     }
 
+    #[cfg(feature = "full")]
     pub(crate) fn sign(&self, key: &SigningKey) -> Consent {
         Consent::sign(key, |encoder| self.encode(encoder))
     }
 }
 
 impl Consent {
+    #[cfg(feature = "full")]
     fn sign(key: &SigningKey, encode: impl Fn(&mut Encoder)) -> Self {
         Self {
             signer: IdentityKey::of(key),
@@ -141,6 +145,7 @@ impl Quorum {
             });
     }
 
+    #[cfg(feature = "full")]
     pub(crate) fn sign(&self, key: &SigningKey) -> Consent {
         Consent::sign(key, |encoder| self.encode(encoder))
     }
@@ -164,6 +169,7 @@ impl Quorum {
     }
 
     /// Returns the other organisation's signature on this quorum, for one succession.
+    #[cfg(feature = "full")]
     pub(crate) fn endorse(&self, terms: &Terms, key: &SigningKey) -> Consent {
         Consent::sign(key, |encoder| self.encode_endorsement(terms, encoder))
     }
@@ -206,6 +212,7 @@ impl Succession {
     }
 
     /// Returns the succession with only the old key's consent, if that key has consented.
+    #[cfg(feature = "full")]
     pub(crate) fn handover(&self) -> Option<Self> {
         let mut handover = self.clone();
         handover

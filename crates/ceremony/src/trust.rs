@@ -3,14 +3,19 @@
 use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::Policy;
 use bailiwick_types::{Jurisdiction, Name};
-use serde_json::{Map, Value, json};
+#[cfg(feature = "full")]
+use serde_json::Map;
+use serde_json::{Value, json};
 
-use crate::backups::BACKUP_KEY;
+#[cfg(feature = "full")]
 use crate::bundle::Bundle;
 use crate::card::Kind;
+use crate::configuration::BACKUP_KEY;
 use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::own_files::OwnFiles;
-use crate::publishing::{LIMIT_KEY, PUBLISHING_KEY, format_limit};
+use crate::publishing::PUBLISHING_KEY;
+#[cfg(feature = "full")]
+use crate::publishing::{LIMIT_KEY, format_limit};
 use crate::roster::{Member, Roster, Rosters, ServedJurisdiction};
 use crate::services::SERVICE_KEYS;
 
@@ -120,6 +125,7 @@ pub(crate) fn is_made_from(text: &str, rosters: Rosters<'_>) -> Result<bool, Cer
     Ok(without_settings(given) == without_settings(expected))
 }
 
+#[cfg(feature = "full")]
 impl Bundle {
     /// Rebuilds the files from which the organisation made this bundle, for its new administrator.
     ///

@@ -8,8 +8,10 @@ use std::fmt;
 use std::path::Path;
 use std::process::ExitCode;
 
+#[cfg(feature = "full")]
 use bailiwick_api::Refusal;
 use bailiwick_policy::ErrorCause;
+#[cfg(feature = "full")]
 use bailiwick_types::RejectionCode;
 
 /// The kinds of failure, each with its stable exit code. Success is 0.
@@ -122,6 +124,7 @@ impl Failure {
     }
 
     /// Converts a vault's refusal into a failure of the action `what`.
+    #[cfg(feature = "full")]
     pub fn from_refusal(what: &str, refusal: &Refusal) -> Self {
         let (kind, remedy) = match refusal {
             Refusal::Unknown => (

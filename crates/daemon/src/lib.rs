@@ -30,6 +30,7 @@ pub mod access;
 mod compat;
 pub mod config;
 pub mod current;
+#[cfg(feature = "full")]
 mod deprecated;
 pub mod failure;
 mod host;
@@ -51,5 +52,7 @@ pub mod watcher;
 
 pub use host::hardening::hide_memory;
 pub use host::{clock, data_folder, data_lock, disk_space, files, hardening, terminal};
-pub use observability::{exposition, health, probe, process, reporting, telemetry};
+#[cfg(feature = "full")]
+pub use observability::probe;
+pub use observability::{exposition, health, process, reporting, telemetry};
 pub use tokio_util::sync::CancellationToken;

@@ -5,16 +5,22 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::Context;
+#[cfg(feature = "full")]
 use bailiwick_calls::TrustFile;
+#[cfg(feature = "full")]
 use bailiwick_envelope::departed_members::members_without_reviewers;
 use bailiwick_transport::{TlsFiles, TlsIdentity};
-use bailiwick_types::{Jurisdiction, Name, PeerRole};
+#[cfg(feature = "full")]
+use bailiwick_types::Jurisdiction;
+use bailiwick_types::{Name, PeerRole};
 use rustix::process::{Resource, getrlimit, setrlimit};
 use tokio::net::TcpListener;
 
 use crate::config::LogSection;
 use crate::hardening::hide_memory;
+#[cfg(feature = "full")]
 use crate::trust_in_use::TrustInUse;
+#[cfg(feature = "full")]
 use crate::trust_source::TrustSource;
 use crate::{disk_space, files, revocations, telemetry, watcher};
 
@@ -115,6 +121,7 @@ pub async fn listen(address: &str) -> anyhow::Result<TcpListener> {
 ///
 /// # Errors
 /// Returns an error if the file cannot be used and there is no copy of an earlier one.
+#[cfg(feature = "full")]
 pub fn trust_file(
     path: &Path,
     data: &Path,
@@ -127,6 +134,7 @@ pub fn trust_file(
 ///
 /// # Errors
 /// Returns an error if the file cannot be used and there is no copy of an earlier one.
+#[cfg(feature = "full")]
 pub fn load_trust(
     source: &TrustSource,
     sealed: &[Jurisdiction],
@@ -139,6 +147,7 @@ pub fn load_trust(
 ///
 /// # Errors
 /// Returns an error if the text is invalid, or would prevent sealing.
+#[cfg(feature = "full")]
 pub fn check_trust(text: &str, sealed: &[Jurisdiction]) -> anyhow::Result<TrustFile> {
     let trust = parse_trust(text)?;
     let problems = sealing_obstacles(&trust, sealed);
@@ -146,12 +155,14 @@ pub fn check_trust(text: &str, sealed: &[Jurisdiction]) -> anyhow::Result<TrustF
     Ok(trust)
 }
 
+#[cfg(feature = "full")]
 fn parse_trust(text: &str) -> anyhow::Result<TrustFile> {
     let trust: TrustFile = toml::from_str(text)?;
     Ok(trust.check()?)
 }
 
 /// Returns the problems in a trust file that would prevent sealing for any of these jurisdictions.
+#[cfg(feature = "full")]
 fn sealing_obstacles(trust: &TrustFile, sealed: &[Jurisdiction]) -> Vec<String> {
     let problems_in = |jurisdiction: &Jurisdiction| match trust.jurisdiction(*jurisdiction) {
         None => vec![format!(

@@ -36,6 +36,7 @@ pub mod keys;
 pub mod release;
 pub mod trust;
 
+#[cfg(feature = "full")]
 mod deprecated;
 
 #[cfg(test)]

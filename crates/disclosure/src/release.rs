@@ -10,6 +10,7 @@
 //! others have cosigned.
 
 pub mod accounting;
+#[cfg(feature = "full")]
 pub mod dispute;
 pub mod evidence;
 pub mod refusal;

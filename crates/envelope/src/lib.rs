@@ -30,22 +30,30 @@ pub use bailiwick_hashing::{Message, SecretDigests};
 #[doc(hidden)]
 // Earlier releases called this module `former`.
 pub use committee::departed_members as former;
+#[cfg(feature = "full")]
+pub use committee::{authorisation, residency};
 pub use committee::{
-    authorisation, certificate, departed_members, enrolment, offer, people, reserve, residency,
-    resupply, roster, schedule, signers, trust_table,
+    certificate, departed_members, enrolment, offer, people, reserve, resupply, roster, schedule,
+    signers, trust_table,
 };
 pub use encoding::{Canonical, DecodeError, Decoder, Encoder};
 pub use fields::Field;
 pub use keys::{EncapsulationKey, IdentityKey, Signature, SigningKey};
-pub use log::{change, continuation, coverage, event, leaf, report, step, tally, total};
+#[cfg(feature = "full")]
+pub use log::event;
+pub use log::{change, continuation, coverage, leaf, report, step, tally, total};
 pub use records::origin;
 pub use records::{
-    acknowledgement, block, details, ending, header, label, layout, loss, numbers, partition,
-    pseudonym_keys, rank, record, search, session_state, theft,
+    acknowledgement, block, details, header, label, layout, loss, numbers, partition,
+    pseudonym_keys, search, session_state, theft,
 };
+#[cfg(feature = "full")]
+pub use records::{ending, rank, record};
+#[cfg(feature = "full")]
+pub use requests::excerpt;
 pub use requests::{
-    approval, assessment, case, evidence, excerpt, found, letter_case, notice, order, panel,
-    refusal, release, request, second_look, selection, statement, ticket,
+    approval, assessment, case, evidence, found, letter_case, notice, order, panel, refusal,
+    release, request, second_look, selection, statement, ticket,
 };
 pub use retention::{closing, consent, erasure, hold, index, preservation, proposal};
 pub use tags::{HashTag, HpkeTag, MacTag, SignatureTag, hash, hash_each, mac, sha256, sha256_each};

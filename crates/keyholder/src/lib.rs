@@ -21,6 +21,7 @@
 //! docs/auditors/key-holder.md says in which order to read it.
 
 pub mod config;
+#[cfg(feature = "full")]
 mod deprecated;
 mod follow;
 mod keys;
@@ -74,11 +75,15 @@ use metrics::ApproverMetrics;
 pub use follow::log_store::read_followed;
 pub(crate) use keys::keystore::Keystore;
 pub use orders::order_read::{CheckedOrder, PolicyResult, RuleResult};
-pub use orders::own_copy::{read_own_copy, vault_client};
+#[cfg(feature = "full")]
+pub use orders::own_copy::read_own_copy;
+pub use orders::own_copy::vault_client;
 pub use own_trust::trust_obstacles;
+#[cfg(feature = "full")]
 pub use release::dispute::{read_disputed_header, reveal_disputed_key};
 pub use release::ledger::parse_ledger;
 pub use succession::parts::PartsFolder;
+#[cfg(feature = "full")]
 pub use succession::rosters::{offer_keys, sign_update};
 
 /// A sealed partial that is about to be sent to the vaults, which keep it for the recipient.

@@ -26,6 +26,7 @@ pub(super) fn trust_source(config: &ApproverConfig) -> Arc<TrustSource> {
 ///
 /// # Errors
 /// Fails if the file cannot be read or parsed, or lacks the signature that it needs.
+#[cfg(feature = "full")]
 pub(super) fn read_trust_file(config: &ApproverConfig) -> anyhow::Result<TrustFile> {
     let text = trust_source(config)
         .read()

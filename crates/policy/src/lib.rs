@@ -15,10 +15,12 @@
 pub mod arrival;
 pub mod case;
 mod cause;
+#[cfg(feature = "full")]
 pub mod checklist;
 mod compat;
 pub mod connection;
 pub mod deadline;
+#[cfg(feature = "full")]
 pub mod difference;
 pub mod emergency;
 pub mod evaluation;
@@ -27,14 +29,18 @@ pub mod findings;
 pub mod intake_note;
 pub mod last_address;
 pub mod law;
+#[cfg(feature = "full")]
 pub mod lifecycle;
 mod measurement;
+#[cfg(feature = "full")]
 pub mod next_step;
 pub mod order;
 pub mod policy;
 pub mod reason;
 pub mod register;
+#[cfg(feature = "full")]
 pub mod replay;
+#[cfg(feature = "full")]
 pub mod revision;
 pub mod rule;
 mod terms;

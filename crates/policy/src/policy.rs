@@ -351,6 +351,7 @@ impl Policy {
 
     /// Returns a copy that is in force no later than `instant`, so that a draft can be tested
     /// against past requests.
+    #[cfg(feature = "full")]
     pub(crate) fn as_in_force_by(&self, instant: Timestamp) -> Self {
         Self {
             in_force: self.in_force.min(instant),

@@ -9,8 +9,10 @@
 //! ```
 
 use bailiwick_envelope::{Decoder, Encoder, HashTag, MacTag, hash};
+#[cfg(feature = "full")]
 use bailiwick_hashing::SecretDigests;
 use bailiwick_types::{Digest, KeyId, Role, SessionNonce, Slot, SlotMask, Threshold};
+#[cfg(feature = "full")]
 use rand_core::CryptoRng;
 use zeroize::{Zeroize, Zeroizing};
 
@@ -26,6 +28,7 @@ impl SessionKey {
     }
 
     /// Generates a random key.
+    #[cfg(feature = "full")]
     pub(crate) fn generate(rng: &mut impl CryptoRng) -> Self {
         let mut key = Zeroizing::new([0; 32]);
         rng.fill_bytes(key.as_mut());
@@ -124,6 +127,7 @@ impl Chain {
 
     /// Returns [`Chain::block_key`] of each chain, and advances them all. It hashes for all chains at
     /// once.
+    #[cfg(feature = "full")]
     pub(crate) fn step_each(chains: &mut [Self]) -> Vec<Prf> {
         let mut secrets = SecretDigests::new(chains.len());
         for (secret, chain) in secrets.iter_mut().zip(&*chains) {

@@ -8,33 +8,44 @@
 //! as arguments. The signed objects are in `bailiwick-envelope`, and `bailiwick-disclosure` decides
 //! whether a member may release anything.
 
+#[cfg(feature = "full")]
 pub mod accounts;
+#[cfg(feature = "full")]
 pub mod adjudication;
 pub mod capsule;
 pub mod files;
 pub mod hpke;
 mod later_keys;
 pub mod member;
+#[cfg(feature = "full")]
 pub mod opening;
 pub mod partial;
 pub mod pseudonym;
 pub mod resupply;
+#[cfg(feature = "full")]
 pub mod search;
+#[cfg(feature = "full")]
 pub mod session;
 
+#[cfg(feature = "full")]
 mod deprecated;
 mod keys;
 mod prf;
+#[cfg(feature = "full")]
 mod sealing;
+#[cfg(feature = "full")]
 mod stack;
+#[cfg(feature = "full")]
 mod subsets;
 mod xwing;
 
+#[cfg(feature = "full")]
 pub use accounts::OpenedAccounts;
 pub use capsule::{CapsuleError, HoldKey, open_capsule, seal_capsules};
 pub use files::{OpenFileError, open_file, open_search_results, seal_file};
 pub use hpke::{DecapsulationKey, OpenError, SealToError};
 pub use member::{MemberPart, PartError, acknowledge, confirm_values, open_part, open_sealed_part};
+#[cfg(feature = "full")]
 pub use opening::{
     Contradiction, OpenedRecord, Opening, OpeningError, SelectedRecord, UnfitPartial, UnfitReason,
     UnopenedRecord, open_records, open_records_and_accounts,
@@ -46,11 +57,13 @@ pub use partial::{
     OpenPartialError, PreparedPartial, SignedPartial, VerifiedPartial, open_partial, seal_partial,
 };
 pub use prf::Prf;
-pub use pseudonym::{
-    Identifier, PseudonymKey, identifier_pseudonyms, named_pseudonym, pseudonym, pseudonyms,
-};
+#[cfg(feature = "full")]
+pub use pseudonym::identifier_pseudonyms;
+pub use pseudonym::{Identifier, PseudonymKey, named_pseudonym, pseudonym, pseudonyms};
 pub use resupply::{ResuppliedKeys, ResupplyError, ResupplyRefusal, resupply};
+#[cfg(feature = "full")]
 pub use search::{FoundToken, SearchedSession, find_tokens};
+#[cfg(feature = "full")]
 pub use session::{
     AccountsToSeal, BlockRecord, RecordToSeal, SealError, Sealer, SessionError, SessionParameters,
     WireBlock, open_searchable_session, open_session,

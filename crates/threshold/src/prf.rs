@@ -5,11 +5,16 @@
 //! that they agree with this module.
 
 use bailiwick_envelope::MacTag;
-use bailiwick_hashing::{HmacKey, SecretDigests, hmac_each};
-use zeroize::{Zeroize, ZeroizeOnDrop, Zeroizing};
+#[cfg(feature = "full")]
+use bailiwick_hashing::SecretDigests;
+use bailiwick_hashing::{HmacKey, hmac_each};
+#[cfg(feature = "full")]
+use zeroize::Zeroizing;
+use zeroize::{Zeroize, ZeroizeOnDrop};
 
 /// The number of records whose intermediate values are in memory together. They fit the processor's
 /// first cache.
+#[cfg(feature = "full")]
 pub(crate) const RECORDS_AT_ONCE: usize = 64;
 
 /// An HMAC-SHA256 key of 32 bytes, ready to use.
@@ -23,12 +28,14 @@ impl Prf {
     }
 
     /// Creates the PRF for each key.
+    #[cfg(feature = "full")]
     pub(crate) fn new_each(keys: &[[u8; 32]]) -> Vec<Self> {
         // The keys are cloned, because moving them would leave copies in the freed list.
         HmacKey::new_each(keys).iter().cloned().map(Self).collect()
     }
 
     /// Copies the key. The type is not `Clone`, so that every copy is deliberate.
+    #[cfg(feature = "full")]
     pub(crate) fn copy(&self) -> Self {
         Self(self.0.clone())
     }
@@ -82,8 +89,10 @@ impl Prf {
 }
 
 /// HKDF-SHA256 (RFC 5869) of one session: the salt is its id, which is public.
+#[cfg(feature = "full")]
 pub(crate) struct RecordKdf(HmacKey);
 
+#[cfg(feature = "full")]
 impl RecordKdf {
     /// Creates the KDF for a session.
     pub(crate) fn new(sid: &[u8; 32]) -> Self {

@@ -7,9 +7,12 @@
 //! ```
 //! Each jurisdiction has its own key, which is never given to a vault.
 
-use std::fmt::{self, Write};
+use std::fmt;
+#[cfg(feature = "full")]
+use std::fmt::Write;
 use std::net::IpAddr;
 
+#[cfg(feature = "full")]
 use bailiwick_envelope::record::Plaintext;
 use bailiwick_hashing::{Message, SecretDigests, hmac_each};
 use bailiwick_types::account::{number_or_address, unmarked};
@@ -67,6 +70,7 @@ pub fn pseudonyms<'a>(
 
 /// Computes [`Identifier::pseudonym`] of each record's phone number or IP address under its key,
 /// several at once.
+#[cfg(feature = "full")]
 pub fn identifier_pseudonyms<'a>(
     records: impl IntoIterator<Item = (&'a PseudonymKey, &'a Plaintext)>,
 ) -> Vec<SubjectPseudonym> {
@@ -91,6 +95,7 @@ pub enum Identifier {
 
 impl Identifier {
     /// Returns the identifier by which a search would find a record with this plaintext.
+    #[cfg(feature = "full")]
     pub fn from_plaintext(plaintext: &Plaintext) -> Self {
         match plaintext {
             Plaintext::Phone(phone) => Self::Phone(phone.digits.clone()),
@@ -168,6 +173,7 @@ fn first_bytes_each<T: ?Sized>(
 }
 
 /// Writes the input of [`Identifier::pseudonym`], without a copy of the number or address.
+#[cfg(feature = "full")]
 fn write_identifier(plaintext: &Plaintext, message: &mut Message) {
     message.raw(&[0, plaintext.category().code()]);
     match plaintext {

@@ -20,25 +20,33 @@
 
 pub mod checkpoint;
 pub mod cosignature;
+#[cfg(feature = "full")]
 pub mod difference;
+#[cfg(feature = "full")]
 pub mod fork;
 pub mod hash;
 pub mod log;
 pub mod note;
+#[cfg(feature = "full")]
 pub mod policy;
 pub mod range;
 pub mod signed;
+#[cfg(feature = "full")]
 pub mod submission;
+#[cfg(feature = "full")]
 pub mod tiles;
 pub mod tree;
 pub mod verify;
+#[cfg(feature = "full")]
 pub mod witness;
 
 pub use checkpoint::{
     Checkpoint, CheckpointError, MAX_CHECKPOINT_BYTES, MAX_EXTENSION_BYTES, MAX_ORIGIN_BYTES,
 };
 pub use cosignature::{MAX_TIME_SECONDS, cosign, cosign_note, verify_cosignature};
+#[cfg(feature = "full")]
 pub use difference::{Change, Comparison, Difference};
+#[cfg(feature = "full")]
 pub use fork::ForkProof;
 pub use hash::{HASH_BYTES, Hash, empty_root, leaf_hash, node_hash, sha256};
 pub use log::{
@@ -49,14 +57,20 @@ pub use note::{
     KeyType, MAX_NAME_BYTES, MAX_SIGNATURE_BYTES, NoteSignature, NoteSignatureError, NoteVerifier,
     NoteVerifierError,
 };
+#[cfg(feature = "full")]
 pub use policy::{LogPolicy, NotTrusted, PolicyError};
-pub use range::{prove_range, range_root};
+#[cfg(feature = "full")]
+pub use range::prove_range;
+pub use range::range_root;
 pub use signed::{
     AddSignatureError, MAX_NOTE_BYTES, MAX_SIGNATURES, NoteError, NoteVerifyError, SignError,
     SignedCheckpoint, sign_checkpoint,
 };
+#[cfg(feature = "full")]
 pub use submission::{MAX_SUBMISSION_BYTES, NotAdded, Submission, SubmissionError};
+#[cfg(feature = "full")]
 pub use tiles::{Tile, TileKind, TreeEdge};
 pub use tree::{MerkleTree, chunk_roots};
 pub use verify::{InclusionVerifier, VerifyError, verify_consistency, verify_inclusion};
+#[cfg(feature = "full")]
 pub use witness::WitnessState;

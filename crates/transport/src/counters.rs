@@ -79,22 +79,27 @@ impl Counters {
         self.refused[reason as usize].load(Ordering::Relaxed)
     }
 
+    #[cfg(feature = "full")]
     pub(crate) fn count(&self, reason: RefusalReason) {
         self.refused[reason as usize].fetch_add(1, Ordering::Relaxed);
     }
 
+    #[cfg(feature = "full")]
     pub(crate) fn count_accepted(&self) {
         self.accepted.fetch_add(1, Ordering::Relaxed);
     }
 
+    #[cfg(feature = "full")]
     pub(crate) fn count_call(&self) {
         self.calls.fetch_add(1, Ordering::Relaxed);
     }
 
+    #[cfg(feature = "full")]
     pub(crate) fn opened(&self) {
         self.open.fetch_add(1, Ordering::Relaxed);
     }
 
+    #[cfg(feature = "full")]
     pub(crate) fn closed(&self) {
         self.open.fetch_sub(1, Ordering::Relaxed);
     }

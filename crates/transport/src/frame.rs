@@ -29,8 +29,12 @@
 use bailiwick_types::ClusterId;
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 
-use crate::error::{CallError, Refusal};
-use crate::limits::{FRAME_BYTES, HEADER_BYTES, HELLO_BYTES, REFUSAL_BYTES};
+use crate::error::CallError;
+#[cfg(feature = "full")]
+use crate::error::Refusal;
+#[cfg(feature = "full")]
+use crate::limits::REFUSAL_BYTES;
+use crate::limits::{FRAME_BYTES, HEADER_BYTES, HELLO_BYTES};
 
 /// The newest protocol version that this release supports.
 pub const PROTOCOL: u16 = 1;
@@ -294,6 +298,7 @@ impl Hello {
 }
 
 /// The classes of an error frame.
+#[cfg(feature = "full")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 pub(crate) enum ErrorClass {
@@ -313,6 +318,7 @@ pub(crate) enum ErrorClass {
 }
 
 /// Builds an error frame that has a class and a code, but no message.
+#[cfg(feature = "full")]
 pub(crate) fn error_frame(stream: u64, class: ErrorClass, code: u16) -> Frame {
     let mut payload = BytesMut::with_capacity(3);
     payload.put_u8(class as u8);
@@ -321,6 +327,7 @@ pub(crate) fn error_frame(stream: u64, class: ErrorClass, code: u16) -> Frame {
 }
 
 /// Builds the error frame for a handler's refusal. A message over `REFUSAL_BYTES` is omitted.
+#[cfg(feature = "full")]
 pub(crate) fn refusal_frame(stream: u64, refusal: &Refusal) -> Frame {
     let mut payload = BytesMut::with_capacity(3 + refusal.message.len().min(REFUSAL_BYTES));
     payload.put_u8(ErrorClass::Refused as u8);

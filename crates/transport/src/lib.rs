@@ -19,7 +19,9 @@ mod dial;
 mod duplex;
 pub mod error;
 pub mod frame;
+#[cfg(feature = "full")]
 pub mod http;
+#[cfg(feature = "full")]
 pub mod in_memory;
 pub mod limits;
 pub mod list_exchange;
@@ -28,7 +30,9 @@ pub mod peer;
 pub mod pool;
 pub mod relay;
 pub mod revocations;
+#[cfg(feature = "full")]
 pub mod server;
+#[cfg(feature = "full")]
 mod session;
 pub mod stream;
 pub mod tls;
@@ -42,12 +46,14 @@ pub use counters::{Counters, RefusalReason};
 pub use dial::dial;
 pub use error::{CallError, ConnectError, Refusal, StreamError};
 pub use frame::Hello;
+#[cfg(feature = "full")]
 pub use in_memory::open_in_memory;
 pub use list_exchange::{ExchangeError, exchange_lists, read_lists};
 pub use operation::{Operation, Procedure};
 pub use peer::{ExpectedPeer, IdentityError, peer_identity};
 pub use pool::{Pool, PoolOptions, Purpose};
 pub use revocations::RevocationList;
+#[cfg(feature = "full")]
 pub use server::{Handler, Server, ServerHandle, ServerOptions};
 pub use stream::{StreamReceiver, StreamSender};
 pub use tls::{AuthorityFamily, TlsError, TlsFiles, TlsIdentity};

@@ -134,6 +134,7 @@ impl StreamState {
 
     /// Returns the frames that the server must send to end the stream after its handler has
     /// returned.
+    #[cfg(feature = "full")]
     pub(crate) fn closing_frames(&self) -> Vec<Frame> {
         let mut frames = Vec::new();
         if !self.local_ended.swap(true, Ordering::AcqRel) {

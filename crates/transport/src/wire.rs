@@ -135,6 +135,7 @@ impl QueuedFrame {
     }
 
     /// Returns the frame as the peer would receive it, and releases its room in the queue.
+    #[cfg(feature = "full")]
     pub(crate) fn into_frame(mut self) -> Frame {
         if !self.pieces.is_empty() {
             self.pieces.insert(0, self.frame.payload);

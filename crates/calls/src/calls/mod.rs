@@ -34,12 +34,14 @@ macro_rules! calls {
 
 mod key_holder;
 mod refusal;
+#[cfg(feature = "full")]
 mod table;
 
 use std::fmt;
 use std::marker::PhantomData;
 
 use bailiwick_api::Refusal;
+#[cfg(feature = "full")]
 use bailiwick_envelope::authorisation::Authorisation;
 use bailiwick_transport::Procedure;
 use bailiwick_types::codec::{self, CodecError};
@@ -49,6 +51,7 @@ use serde::de::DeserializeOwned;
 
 pub use key_holder::*;
 pub use refusal::VaultRefusal;
+#[cfg(feature = "full")]
 pub use table::*;
 
 use crate::compat::refusals;
@@ -151,6 +154,7 @@ impl<Request, Reply> SignedCall<Request, Reply> {
     }
 
     /// Returns the same call with a signature.
+    #[cfg(feature = "full")]
     pub(crate) const fn signed(&self) -> Call<(Request, Authorisation), Reply> {
         Call::new(self.0.procedure)
     }

@@ -9,18 +9,24 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::time::Duration;
 
-use bailiwick_api::blocks::{AppendBlocks, BlockResult, SHARED_BYTES, SHARED_CALLS, SharedReply};
+#[cfg(feature = "full")]
+use bailiwick_api::blocks::{AppendBlocks, BlockResult};
+use bailiwick_api::blocks::{SHARED_BYTES, SHARED_CALLS, SharedReply};
 use bailiwick_transport::{CallError, Connection, Operation, Procedure, StreamError};
 use bailiwick_types::{Name, codec};
 use bytes::Bytes;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout_at};
 
+#[cfg(feature = "full")]
 use super::{CallFailure, Cluster, SendError, decode_reply};
-use crate::{calls, lock};
+#[cfg(feature = "full")]
+use crate::calls;
+use crate::lock;
 
 /// How long to remember that a vault was too old for lists of blocks. Asking each time would send
 /// every block twice during an upgrade.
+#[cfg(feature = "full")]
 const TOO_OLD_FOR: Duration = Duration::from_secs(5);
 
 /// The calls that are about to be sent.
@@ -29,6 +35,7 @@ pub(super) struct Outbox {
     /// The waiting calls, by the name of their vault.
     waiting: Mutex<BTreeMap<Name, Vec<WaitingCall>>>,
     /// The time and the text of the last refusal by a vault that was too old.
+    #[cfg(feature = "full")]
     too_old: Mutex<Option<(Instant, String)>>,
 }
 
@@ -39,6 +46,7 @@ struct WaitingCall {
     reply: oneshot::Sender<Result<Bytes, CallError>>,
 }
 
+#[cfg(feature = "full")]
 impl Cluster {
     /// Sends blocks to their group's leader, and retries until the deadline. Returns that vault's
     /// name, and one result for each block.

@@ -14,8 +14,10 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::{ATTEMPT_TIMEOUT, CONNECT, Cluster, SendError, decode_reply, encode_request};
+#[cfg(feature = "full")]
+use crate::TrustFile;
 use crate::calls::Call;
-use crate::{TrustFile, lock};
+use crate::lock;
 
 /// The vaults that a trust file lists for one jurisdiction.
 pub(super) struct Voters {
@@ -42,6 +44,7 @@ impl Voters {
 impl Cluster {
     /// Makes this client and its clones send each jurisdiction's calls only to the regions of its
     /// `voters` in the trust file. A jurisdiction without voters is not limited.
+    #[cfg(feature = "full")]
     pub fn trust_voters(&self, trust: &TrustFile) {
         for section in &trust.jurisdictions {
             let names = section.voters.iter().map(|voter| voter.name.clone());

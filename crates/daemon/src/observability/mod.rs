@@ -4,6 +4,7 @@
 pub mod exposition;
 pub mod health;
 mod log_queue;
+#[cfg(feature = "full")]
 pub mod probe;
 pub mod process;
 pub mod reporting;

@@ -10,8 +10,10 @@ use std::time::Duration;
 use bailiwick_api::cluster::ClusterDescription;
 use bailiwick_api::compat::WARNING;
 use bailiwick_api::services::{JurisdictionReport, ReportAnswer, ServiceReport};
+use bailiwick_calls::Cluster;
+#[cfg(feature = "full")]
+use bailiwick_calls::TrustFile;
 use bailiwick_calls::calls;
-use bailiwick_calls::{Cluster, TrustFile};
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_envelope::sha256;
 use bailiwick_transport::TlsIdentity;
@@ -105,6 +107,7 @@ pub fn trust_digest(origin: &str, roster: &TrustRoster) -> Digest {
 }
 
 /// Builds a report for each of `jurisdictions` that a client's trust file lists.
+#[cfg(feature = "full")]
 pub fn trusted_jurisdictions(
     trust: &TrustFile,
     jurisdictions: impl Iterator<Item = Jurisdiction>,

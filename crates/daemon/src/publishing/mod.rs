@@ -12,6 +12,7 @@
 
 pub mod confirmation;
 pub mod fetching;
+#[cfg(feature = "full")]
 pub mod shelf;
 
 use std::sync::Arc;

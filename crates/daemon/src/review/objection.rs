@@ -9,16 +9,24 @@
 //! if the logged refusal has their digest, and an order only if the request's ticket has its
 //! digest. A vault can withhold a reason, but cannot read or change it.
 
-use bailiwick_api::objection::{ObjectionList, OfObjection, OpenedObjection, SubmitObjection};
+use bailiwick_api::objection::SubmitObjection;
+#[cfg(feature = "full")]
+use bailiwick_api::objection::{ObjectionList, OfObjection, OpenedObjection};
+#[cfg(feature = "full")]
+use bailiwick_calls::JurisdictionTrust;
+#[cfg(feature = "full")]
 use bailiwick_calls::orders::read_objection;
-use bailiwick_calls::{CallFailure, Cluster, JurisdictionTrust, calls};
+use bailiwick_calls::{CallFailure, Cluster, calls};
 use bailiwick_envelope::approval::{Approval, Decision, checklist_digest};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::CaseDocument;
 use bailiwick_envelope::people::PanelKey;
+#[cfg(feature = "full")]
 use bailiwick_envelope::ticket::order_digest;
 use bailiwick_envelope::{EncapsulationKey, HpkeTag};
-use bailiwick_threshold::{DecapsulationKey, SealToError, hpke};
+#[cfg(feature = "full")]
+use bailiwick_threshold::DecapsulationKey;
+use bailiwick_threshold::{SealToError, hpke};
 use bailiwick_types::{Digest, ShardId};
 use serde::{Deserialize, Serialize};
 
@@ -107,6 +115,7 @@ impl Objection {
     }
 
     /// Opens the reason for `refusal`. `order` is the order's digest in the request's ticket.
+    #[cfg(feature = "full")]
     fn open(
         key: &DecapsulationKey,
         refusal: &Approval,
@@ -126,6 +135,7 @@ impl Objection {
 ///
 /// # Errors
 /// [`CallFailure`] when the vaults do not answer.
+#[cfg(feature = "full")]
 pub async fn read_objections(
     cluster: &Cluster,
     view: &RequestView,

@@ -5,15 +5,23 @@
 
 use std::collections::BTreeMap;
 
+#[cfg(feature = "full")]
 use bailiwick_envelope::certificate::MemberSignature;
+#[cfg(feature = "full")]
 use bailiwick_envelope::offer::ProposedUpdate;
-use bailiwick_envelope::roster::{Departure, ROSTER_DELAY, Roster, RosterError, UpdateInForce};
-use bailiwick_types::{CertificateId, Digest, Role, Slot, Timestamp};
+#[cfg(feature = "full")]
+use bailiwick_envelope::roster::{Departure, Roster, RosterError};
+use bailiwick_envelope::roster::{ROSTER_DELAY, UpdateInForce};
+use bailiwick_types::{CertificateId, Digest, Timestamp};
+#[cfg(feature = "full")]
+use bailiwick_types::{Role, Slot};
 use serde::{Deserialize, Serialize};
 
 use crate::facts::LogFacts;
 use crate::key_lifecycle::KeyLifecycle;
+#[cfg(feature = "full")]
 use crate::keys::{KeysError, MemberKeys, check_usable};
+#[cfg(feature = "full")]
 use crate::trust::JurisdictionTrust;
 
 /// The time at which a member first saw each roster update and each key certificate, by its own
@@ -64,6 +72,7 @@ impl SeenUpdates {
 }
 
 /// The reason that a member does not sign a roster update.
+#[cfg(feature = "full")]
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SuccessionRefusal {
     /// The member has no seat.
@@ -106,6 +115,7 @@ pub enum SuccessionRefusal {
     },
 }
 
+#[cfg(feature = "full")]
 impl MemberKeys {
     /// Signs a roster update. The member's trust file must agree on who left, why, and which
     /// successor and reviewers take the slot. The successor must also have signed the keys in the

@@ -14,15 +14,23 @@
 //!
 //! This module does not store or transfer ledger files. Their signatures prove who wrote them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+#[cfg(feature = "full")]
+use std::collections::BTreeSet;
 
+#[cfg(feature = "full")]
 use bailiwick_envelope::approval::InvolvedCertificates;
 use bailiwick_envelope::keys::{SignatureError, sign};
+#[cfg(feature = "full")]
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+#[cfg(feature = "full")]
 use bailiwick_envelope::release::ReleaseIntent;
+#[cfg(feature = "full")]
 use bailiwick_envelope::tally::{CaseEvent, CaseEvents};
 use bailiwick_envelope::{IdentityKey, Signature, SignatureTag, canonical_fields};
-use bailiwick_types::{CertificateId, RequestId, Role, Slot, Timestamp};
+#[cfg(feature = "full")]
+use bailiwick_types::{CertificateId, Role, Slot};
+use bailiwick_types::{RequestId, Timestamp};
 
 use crate::keys::MemberKeys;
 use crate::trust::{JurisdictionTrust, Seat};
@@ -240,6 +248,7 @@ fn slot_member_keys(trust: &JurisdictionTrust, seat: Seat) -> impl Iterator<Item
 }
 
 /// A difference between the issued, logged and delivered numbers.
+#[cfg(feature = "full")]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Imbalance {
     /// An approver's ledger shows that it sent shares, but the audit log has no release leaf for
@@ -294,6 +303,7 @@ pub enum Imbalance {
     },
 }
 
+#[cfg(feature = "full")]
 impl Imbalance {
     /// Returns whether this shows misconduct, rather than a release that stopped halfway.
     pub fn is_alarm(&self) -> bool {
@@ -310,6 +320,7 @@ impl Imbalance {
 }
 
 /// One member's totals.
+#[cfg(feature = "full")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MemberAccount {
     /// The member.
@@ -323,6 +334,7 @@ pub struct MemberAccount {
 }
 
 /// The result of reconciling a log with its ledgers.
+#[cfg(feature = "full")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Accounts {
     /// The totals of each member.
@@ -334,10 +346,12 @@ pub struct Accounts {
 }
 
 /// Identifies a member by seat and key, because a slot may have had several members.
+#[cfg(feature = "full")]
 type MemberIdentity = (Seat, IdentityKey);
 
 /// The logged releases and delivery of one request. Each approver's release, and the recipient's
 /// acknowledgement of delivery, is stored as its leaf index and its number of records.
+#[cfg(feature = "full")]
 #[derive(Default)]
 struct RequestActivity {
     releases: BTreeMap<MemberIdentity, (u64, u32)>,
@@ -352,6 +366,7 @@ struct RequestActivity {
 /// leader at the time vouches. Before version 15 of the vaults' commands, a released search is
 /// counted as "no data". Since then it is not counted on release, while every other request is
 /// counted as disclosed.
+#[cfg(feature = "full")]
 pub fn searches<'a>(log: impl IntoIterator<Item = &'a LeafContent>) -> BTreeSet<RequestId> {
     let mut searches = BTreeSet::new();
     let mut roles: BTreeMap<RequestId, BTreeSet<Role>> = BTreeMap::new();
@@ -395,6 +410,7 @@ pub fn searches<'a>(log: impl IntoIterator<Item = &'a LeafContent>) -> BTreeSet<
 /// Reconciles a whole log with the ledgers that were provided. `needed` gives a role's threshold in
 /// a certificate. For unknown certificates and for requests without approvals, the trust file's
 /// threshold is used.
+#[cfg(feature = "full")]
 pub fn reconcile(
     leaves: &[(u64, OpenedLeaf)],
     trust: &JurisdictionTrust,
@@ -489,6 +505,7 @@ pub fn reconcile(
 }
 
 /// Returns the slot's current or former member that signed an intent.
+#[cfg(feature = "full")]
 fn intent_signer(intent: &ReleaseIntent, trust: &JurisdictionTrust) -> Option<MemberIdentity> {
     let role = intent.role;
     let slot = intent.slot;
@@ -500,6 +517,7 @@ fn intent_signer(intent: &ReleaseIntent, trust: &JurisdictionTrust) -> Option<Me
 /// Compares a delivery with the number of records for which t members of each role released parts.
 /// A release that was never acknowledged counts as zero records delivered. A search releases no
 /// records.
+#[cfg(feature = "full")]
 fn delivery_imbalance(
     request: RequestId,
     is_search: bool,
@@ -540,6 +558,7 @@ fn delivery_imbalance(
 }
 
 /// Compares a member's ledger entry for a request with its release leaf.
+#[cfg(feature = "full")]
 fn ledger_imbalance(
     request: RequestId,
     movements: &RequestActivity,

@@ -7,15 +7,20 @@
 
 use bailiwick_types::Digest;
 
+#[cfg(feature = "full")]
 use crate::ending::EndingAcceptance;
 use crate::leaf::LeafContent;
+#[cfg(feature = "full")]
 use crate::residency::ResidencyEvent;
 use crate::tags::{HashTag, hash};
-use crate::theft::{DeclaredTheft, TheftDeclaration};
+use crate::theft::DeclaredTheft;
+#[cfg(feature = "full")]
+use crate::theft::TheftDeclaration;
 
 /// The first bytes of a marker's digest. The rest is from the hash of the declared theft.
 const MARKER_PREFIX: &[u8; 12] = b"theft notice";
 /// The first bytes of the digest of a [`ResidencyEvent`], by which a reader knows that there was one.
+#[cfg(feature = "full")]
 const RESIDENCY_PREFIX: &[u8; 9] = b"residency";
 
 impl DeclaredTheft {
@@ -35,6 +40,7 @@ impl DeclaredTheft {
     }
 }
 
+#[cfg(feature = "full")]
 impl ResidencyEvent {
     /// Returns the content of the leaf that logs this event.
     pub fn leaf(&self) -> LeafContent {
@@ -49,6 +55,7 @@ impl ResidencyEvent {
 
 impl LeafContent {
     /// Returns whether this is the leaf of a [`ResidencyEvent`].
+    #[cfg(feature = "full")]
     pub(crate) fn is_about_residency(&self) -> bool {
         matches!(self, Self::Enrolment { digest } if digest.0.starts_with(RESIDENCY_PREFIX))
     }
@@ -62,6 +69,7 @@ impl LeafContent {
     }
 }
 
+#[cfg(feature = "full")]
 impl TheftDeclaration {
     /// Returns the content of the leaf that logs this declaration.
     pub fn leaf(&self) -> LeafContent {
@@ -72,6 +80,7 @@ impl TheftDeclaration {
     }
 }
 
+#[cfg(feature = "full")]
 impl EndingAcceptance {
     /// Returns the content of the leaf that logs this acceptance.
     pub fn leaf(&self) -> LeafContent {

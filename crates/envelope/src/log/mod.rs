@@ -3,6 +3,7 @@
 pub mod change;
 pub mod continuation;
 pub mod coverage;
+#[cfg(feature = "full")]
 pub mod event;
 pub mod leaf;
 pub mod report;

@@ -2,19 +2,24 @@
 
 pub mod acknowledgement;
 pub mod block;
+#[cfg(feature = "full")]
 mod borrowed;
 pub mod details;
+#[cfg(feature = "full")]
 pub mod ending;
 pub mod header;
 pub mod label;
 pub mod layout;
+#[cfg(feature = "full")]
 mod leaf_hasher;
 pub mod loss;
 pub mod numbers;
 pub mod origin;
 pub mod partition;
 pub mod pseudonym_keys;
+#[cfg(feature = "full")]
 pub mod rank;
+#[cfg(feature = "full")]
 pub mod record;
 pub mod search;
 pub mod session_state;

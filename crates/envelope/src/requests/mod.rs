@@ -6,6 +6,7 @@ pub(crate) mod carry_rules;
 pub mod case;
 mod decision_signature;
 pub mod evidence;
+#[cfg(feature = "full")]
 pub mod excerpt;
 pub mod found;
 mod involved_certificates;

@@ -11,7 +11,9 @@ use bailiwick_types::{
 };
 use serde::{Deserialize, Serialize};
 
-use crate::encoding::{Canonical, Encoder};
+use crate::encoding::Canonical;
+#[cfg(feature = "full")]
+use crate::encoding::Encoder;
 use crate::keys::EncapsulationKey;
 use crate::label::Label;
 use crate::tags::{HashTag, hash};
@@ -159,6 +161,7 @@ impl DisclosureRequest {
 
     /// Encodes the fields up to `entered_by`, which identify the subjects, the authority and the
     /// case. An excerpt hides these fields.
+    #[cfg(feature = "full")]
     pub(crate) fn encode_particulars(&self, encoder: &mut Encoder) {
         encoder
             .text(self.jurisdiction.as_str())

@@ -1,7 +1,9 @@
 //! Decrypts an approver's copy of an order from the command line, on the approver's machine. It
 //! works whether or not the approver is running, and writes only to the access log.
 
+#[cfg(feature = "full")]
 use std::collections::BTreeMap;
+#[cfg(feature = "full")]
 use std::sync::Mutex;
 use std::time::Duration;
 
@@ -9,22 +11,33 @@ use anyhow::{Context, ensure};
 use bailiwick_api::Refusal;
 use bailiwick_api::order::ReadOrder;
 use bailiwick_calls::{CallFailure, Cluster, ClusterOptions, SendError, calls};
+#[cfg(feature = "full")]
 use bailiwick_daemon::access::{ACCESS_LOG, Access, AccessLog};
+#[cfg(feature = "full")]
 use bailiwick_daemon::files;
+#[cfg(feature = "full")]
 use bailiwick_daemon::hardening::hide_memory;
+#[cfg(feature = "full")]
 use bailiwick_daemon::review::account_records::AccountRecords;
+#[cfg(feature = "full")]
 use bailiwick_disclosure::{
     JurisdictionTrust, MemberKeys, OpenedOrder, SubjectRefusal, SubjectsConfirmed, TrustFile,
 };
 use bailiwick_envelope::case::OrderForMember;
+#[cfg(feature = "full")]
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
+#[cfg(feature = "full")]
 use futures::future::BoxFuture;
 
+#[cfg(feature = "full")]
 use super::order_read::CheckedOrder;
+#[cfg(feature = "full")]
 use super::reading::{OrderEvaluator, order_file};
 use crate::config::ApproverConfig;
+#[cfg(feature = "full")]
 use crate::keys::keystore::Keystore;
+#[cfg(feature = "full")]
 use crate::{own_trust, policy_copies, pseudonym_keys};
 
 /// The overall timeout of one call to the vaults.
@@ -51,6 +64,7 @@ pub fn vault_client(config: &ApproverConfig) -> anyhow::Result<Cluster> {
 /// # Errors
 /// Fails if one of the approver's files cannot be read, if no vault has the order, or if the
 /// request asks for different subjects than the order names.
+#[cfg(feature = "full")]
 pub fn read_own_copy<'a>(
     config: &'a ApproverConfig,
     cluster: &'a Cluster,
@@ -116,12 +130,14 @@ pub(crate) async fn own_copy(
 
 /// The approver's configuration, trust file and key store, opened by a process other than the
 /// approver.
+#[cfg(feature = "full")]
 struct MemberFiles<'a> {
     config: &'a ApproverConfig,
     trust: TrustFile,
     keystore: Keystore,
 }
 
+#[cfg(feature = "full")]
 impl<'a> MemberFiles<'a> {
     fn open(config: &'a ApproverConfig) -> anyhow::Result<Self> {
         let data = &config.data;

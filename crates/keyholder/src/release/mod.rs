@@ -6,6 +6,7 @@ mod basis;
 pub(super) mod checks;
 mod comparison;
 mod delivery;
+#[cfg(feature = "full")]
 pub(super) mod dispute;
 pub(super) mod evidence;
 mod indexes;

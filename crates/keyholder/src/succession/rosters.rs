@@ -12,28 +12,39 @@
 
 use std::sync::Arc;
 
+#[cfg(feature = "full")]
 use anyhow::Context;
+#[cfg(feature = "full")]
 use bailiwick_daemon::data_lock::DataLock;
+#[cfg(feature = "full")]
 use bailiwick_daemon::files;
-use bailiwick_disclosure::{
-    ApprovableRelease, Checks, DraftKeys, KeptCapsules, MemberKeys, StoredMaterial, TrustFile,
-};
+use bailiwick_disclosure::{ApprovableRelease, Checks, KeptCapsules, StoredMaterial};
+#[cfg(feature = "full")]
+use bailiwick_disclosure::{DraftKeys, MemberKeys, TrustFile};
+#[cfg(feature = "full")]
 use bailiwick_envelope::certificate::{KeyCertificate, VerifiedCertificate};
+#[cfg(feature = "full")]
 use bailiwick_envelope::offer::{KeyOffer, ProposedUpdate};
+#[cfg(feature = "full")]
 use bailiwick_types::{CertificateId, Digest};
 use tokio::sync::{Notify, watch};
 
 use super::resupply::{ChangedRosters, Resupplier};
+use crate::Approver;
+#[cfg(feature = "full")]
 use crate::config::ApproverConfig;
 use crate::follow::jurisdiction_follower::FollowerError;
 use crate::follow::leader_connection::LeaderConnection;
 use crate::follow::member::Member;
 use crate::keys::certificates::Certificates;
+#[cfg(feature = "full")]
 use crate::keys::keystore::{Keystore, OfferPurpose};
+#[cfg(feature = "full")]
+use crate::own_trust;
 use crate::release::checks::{StepError, refusal_error};
-use crate::{Approver, own_trust};
 
 /// Reads the approver's trust file and identity key.
+#[cfg(feature = "full")]
 fn read_trust_and_identity(config: &ApproverConfig) -> anyhow::Result<(TrustFile, MemberKeys)> {
     let trust = own_trust::read_trust_file(config)?;
     let identity = files::read_signing_key(&config.identity_key)?;
@@ -47,6 +58,7 @@ fn read_trust_and_identity(config: &ApproverConfig) -> anyhow::Result<(TrustFile
 /// # Errors
 /// Fails on a problem with the configuration, the trust file, the keys or the disk. Keys that were
 /// offered earlier are kept.
+#[cfg(feature = "full")]
 pub fn offer_keys(
     config: &ApproverConfig,
     certificates: &[VerifiedCertificate],
@@ -91,6 +103,7 @@ pub fn offer_keys(
 ///
 /// # Errors
 /// Returns the reason why this approver does not sign.
+#[cfg(feature = "full")]
 pub fn sign_update(config: &ApproverConfig, proposed: &mut ProposedUpdate) -> anyhow::Result<()> {
     let (trust, keys) = read_trust_and_identity(config)?;
     let keystore = Keystore::open(&config.data, None).context("cannot open the key store")?;
@@ -112,6 +125,7 @@ pub fn sign_update(config: &ApproverConfig, proposed: &mut ProposedUpdate) -> an
     Ok(())
 }
 
+#[cfg(feature = "full")]
 fn find_certificate(
     config: &ApproverConfig,
     keystore: &Keystore,

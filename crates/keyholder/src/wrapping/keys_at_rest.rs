@@ -8,17 +8,22 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_daemon::files::read_checked;
 use bailiwick_envelope::Canonical;
-use bailiwick_envelope::certificate::{KeyCertificate, kid};
-use bailiwick_types::{CertificateId, Digest, Jurisdiction, KeyId, Timestamp};
+use bailiwick_envelope::certificate::KeyCertificate;
+#[cfg(feature = "full")]
+use bailiwick_envelope::certificate::kid;
+#[cfg(feature = "full")]
+use bailiwick_types::Digest;
+use bailiwick_types::{CertificateId, Jurisdiction, KeyId, Timestamp};
+#[cfg(feature = "full")]
 use rand_core::CryptoRng;
 use serde::Serialize;
+#[cfg(feature = "full")]
 use zeroize::Zeroizing;
 
 use crate::Keystore;
-use crate::wrapping::{
-    KeyFolder, KeystoreError, SEED, Wrapping, damaged_file_error, io_error_for, is_erased, key_ids,
-    wipe,
-};
+#[cfg(feature = "full")]
+use crate::wrapping::{KeyFolder, SEED, Wrapping, is_erased, key_ids, wipe};
+use crate::wrapping::{KeystoreError, damaged_file_error, io_error_for};
 
 bailiwick_types::worded_enum! {
     /// The way in which a private key is stored.
@@ -68,6 +73,7 @@ pub struct KeyAudit {
 ///
 /// # Errors
 /// [`KeystoreError`], which names the file that cannot be read.
+#[cfg(feature = "full")]
 pub fn audit(data: &Path, now: Timestamp) -> Result<KeyAudit, KeystoreError> {
     let mut audit = KeyAudit::default();
     for (jurisdiction, folder) in jurisdiction_folders(data)? {
@@ -99,6 +105,7 @@ pub fn audit(data: &Path, now: Timestamp) -> Result<KeyAudit, KeystoreError> {
     Ok(audit)
 }
 
+#[cfg(feature = "full")]
 fn period_key_states(
     data: &Path,
     jurisdiction: Jurisdiction,
@@ -176,6 +183,7 @@ pub fn plain_files(data: &Path) -> Result<Vec<PlainFile>, KeystoreError> {
 ///
 /// # Errors
 /// [`KeystoreError`]. The unencrypted file then still exists.
+#[cfg(feature = "full")]
 pub fn wrap(
     data: &Path,
     file: &PlainFile,
