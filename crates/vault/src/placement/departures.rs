@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use bailiwick_api::Refusal;
 use bailiwick_client::cluster::CallFailure;
 use bailiwick_shard::ResidencyStatus;
-use bailiwick_shard::directory::ClusterView;
+use bailiwick_topology::ClusterView;
 use bailiwick_types::{Region, ShardId};
 use futures::future::join_all;
 
