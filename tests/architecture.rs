@@ -243,7 +243,11 @@ fn libraries_with_features(selection: &str) -> BTreeSet<String> {
 #[test]
 fn one_package_is_built_with_the_features_of_the_workspace() {
     let workspace = libraries_with_features("--workspace");
-    for selection in ["--package=bailiwick-types", "--package=bailiwick-tests"] {
+    for selection in [
+        "--package=bailiwick-types",
+        "--package=bailiwick-keyholder",
+        "--package=bailiwick-tests",
+    ] {
         let alone = libraries_with_features(selection);
         let differing: Vec<&String> = alone.difference(&workspace).collect();
         assert!(
