@@ -13,6 +13,7 @@ use bailiwick_service::http::Problem;
 use bailiwick_types::limits::TEXT_BYTES;
 use bailiwick_types::{Jurisdiction, Name, RequestId, RequestState, ShardId, Timestamp};
 use futures::future::join_all;
+use unicode_normalization::UnicodeNormalization;
 
 use super::views;
 pub use crate::display_name::unaccented;
