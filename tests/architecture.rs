@@ -301,7 +301,7 @@ fn assert_no_import_cycle(package: &str, known: [&str; 2]) {
     }
 }
 
-/// Returns the top-level modules that each top-level module of a crate imports. Folders of tests
+/// Returns the top-level modules that each top-level module of a crate imports. Files of tests
 /// and the fixtures that tests share do not count.
 fn module_imports(package: &str) -> Arrows {
     let folder = root().join("crates").join(package).join("src");
@@ -309,7 +309,7 @@ fn module_imports(package: &str) -> Arrows {
     for file in sources(&folder) {
         let path = file.strip_prefix(&folder).unwrap().with_extension("");
         let module = path.iter().next().unwrap().to_str().unwrap();
-        if path.parent().unwrap().ends_with("tests") {
+        if path.iter().any(|part| part == "tests") {
             continue;
         }
         // A link in a comment is not an import.
