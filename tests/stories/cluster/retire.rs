@@ -2,6 +2,8 @@
 //! jurisdiction accepts no new data. Its data can be deleted only while it is frozen, and only after both
 //! operators have stated the exact number of remaining records.
 
+use std::path::PathBuf;
+
 use anyhow::{Context, ensure};
 use bailiwick_api::cluster::Accepted;
 use bailiwick_client::operator::Operator;
@@ -10,7 +12,7 @@ use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::residency::Residency;
 use bailiwick_shard::directory::{ChangeJurisdiction, DirectoryCommandBody};
 use bailiwick_tests::joiner::{done_as, operate, operated, refused};
-use bailiwick_tests::{Running, cluster, eventually};
+use bailiwick_tests::{Running, cluster, eventually, files, rewrite};
 use bailiwick_topology::ClusterView;
 use bailiwick_transport::Operation;
 use bailiwick_types::{CommandKey, Jurisdiction, ShardId};
@@ -39,6 +41,7 @@ async fn a_jurisdiction_with_records_is_deleted_only_frozen_and_by_their_count()
     let (clocks, program) = bailiwick_tests::clocks::Clocks::around(binary())?;
     let mut cluster = cluster(&program, &[]).await?;
     put(&cluster, "resident", RECORDS).await?;
+    let snapshot = scheduled_snapshot(&mut cluster, &program).await?;
     not_deleted(&cluster, &["--yes"], "FR is serving").await?;
     let retire = ["operator", "jurisdiction", "retire", "FR", "--yes"];
     let widen = "operator jurisdiction change DE --region eu --region us --yes";
@@ -98,6 +101,7 @@ async fn a_jurisdiction_with_records_is_deleted_only_frozen_and_by_their_count()
     let said = format!("{:#}", second.err().context("deleted without a delay")?);
     ensure!(said.contains("can be deleted from"), "{said}");
     the_directory_refuses(&cluster).await?;
+    ensure!(snapshot.exists(), "a retired jurisdiction keeps its files");
     clocks.forward(50)?;
     eventually("the deletion", RETURN, || async {
         let ran = operate(&cluster, binary(), &delete).await?;
@@ -105,10 +109,35 @@ async fn a_jurisdiction_with_records_is_deleted_only_frozen_and_by_their_count()
     })
     .await?;
     eventually("nothing left of it", RETURN, || async {
-        Ok((stored(&cluster).await? == 0).then_some(()))
+        Ok((stored(&cluster).await? == 0 && !snapshot.exists()).then_some(()))
     })
     .await?;
     Ok(())
+}
+
+/// Gives vault-1 a folder for scheduled snapshots, and returns a snapshot of FR in it.
+async fn scheduled_snapshot(cluster: &mut Running, program: &str) -> anyhow::Result<PathBuf> {
+    let folder = cluster.root().join("scheduled");
+    let out = folder.display().to_string();
+    let save = [
+        "operator",
+        "snapshot",
+        "save",
+        "--jurisdiction",
+        "FR",
+        "--out",
+        &out,
+    ];
+    operated(cluster, program, &save).await?;
+    let snapshot = files(&folder)?.pop().context("a snapshot")?;
+    rewrite(&cluster.root().join("vault-1/vault-1.toml"), |config| {
+        let section: toml::Table =
+            "folder = '../scheduled'\nevery_seconds = 86400\nkeep = 30".parse()?;
+        config.insert("snapshots".into(), section.into());
+        Ok(())
+    })?;
+    cluster.restart("vault-1").await?;
+    Ok(snapshot)
 }
 
 /// Checks that an operator can neither skip the groups, nor consent without a signing key.
