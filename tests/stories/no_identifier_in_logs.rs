@@ -109,14 +109,24 @@ impl Needles {
 
     /// Returns the description of the first needle that occurs in `bytes`.
     fn found_in(&self, bytes: &[u8]) -> Option<&str> {
-        // Map each byte to one character, which loses nothing and allows the standard library's
-        // fast string search.
-        let latin = |bytes: &[u8]| -> String { bytes.iter().map(|b| char::from(*b)).collect() };
-        let text = latin(bytes);
-        self.0
-            .iter()
-            .find(|(_, needle)| text.contains(&latin(needle)))
-            .map(|(what, _)| what.as_str())
+        // One pass serves all needles. They are looked up by their first two bytes.
+        let mut by_start: Vec<Option<Vec<_>>> = vec![None; 1 << 16];
+        for needle @ (_, text) in &self.0 {
+            let start = usize::from(text[0]) << 8 | usize::from(text[1]);
+            by_start[start].get_or_insert_default().push(needle);
+        }
+        let (by_start, mut rest) = (by_start.as_slice(), bytes);
+        while let [first, after @ ..] = rest
+            && let [second, ..] = after
+        {
+            if let Some(needles) = &by_start[(*first as usize) << 8 | *second as usize]
+                && let Some((what, _)) = needles.iter().find(|(_, text)| rest.starts_with(text))
+            {
+                return Some(what);
+            }
+            rest = after;
+        }
+        None
     }
 
     fn in_no_file(&self, folder: &Path, except: &Path) -> anyhow::Result<usize> {
