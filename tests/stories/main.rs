@@ -30,6 +30,7 @@ mod install;
 mod keeping;
 #[cfg(feature = "tools")]
 mod keys_and_time;
+mod late_groups;
 #[cfg(feature = "tools")]
 mod legal_process;
 mod main_job;
