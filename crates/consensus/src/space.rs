@@ -18,6 +18,7 @@ use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
 use bailiwick_storage::Disk;
+use bailiwick_transport::ticks::until_tick;
 use bailiwick_types::{GroupId, NodeId};
 use futures::future::join_all;
 use openraft::EntryPayload;
@@ -258,7 +259,7 @@ impl Host {
 /// Measures the disk periodically, until the host is dropped.
 pub(crate) async fn measure(host: Weak<Host>) {
     loop {
-        sleep(MEASURE_PERIOD).await;
+        sleep(until_tick(MEASURE_PERIOD)).await;
         let Some(host) = host.upgrade() else { return };
         if let Err(error) = host.measure_disk().await {
             tracing::debug!(%error, "cannot adjust the spare file");
@@ -272,7 +273,7 @@ pub(crate) async fn announce(host: Weak<Host>) {
     // The time since which this node has led each group while it lacked space.
     let mut leading: BTreeMap<GroupId, Instant> = BTreeMap::new();
     loop {
-        sleep(REPORT_PERIOD).await;
+        sleep(until_tick(REPORT_PERIOD)).await;
         let Some(host) = host.upgrade() else { return };
         let space = host.space();
         if space > before {

@@ -48,7 +48,7 @@ pub struct ConnectOptions {
     /// A connection counts as dead if nothing arrives for this long. The default is 30 s, and the
     /// server sends a keepalive every second.
     pub idle_timeout: Duration,
-    /// A keepalive is sent after this long without output. The default of 10 s is below the
+    /// A keepalive is sent after at most this much silence. The default of 10 s is below the
     /// server's idle timeout.
     pub keepalive: Duration,
 }

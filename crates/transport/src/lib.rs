@@ -35,6 +35,7 @@ pub mod server;
 #[cfg(feature = "full")]
 mod session;
 pub mod stream;
+pub mod ticks;
 pub mod tls;
 pub mod validity;
 mod verifier;

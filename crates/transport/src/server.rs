@@ -82,7 +82,7 @@ pub struct ServerOptions {
     /// A connection is closed if no complete frame arrives for this long, or if a write stalls for
     /// this long. The default is 30 s, and clients send a keepalive every 10 s.
     pub idle_timeout: Duration,
-    /// A keepalive is sent after this long without output, and at least three times per idle
+    /// A keepalive is sent after at most this much silence, and at least three times per idle
     /// timeout. The default is 1 s, because a peer that hears nothing for a few seconds may assume
     /// that this process is suspended or cut off.
     pub keepalive: Duration,

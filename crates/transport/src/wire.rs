@@ -18,6 +18,7 @@ use crate::frame::{self, Frame, FrameError};
 use crate::limits::{
     READ_BYTES, RESERVED_FRAME_BYTES, WRITE_BYTES, WRITE_QUEUE_BYTES, WRITE_QUEUE_FRAMES,
 };
+use crate::ticks::until_tick;
 
 /// The byte stream underneath TLS: a TCP connection, or a stream through a relay.
 pub(crate) trait Socket: AsyncRead + AsyncWrite + Send + Unpin {}
@@ -204,7 +205,7 @@ pub(crate) enum WriterEnd {
 /// The keepalive interval and the write timeout of a connection's writer.
 #[derive(Clone, Copy)]
 pub(crate) struct WriterTiming {
-    /// A keepalive is written after this long without output.
+    /// A keepalive is written after at most this much silence.
     pub(crate) keepalive: Duration,
     /// One write that takes longer than this ends the connection.
     pub(crate) stall: Duration,
@@ -259,9 +260,10 @@ impl<W: AsyncWrite + Unpin> Writer<W> {
         stop: &CancellationToken,
     ) -> WriterEnd {
         let mut batch = Vec::with_capacity(BATCH_FRAMES);
+        let half = self.timing.keepalive / 2;
         loop {
             let received = tokio::select! {
-                received = timeout(self.timing.keepalive, frames.recv_many(&mut batch, BATCH_FRAMES)) => received,
+                received = timeout(half + until_tick(half), frames.recv_many(&mut batch, BATCH_FRAMES)) => received,
                 () = stop.cancelled() => return self.finish(frames, batch).await,
             };
             match received {

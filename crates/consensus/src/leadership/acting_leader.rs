@@ -34,8 +34,8 @@ impl HostedGroup {
         if metrics.current_leader != Some(metrics.id) {
             return self.machine.recorders().since_heard();
         }
-        let mut voters = metrics.membership_config.voter_ids();
-        if voters.all(|voter| voter == metrics.id) {
+        let voters = metrics.membership_config.membership().get_joint_config();
+        if voters.iter().flatten().all(|voter| *voter == metrics.id) {
             return Some(Duration::ZERO);
         }
         metrics.last_quorum_acked.map(|at| at.elapsed())

@@ -13,6 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, RwLock, Weak};
 use std::time::Duration;
 
+use bailiwick_transport::ticks::until_tick;
 use bailiwick_types::NodeId;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
@@ -107,7 +108,7 @@ async fn watch(host: Weak<Host>, node: NodeId) {
         if led.is_empty() {
             host.failure_detector().record_probe(node, false);
             drop(host);
-            sleep(RECHECK_IDLE).await;
+            sleep(until_tick(RECHECK_IDLE)).await;
             continue;
         }
         let timings = host.timings().clone();

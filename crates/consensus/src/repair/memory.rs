@@ -9,6 +9,7 @@ use std::sync::Weak;
 use std::time::Duration;
 
 use bailiwick_storage::Disk;
+use bailiwick_transport::ticks::until_tick;
 use tokio::time::sleep;
 
 use crate::host::Host;
@@ -79,7 +80,7 @@ impl Host {
 /// Saves the replicas' damage periodically, until the host is dropped.
 pub(crate) async fn save(host: Weak<Host>) {
     loop {
-        sleep(PERIOD).await;
+        sleep(until_tick(PERIOD)).await;
         let Some(host) = host.upgrade() else { return };
         host.save_damage_notes().await;
     }
@@ -88,7 +89,7 @@ pub(crate) async fn save(host: Weak<Host>) {
 /// Deals with lost entries and removes former stores periodically, until the host is dropped.
 pub(crate) async fn report(host: Weak<Host>) {
     loop {
-        sleep(2 * PERIOD).await;
+        sleep(until_tick(2 * PERIOD)).await;
         let Some(host) = host.upgrade() else { return };
         for group in host.all() {
             Box::pin(host.give_way_if_refused(&group)).await;

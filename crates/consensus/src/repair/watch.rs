@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use bailiwick_storage::{RecordStore, Scrub, Wal};
 use bailiwick_transport::Refusal;
+use bailiwick_transport::ticks::until_tick;
 use bailiwick_types::NodeId;
 use futures::future::join;
 use openraft::async_runtime::WatchReceiver;
@@ -91,7 +92,7 @@ impl RepairState {
 /// Checks all replicas periodically, until the host is dropped.
 pub(crate) async fn watch(host: Weak<Host>) {
     loop {
-        sleep(CHECK_PERIOD).await;
+        sleep(until_tick(CHECK_PERIOD)).await;
         let Some(host) = host.upgrade() else { return };
         for group in host.all() {
             let applied = group.machine.applied_index();
