@@ -137,8 +137,8 @@ impl Writer {
         if batch.is_empty() {
             return Ok(batch);
         }
-        let mut records = Vec::new();
-        for command in &mut batch {
+        let mut records = std::mem::take(&mut batch[0].records);
+        for command in &mut batch[1..] {
             records.append(&mut command.records);
         }
         let mut written = self.write(shared, &records);
@@ -167,7 +167,7 @@ impl Writer {
         }
         let batch_bytes: u64 = pieces.iter().map(|piece| piece.len() as u64).sum();
         let current = self.current_with_room(shared, batch_bytes)?;
-        let path = segment_path(&self.options.directory, current);
+        let path = || segment_path(&self.options.directory, current);
         let segment = self
             .segments
             .get_mut(&current)
@@ -185,14 +185,14 @@ impl Writer {
         } else {
             self.reserved = self.reserved.saturating_sub(batch_bytes);
         }
-        let io = |error| WalError::io("writing to", &path, error);
+        let io = |error| WalError::io("writing to", &path(), error);
         shared.lock().writing_since = Some(Instant::now());
         segment.file.write_pieces_at(start, &pieces).map_err(io)?;
         let before = Instant::now();
         segment
             .file
             .sync_data()
-            .map_err(|error| WalError::io("syncing", &path, error))?;
+            .map_err(|error| WalError::io("syncing", &path(), error))?;
         let took = before.elapsed();
         segment.length += batch_bytes;
         self.last_batch += 1;
