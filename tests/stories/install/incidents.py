@@ -53,12 +53,16 @@ class Incidents:
     def replace_machine(self, old, new):
         """Destroys a machine, and sets up an empty one. It also gets the files that `hand_out` sends to the old name."""
         self.lose(old)
+        self.hosts[old] = self.add_machine(new)
+
+    def add_machine(self, new: str) -> Host:
         SPARES.append(new)
         for host in set(self.hosts.values()):
             if host.root.exists():
                 with host.path("/etc/hosts").open("a") as file:
                     file.write(f"{address(new)} {new}.example.org\n")
-        self.hosts[old] = self.hosts[new] = Host(new, self.bucket.certificate)
+        self.hosts[new] = Host(new, self.bucket.certificate)
+        return self.hosts[new]
 
     def lose(self, name):
         """Destroys a machine. Files that are sent to it go to a machine that runs nothing."""
@@ -160,6 +164,9 @@ def follow_thefts(cluster):
     cluster.follow_steps(order_steps(("alice", "+33199001234"), "2027/10"))
 
     cluster.follow("Revoke an edge, an intake service or a recipient")
+    # The second run shows that the first has left the revocation in force.
+    for _ in range(2):
+        cluster.run("olga", "set -o pipefail; bailiwick operator bootstrap 2>&1 | grep 'FR: skipped desk-1'")
     cluster.follow("A stolen certificate")
     cluster.check_stores()
     cluster.follow("A stolen backend or edge")

@@ -15,6 +15,7 @@ import time
 
 import follow
 from follow import CODE, PROGRAM, REPOSITORY, WORK, Reader, read_guide, require
+from traffic import SLOW_RECORDS, Traffic, slow_link
 
 PLAYBOOKS = REPOSITORY / "deploy/ansible"
 # ssh's last two arguments are the host and the command.
@@ -160,7 +161,10 @@ def install(provider, counsel):
 
 
 def restore(provider: Administrator, counsel: Administrator, reader: Reader) -> None:
-    """Follows docs/operators/restore.md, with a backup that lacks the leaves of one request."""
+    """Follows docs/operators/restore.md, while a backend stores, with a slow backup that lacks the leaves of one request."""
+    traffic = Traffic(reader.hosts)
+    traffic.load(SLOW_RECORDS)
+    traffic.start()
     hosts, moment, subject = reader.hosts, time.time(), ("alice", "+33199001234")
     follow.wait_for(lambda: follow.backups_reach(hosts["olga"], moment, groups=2), "the backups do not catch up")
     follow.ip(f"link set dev {follow.STORAGE} down")
@@ -171,16 +175,17 @@ def restore(provider: Administrator, counsel: Administrator, reader: Reader) -> 
     follow.ip(f"link set dev {follow.STORAGE} up")
 
     run = ("--extra-vars", "restore=test", "restore.yml")
-    for sender, receiver, file in [
-        (provider, counsel, "provider.roster"),
-        (counsel, provider, "restore-test.checkpoints"),
-        (provider, counsel, "restore-test.loss"),
-    ]:
-        require(f"out/{file} to the" in sender.run(*run), f"{sender.name} is not told to send {file}")
-        shutil.copy(sender.exchange / "out" / file, receiver.exchange / "in")
-    counsel.run(*run)
-    for step in [*read_guide("operators/restore.md"), *follow.order_steps(subject, "2027/3")]:
-        reader.follow(step)
+    with traffic.watch("the playbook restores all vaults", "vault-1"), slow_link("vault-1"):
+        for sender, receiver, file in [
+            (provider, counsel, "provider.roster"),
+            (counsel, provider, "restore-test.checkpoints"),
+            (provider, counsel, "restore-test.loss"),
+        ]:
+            require(f"out/{file} to the" in sender.run(*run), f"{sender.name} is not told to send {file}")
+            shutil.copy(sender.exchange / "out" / file, receiver.exchange / "in")
+        counsel.run(*run)
+        for step in [*read_guide("operators/restore.md"), *follow.order_steps(subject, "2027/3")]:
+            reader.follow(step)
     for host in (hosts[name] for name in follow.VAULTS):
         require(host.path("/var/lib/bailiwick/restore-test/old/data/groups").exists(), f"{host.name} has lost its old data")
         require(not list(host.root.rglob("backup.key")), f"{host.name} has kept the backup's private key")
