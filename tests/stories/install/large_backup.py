@@ -102,13 +102,20 @@ def upload_base(cluster: Incidents, relay: Relay) -> None:
 
 
 def restart_in_turn(cluster: Incidents, traffic: Traffic) -> None:
-    before = bases(cluster.bucket)
-    for name, successor in zip(VAULTS, [*VAULTS[1:], VAULTS[0]], strict=True):
-        names = {"vault-1": name, "vault-2": successor}
-        cluster.follow_steps(renamed(cluster.sections["Maintenance of the leader"], names))
+    """Restarts each vault as an upgrade does. The leader of FR comes last, and BE is idle."""
+    before, hosts = bases(cluster.bucket), cluster.hosts
+    wait_for(lambda: all(map(cluster.bucket.increments, ["FR", "BE"])), "no increment follows the bases")
+    known = {code: {increment.chain for increment in cluster.bucket.increments(code)} for code in ["FR", "BE"]}
+    steps = [step for step in cluster.sections["Maintenance of the leader"] if step.hosts == ["vault-1"]]
+    cluster.run("olga", f"bailiwick operator transfer --jurisdiction FR --to {VAULTS[-1]}")
+    for name in VAULTS:
+        cluster.follow_steps(renamed(steps, {"vault-1": name}))
         traffic.load(BATCH)
     moment = time.time()
-    wait_for(lambda: follow.backups_reach(cluster.hosts["olga"], moment), "the backups do not catch up")
+    wait_for(lambda: follow.backups_reach(hosts["olga"], moment), "the backups do not catch up")
+    for code in ["FR", "BE"]:
+        chains = {increment.chain for increment in cluster.bucket.increments(code)}
+        require(chains == known[code], f"{code} has begun another chain")
     require(bases(cluster.bucket) == before, "the restarts have caused a new base")
     print("== the rolling restart has caused no new base")
 

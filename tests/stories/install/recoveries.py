@@ -27,14 +27,24 @@ def renamed(steps: Iterable[Step], names: dict[str, str]) -> list[Step]:
     return [step._replace(hosts=[*map(rename, step.hosts)], command=rename(step.command)) for step in steps]
 
 
+def add_cosigned_leaf(cluster: Incidents, vault: str, code: str) -> None:
+    """Makes a look-up, and waits until an approver's checkpoint has its leaf."""
+    before = metric(vault, "jurisdiction_log_leaves", code)
+    cluster.run("mila", f"bailiwick record list --subject bulk-0 --jurisdiction {code} --case routine > /dev/null")
+    fetch = (
+        f"rm -f /run/last; bailiwick operator snapshot checkpoint {code} --approver /etc/bailiwick/approver-*.toml"
+        f" --out /run/last; test $(sed -n 2p /run/last) -gt {before:.0f}"
+    )
+    wait_for(lambda: cluster.hosts["legal-1"].run(fetch)[0] == 0, f"the log of {code} is not cosigned")
+
+
 def lose_all_vaults(cluster: Incidents) -> None:
     """Puts empty machines in place of the vaults. The backup lacks the last leaves of both logs, as in the guide."""
     hosts, moment = cluster.hosts, time.time()
     wait_for(lambda: follow.backups_reach(hosts["olga"], moment), "the backups do not catch up")
     ip(f"link set dev {STORAGE} down")
-    cluster.reader.follow(order_steps(ALICE, "2027/3")[0])
     for code in ["FR", "BE"]:
-        cluster.run("olga", f"bailiwick log verify {code}")
+        add_cosigned_leaf(cluster, "vault-1", code)
     for name in VAULTS:
         hosts[name].destroy()
         hosts[name] = Host(name, cluster.bucket.certificate)
@@ -118,8 +128,7 @@ def group(cluster: Incidents, _: Traffic) -> None:
     moment = time.time()
     wait_for(lambda: follow.backups_reach(hosts["olga"], moment, groups=4), "the backups do not catch up")
     ip(f"link set dev {STORAGE} down")
-    cluster.run("mila", "bailiwick record list --subject bulk-0 --jurisdiction CH --case routine > /dev/null")
-    cluster.run("olga", "bailiwick log verify CH")
+    add_cosigned_leaf(cluster, old[0], "CH")
     for name in old:
         cluster.lose(name)
     ip(f"link set dev {STORAGE} up")
