@@ -29,6 +29,8 @@ def renamed(steps: Iterable[Step], names: dict[str, str]) -> list[Step]:
 
 def add_cosigned_leaf(cluster: Incidents, vault: str, code: str) -> None:
     """Makes a look-up, and waits until an approver's checkpoint has its leaf."""
+    # The clerk may not have fetched the bundle with this jurisdiction yet.
+    cluster.run("provider", "hand_out")
     before = metric(vault, "jurisdiction_log_leaves", code)
     cluster.run("mila", f"bailiwick record list --subject bulk-0 --jurisdiction {code} --case routine > /dev/null")
     fetch = (
@@ -121,7 +123,6 @@ def group(cluster: Incidents, _: Traffic) -> None:
         add_swiss_vault(cluster, name)
     steps = [step._replace(output=[]) for step in read_guide("install.md") if step.section == "Add a jurisdiction"]
     cluster.follow_steps(renamed(steps[:6], {"--policy": "--region ch --policy", "BE": "CH"}))
-    cluster.run("provider", "hand_out")
     traffic = Traffic(hosts, "CH")
     traffic.load(SLOW_RECORDS)
     traffic.start()
