@@ -42,6 +42,8 @@ struct ExpiredSnapshot {
     /// Whether this is the group's newest file in the folder, and so possibly the last copy of the
     /// group.
     is_last: bool,
+    /// Whether the file would have been deleted by now even in an allowed region.
+    is_overdue: bool,
 }
 
 /// The expired snapshot files, each with the time at which it was first found to be expired.
@@ -193,6 +195,8 @@ impl FolderRules<'_> {
                     header,
                     may_stay,
                     is_last: may_stay && is_last,
+                    is_overdue: !is_last
+                        && file_age(path).is_some_and(|so_far| so_far > age.saturating_add(PAUSE)),
                 });
             }
         }
@@ -287,6 +291,7 @@ impl Vault {
             header,
             may_stay,
             is_last,
+            is_overdue,
         } in expired
         {
             // If the group has lost its voters, its last snapshot may be the only copy left.
@@ -300,7 +305,7 @@ impl Vault {
                 continue;
             }
             if let Some(shard) = header.shard()
-                && !may_stay
+                && !(may_stay || is_overdue)
                 && (staying.contains(&shard)
                     || !self.has_left(&view, shard, &self.config.region).await)
             {
@@ -531,6 +536,8 @@ mod tests {
         let expected = [(earlier, false), (french.clone(), false), (italian, true)]
             .map(|(name, last)| (at.join(name), last));
         assert_eq!(places(expired()), expected);
+        let overdue: Vec<bool> = expired().iter().map(|file| file.is_overdue).collect();
+        assert_eq!(overdue, [true, false, false]);
 
         // If the clock runs ahead, all files but the newest look expired. The delay leaves time to
         // correct it.
