@@ -160,8 +160,9 @@ impl LastAddresses {
             let mut accounts = accounts.iter();
             let account = accounts.find(|(_, pseudonyms)| pseudonyms.contains(&line.subject));
             account.is_some_and(|(account, _)| {
-                let is_found = self.minute_in(earlier.jurisdiction, account) == Some(line.from);
-                let has_opened = is_found || (line.from.0 > 0 && line.from.0 + 1 < line.to.0);
+                // After an earlier cut-off, a newer address can hide the one that was opened.
+                let may_have = self.minute_in(earlier.jurisdiction, account) >= Some(line.from);
+                let has_opened = line.from.0 > 0 && (may_have || line.from.0 + 1 < line.to.0);
                 has_opened && self.newest(account) != Some(line.from)
             })
         })
@@ -372,7 +373,14 @@ async fn entries_in(
         let view = read_request(lookup.cluster, place, summary.id).await?;
         let is_same_order = cutoff.issued_at() <= view.logged_at
             || (is_same_case && view.request.generation < request.generation);
-        if is_same_order && view.request.last_address_lines().next().is_some() {
+        // A request with another reference and another cut-off belongs to another order.
+        let ends = cutoff.end(cutoff.issued_at())..=cutoff.end(view.logged_at);
+        if is_same_order
+            && view
+                .request
+                .last_address_lines()
+                .any(|line| is_same_case || ends.contains(&line.to))
+        {
             entries.push((view, accounts.clone()));
         }
     }

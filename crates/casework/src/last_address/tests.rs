@@ -56,16 +56,17 @@ fn only_the_jurisdiction_with_the_newest_address_opens_one() {
 fn a_minute_that_was_opened_in_one_jurisdiction_excludes_another_elsewhere() {
     let subject = SubjectPseudonym([1; 16]);
     let accounts = [("ada".to_owned(), [subject].into())].into();
-    for (place, from, is_other) in [
-        ("DE", 10, true),
-        ("FR", 20, false),
-        ("DE", 99, false),
-        ("DE", 0, false),
+    for (place, from, end, is_other) in [
+        ("DE", 10, END, true),
+        ("FR", 20, END, false),
+        ("DE", 99, END, false),
+        ("DE", 0, END, false),
+        ("DE", 5, Minute(6), true),
     ] {
         let mut earlier = request(place);
         earlier.scope = vec![ScopeLine {
             from: Minute(from),
-            ..whole_window(subject, END)
+            ..whole_window(subject, end)
         }];
         let mut properties = RequestProperties::under_keys(1);
         properties.is_for_last_address = true;
