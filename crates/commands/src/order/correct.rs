@@ -32,7 +32,20 @@ pub(super) async fn stop_earlier(
     }
     let mut named = Vec::new();
     for name in replaced {
-        named.push(read_named(caller, name, None).await?);
+        let view = read_named(caller, name, None).await?;
+        // A file number also names the corrected request, which a repeated call must not stop.
+        if !view
+            .id
+            .to_string()
+            .starts_with(&name.to_string().to_lowercase())
+        {
+            return Err(Failure::usage(
+                "could not correct the order",
+                format!("--replaces: {name} is a file number"),
+                "give the id of the earlier request",
+            ));
+        }
+        named.push(view);
     }
     // These must end even if another jurisdiction does not answer.
     for view in &named {
