@@ -117,16 +117,19 @@ impl Mailroom {
             && (unread > 0
                 || self.inbox.has_damaged_message(case)
                 || (self.inbox.waits_for_later_mail(case)
-                    && !(is_copy && self.is_last_answer_confirmed(case))))
+                    && !(is_copy && self.is_whole_answer_confirmed(case))))
     }
 
-    fn is_last_answer_confirmed(&self, case: Digest) -> bool {
+    fn is_whole_answer_confirmed(&self, case: Digest) -> bool {
         self.inbox.get(case).is_some_and(|case| {
-            case.mail
-                .dispatches
-                .iter()
-                .rfind(|sent| sent.has_records() && sent.mail.delivery != Delivery::Waiting)
-                .is_some_and(|answer| answer.mail.delivery == Delivery::Confirmed)
+            case.current_entries().all(|entry| {
+                case.mail
+                    .dispatches
+                    .iter()
+                    .filter(|sent| sent.mail.delivery == Delivery::Confirmed)
+                    .flat_map(|sent| &sent.completes)
+                    .any(|((_, request), _)| *request == entry.request)
+            })
         })
     }
 }

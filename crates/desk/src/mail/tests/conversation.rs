@@ -188,9 +188,13 @@ fn later_mail_holds_a_copy_of_an_answer_only_until_its_receipt_is_confirmed() ->
 
     room.advance(case, Digest([1; 32]), Delivery::Confirmed, MONDAY)?;
     assert!(!post_answer(&room, case, 3)?, "a new answer still waits");
-    assert!(room.post(case, copy, b"PK")?.is_ok());
+    assert!(room.post(case, copy.clone(), b"PK")?.is_ok());
     send_all(&room);
     assert_eq!(delivery(&room, 2), Delivery::Sent);
+
+    let unanswered = (request().0, RequestId([8; 32]));
+    enter(&room, case, 0, unanswered, "tribunal-paris");
+    assert!(room.is_held_back(case, &copy));
     Ok(())
 }
 
