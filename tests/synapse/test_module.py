@@ -284,10 +284,10 @@ class Callbacks(Case):
 
     def test_a_bridges_login_is_not_the_users(self) -> None:
         self.assertRaisesRegex(ConfigError, "bridges: list", self.load, mock.Mock(InternalAuth), "irc.yaml")
-        self.config = Config.parse({**self.edge.settings, "bridges": "192.0.2.8"})
+        self.config = Config.parse({**self.edge.settings, "bridges": "192.0.2.8 2001:0DB8::8"})
         self.queue = Queue(Path(self.config.queue, "master.sqlite3"), 3)
         on_login = self.load(mock.Mock(InternalAuth), "irc.yaml")["check_login_for_spam"]
-        for address in "192.0.2.8", "192.0.2.1":
+        for address in "192.0.2.8", "::ffff:192.0.2.8", "2001:db8::8", "192.0.2.1":
             asyncio.run(on_login("@a:x", None, None, [(None, address)]))
         self.send()
         self.assertEqual([record["ip"]["address"] for record in self.edge.records()], ["192.0.2.1"])

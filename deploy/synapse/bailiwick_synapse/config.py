@@ -3,6 +3,7 @@
 import re
 import ssl
 from dataclasses import MISSING, dataclass, fields
+from ipaddress import ip_address
 from typing import Any
 
 from .events import Event
@@ -42,13 +43,14 @@ class Config:
             raise ValueError("residence: expected a country code of two capital letters, such as DE")
         if self.queue_limit < 1:
             raise ValueError("queue_limit: must be at least 1")
-        if not re.fullmatch(r"[\da-f.: ]*", self.bridges):
-            raise ValueError("bridges: expected IP addresses in lower case, separated by spaces")
+        if not all(map(_normal_address, self.bridges.split())):
+            raise ValueError("bridges: expected IP addresses, separated by spaces")
         self.load_tls()
 
     def is_wanted(self, event: Event) -> bool:
         """A bridge's login looks like the user's own, but its address must never be given to a court as the user's."""
-        return event.fields.get("ip", {}).get("address") not in self.bridges.split()
+        address = event.fields.get("ip", {}).get("address", "")
+        return all(_normal_address(address) != _normal_address(bridge) for bridge in self.bridges.split())
 
     def load_tls(self) -> ssl.SSLContext:
         """Reads the three files. The context accepts only a certificate with the edge's host name."""
@@ -62,3 +64,11 @@ class Config:
         except OSError as error:
             raise ValueError(f"certificate, key: cannot load {self.certificate} with {self.key}: {error}") from error
         return tls
+
+
+def _normal_address(text: str) -> str | None:
+    try:
+        address = ip_address(text)
+    except ValueError:
+        return None
+    return str(getattr(address, "ipv4_mapped", None) or address)
