@@ -56,17 +56,24 @@ fn other_lines(accounts: &[String], scope: &[ScopeLine], key: &PseudonymKey) -> 
         .collect()
 }
 
-/// Adds the lines whose indices are in `with_records`, or all of them if the lookup failed.
+/// Adds all lines of each subject that has a line's index in `with_records`, or of every subject if the lookup failed.
+/// With only some of a subject's lines, the letter would say that a part of the order was not searched.
 fn extend_scope(
     scope: &mut Vec<ScopeLine>,
     lines: Vec<ScopeLine>,
     with_records: Option<&BTreeSet<usize>>,
 ) {
-    for (index, line) in lines.into_iter().enumerate() {
-        if with_records.is_none_or(|indices| indices.contains(&index)) {
-            scope.push(line);
-        }
-    }
+    let subjects: BTreeSet<_> = lines
+        .iter()
+        .enumerate()
+        .filter(|(index, _)| with_records.is_none_or(|indices| indices.contains(index)))
+        .map(|(_, line)| line.subject)
+        .collect();
+    scope.extend(
+        lines
+            .into_iter()
+            .filter(|line| subjects.contains(&line.subject)),
+    );
     scope.sort();
 }
 
@@ -86,6 +93,17 @@ pub(crate) mod tests {
 
     pub(crate) const LOWER: &str = "f81d4fae-7dec-11d0-a765-00a0c91e6bf6";
     pub(crate) const UPPER: &str = "F81D4FAE-7DEC-11D0-A765-00A0C91E6BF6";
+
+    #[test]
+    fn a_spelling_with_one_kind_of_record_is_asked_for_both() {
+        let subject = named_pseudonym(&PseudonymKey::new(1, [1; 32]), UPPER);
+        let mut lines = [Category::Phone, Category::Ip]
+            .map(|kind| scope_line(subject, vec![kind], Timestamp(0), Timestamp(1)));
+        lines.sort();
+        let mut scope = Vec::new();
+        extend_scope(&mut scope, lines.to_vec(), Some(&BTreeSet::from([1])));
+        assert_eq!(scope, lines);
+    }
 
     #[test]
     fn the_other_case_is_covered_unless_it_is_known_to_have_no_records() {
