@@ -36,7 +36,6 @@ pub const FUTURE_SECONDS: u64 = 60;
 
 /// A log's key, and where the log is published.
 #[deprecated(note = "`LogPolicy::logs` returns the keys themselves")]
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PolicyLog {
     /// The key, whose name is the log's origin.
