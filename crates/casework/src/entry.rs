@@ -88,7 +88,8 @@ pub struct Entered {
     pub ordered: Option<bailiwick_policy::order::OrderScope>,
     /// What the answer cannot cover.
     pub limits: AnswerLimits,
-    /// The jurisdictions that are known to refuse every order of the request's state.
+    /// The jurisdictions for which an order for the last address need not wait, because it cannot
+    /// have opened an address there.
     pub out_of_reach: BTreeSet<Jurisdiction>,
 }
 

@@ -156,7 +156,7 @@ pub(super) fn submission_problem(error: SubmissionError) -> Problem {
         }
         SubmissionError::EntriesUnknown(place) => {
             let reason = format!(
-                "could not find out whether this order has already opened one in {place}: enter it again when that jurisdiction answers"
+                "could not find out whether this order has already opened one in {place}: enter it again when that jurisdiction answers, or ask the authority for an order with a period"
             );
             Problem::new(
                 unavailable,

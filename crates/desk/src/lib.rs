@@ -25,6 +25,7 @@ mod found;
 mod holds;
 mod inbox;
 mod inbox_keys;
+mod last_address;
 mod last_views;
 mod mail;
 mod objections;
@@ -125,6 +126,9 @@ struct Desk {
     backup: Arc<Mutex<BackupHealth>>,
     /// Held while an extension of secrecy goes to the vaults, so that an outdated one is not sent last.
     sending_extension: Arc<tokio::sync::Mutex<()>>,
+    /// A mutex that is locked while a request for a last address is entered, so that each such entry
+    /// knows of all earlier ones.
+    entering_last_address: Arc<tokio::sync::Mutex<()>>,
     /// Whether all vaults are known to support passkey signatures on statements and panel
     /// decisions.
     has_passkeys: AtomicBool,
@@ -304,6 +308,7 @@ impl Desk {
             config,
             cluster,
             served: ArcSwap::default(),
+            entering_last_address: Arc::default(),
             policies,
         })
     }

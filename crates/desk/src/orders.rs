@@ -383,9 +383,12 @@ impl Desk {
             }),
         };
         let policies: Vec<_> = self.policies.values().map(|file| &file.policy).collect();
-        let submission = submit(&self.cluster, entered.with_reach(policies), options)
+        let mut entered = entered.with_reach(policies);
+        let turn = Box::pin(self.begin_last_address(arrival, &mut entered)).await?;
+        let submission = submit(&self.cluster, entered, options)
             .await
             .map_err(submission_problem)?;
+        drop(turn);
         let mut warnings = warning_lines(&submission.warnings)?;
         let view = submission.view;
         for warning in &submission.warnings {

@@ -119,6 +119,26 @@ fn no_address_is_opened_while_a_jurisdiction_that_accepts_the_order_is_silent() 
 }
 
 #[test]
+fn a_jurisdiction_that_was_silent_opens_no_second_minute_when_it_returns() {
+    let ([.., us], mut found) = (places(), replies());
+    let subject = SubjectPseudonym([1; 16]);
+    let accounts = [("ada".to_owned(), [subject].into())].into();
+    let mut emergency = request("FR");
+    emergency.scope = vec![ScopeLine {
+        from: Minute(20),
+        ..whole_window(subject, END)
+    }];
+    let mut properties = RequestProperties::under_keys(1);
+    properties.is_for_last_address = true;
+    properties.bind(&mut emergency, [1; 32]);
+    for (minute, is_refused) in [(15, false), (40, true)] {
+        let reply = BTreeMap::from([("ada".to_owned(), Minute(minute))]);
+        found.minutes.insert(us, reply);
+        assert_eq!(found.has_other_minute(&emergency, &accounts), is_refused);
+    }
+}
+
+#[test]
 fn a_login_after_the_lookup_has_its_own_error() {
     for is_for_last_address in [true, false] {
         let failure = CallFailure::Refused(bailiwick_api::Refusal::Rejected {

@@ -118,7 +118,7 @@ impl From<SubmissionError> for Failure {
                 format!(
                     "could not find out whether this order has already opened a last address in {place}"
                 ),
-                "enter it again when that jurisdiction answers; `--kind phone` and orders with a period need not wait",
+                "enter it again when that jurisdiction answers, or enter a new emergency in the console; `--kind phone` and orders with a period need not wait",
             ),
             SubmissionError::LaterAddress => Self::refused(
                 "nothing was entered",

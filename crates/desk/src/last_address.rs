@@ -1,0 +1,170 @@
+//! Remembers where the desk has tried to enter an order for the last address, so that an emergency
+//! need not wait for any other jurisdiction (docs/decisions/0033-last-address.md).
+
+use std::collections::BTreeSet;
+
+use bailiwick_casework::entry::Entered;
+use bailiwick_client::intake::find_requests;
+use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_envelope::ticket::TicketPriority;
+use bailiwick_policy::is_same_reference;
+use bailiwick_service::http::Problem;
+use bailiwick_types::{Digest, Jurisdiction, Name};
+use serde::{Deserialize, Serialize};
+use tokio::sync::MutexGuard;
+
+use super::Desk;
+use super::inbox::Inbox;
+
+/// An attempt to enter a request for a last address.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(super) struct Attempt {
+    jurisdiction: Jurisdiction,
+    authority: Name,
+    reference: String,
+}
+
+impl Attempt {
+    fn new(request: &DisclosureRequest) -> Self {
+        Self {
+            jurisdiction: request.jurisdiction,
+            authority: request.authority.clone(),
+            reference: request.reference.clone(),
+        }
+    }
+
+    fn has_reference_of(&self, other: &Self) -> bool {
+        self.authority == other.authority && is_same_reference(&self.reference, &other.reference)
+    }
+}
+
+impl Desk {
+    /// Records the attempt if `entered` asks for a last address, and frees an emergency from waiting
+    /// for the jurisdictions in which its order was never tried. The caller must keep the guard until
+    /// it has submitted the request.
+    pub(super) async fn begin_last_address(
+        &self,
+        arrival: Option<Digest>,
+        entered: &mut Entered,
+    ) -> Result<Option<MutexGuard<'_, ()>>, Problem> {
+        if entered.last_address_end().is_none() {
+            return Ok(None);
+        }
+        // A call for a silent jurisdiction sends no request. It ends here, so that it neither counts
+        // as an attempt nor delays the calls for the others.
+        let request = &entered.request;
+        let subjects = Vec::from_iter(request.scope.first().map(|line| line.subject));
+        find_requests(&self.cluster, request.jurisdiction, subjects, None).await?;
+
+        let turn = self.entering_last_address.lock().await;
+        let Some(id) = arrival else {
+            return Ok(Some(turn));
+        };
+        let attempt = Attempt::new(request);
+        self.in_inbox(move |inbox| {
+            inbox.update(id, |case| {
+                case.attempts.insert(attempt);
+            })
+        })
+        .await?;
+        if let Some(ticket) = &entered.ticket
+            && ticket.priority == TicketPriority::Emergency
+            && let Some(tried) = self.inbox.tried_places(id, ticket.order)
+        {
+            let places = self.custodies.keys().copied();
+            let untried = places.filter(|place| !tried.contains(place));
+            entered.out_of_reach.extend(untried);
+        }
+        Ok(Some(turn))
+    }
+}
+
+impl Inbox {
+    /// Returns the jurisdictions in which the order of the case `id` may have been entered: from that
+    /// case, from another with one of its references, or under the digest `order`. Returns `None` if
+    /// the inbox may have lost an attempt.
+    fn tried_places(&self, id: Digest, order: Digest) -> Option<BTreeSet<Jurisdiction>> {
+        let case = self.get(id)?;
+        if self.unreadable > 0 || case.restored_from.is_some() {
+            return None;
+        }
+        let is_related = |attempt: &Attempt| {
+            case.attempts
+                .iter()
+                .any(|own| own.has_reference_of(attempt))
+        };
+        let related = self.collect(|_, other| {
+            let attempts = &other.attempts;
+            attempts.iter().any(is_related).then(|| attempts.clone())
+        });
+        let with_digest = self.collect_parts(|(place, _), part| {
+            let facts = part.facts.as_ref()?;
+            facts.order_ids.contains(&order).then_some(place)
+        });
+        let places = related
+            .into_iter()
+            .flatten()
+            .map(|attempt| attempt.jurisdiction)
+            .chain(with_digest);
+        Some(places.collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io;
+
+    use bailiwick_testkit::parties::name;
+
+    use super::*;
+    use crate::inbox::testing::{MONDAY, enter, open};
+
+    #[test]
+    fn an_emergency_waits_only_where_its_order_was_tried() -> io::Result<()> {
+        let data = tempfile::tempdir()?;
+        let inbox = open(data.path(), 1)?;
+        let place = |code: &str| code.parse::<Jurisdiction>().expect("a state");
+        let try_in =
+            |file: u8, code: &str, authority: &str, reference: &str| -> io::Result<Digest> {
+                let id = inbox
+                    .add(String::new(), MONDAY, &[vec![file]])?
+                    .expect("room");
+                inbox.update(id, |case| {
+                    case.attempts.insert(Attempt {
+                        jurisdiction: place(code),
+                        authority: name(authority),
+                        reference: reference.to_owned(),
+                    });
+                })?;
+                Ok(id)
+            };
+        let order = Digest([7; 32]);
+
+        // Other orders do not count.
+        let id = try_in(1, "FR", "court-1", "2026/4711")?;
+        try_in(2, "US", "court-1", "2026/4712")?;
+        try_in(3, "US", "court-2", "2026/4711")?;
+        let mut expected = BTreeSet::from([place("FR")]);
+        assert_eq!(inbox.tried_places(id, order).as_ref(), Some(&expected));
+
+        // A version with another reference counts, and so does a second copy of the order.
+        try_in(1, "BE", "court-1", "2026/4171")?;
+        try_in(4, "NL", "court-1", "2026-4711")?;
+        expected.extend([place("BE"), place("NL")]);
+        assert_eq!(inbox.tried_places(id, order).as_ref(), Some(&expected));
+
+        // A request for the same order counts, wherever it came from.
+        let (_, request) = enter(&inbox, 5, false)?;
+        inbox.update_part(request, |part| {
+            let facts = part.facts.as_mut().expect("facts");
+            facts.order_ids.insert(order);
+        })?;
+        expected.insert(request.0);
+        assert_eq!(inbox.tried_places(id, order), Some(expected));
+
+        // A backup lacks the later attempts.
+        inbox.update(id, |case| case.restored_from = Some(MONDAY))?;
+        assert_eq!(inbox.tried_places(id, order), None);
+        Ok(())
+    }
+}
