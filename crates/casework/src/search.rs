@@ -408,7 +408,7 @@ impl Entry<'_> {
             .filter(|search| people > search.max_people);
         search.map_or(Ok(()), |search| {
             let reason = format!(
-                "one number or address means {people} people, and the policy allows {}: ask the authority whom it means",
+                "one number or address means {people} people, and the policy allows {}: ask the authority whom it means, or for one order for each time",
                 search.max_people
             );
             let code = RefusalCode::InsufficientInformation;

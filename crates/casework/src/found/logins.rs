@@ -17,6 +17,9 @@ use serde::{Deserialize, Serialize};
 use super::storage::Storage;
 use super::{FoundError, FoundPerson, Searched};
 
+/// How far apart two times of an address can be, and still be expected in one search.
+const ONE_SEARCH_SECONDS: u64 = 3600;
+
 /// One login from the address that was searched for.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -186,6 +189,26 @@ impl Searched {
         })
     }
 
+    /// Returns whether every login that fits `used` is nearer to a much earlier time among `uses`.
+    /// The search may then have covered only that time, and missed the true user.
+    fn fits_only_from_afar(&self, used: &Connection, uses: &[Connection]) -> bool {
+        let Some(at) = used.at.map(|at| at.seconds()) else {
+            return false;
+        };
+        let earlier = uses
+            .iter()
+            .filter_map(|other| other.at.map(|time| time.seconds()))
+            .filter(|other| other + ONE_SEARCH_SECONDS < at)
+            .max();
+        earlier.is_some_and(|earlier| {
+            let is_near = |login: &Login| u64::from(login.minute) * 60 >= earlier.midpoint(at);
+            self.people.iter().all(|person| {
+                let mut near = person.logins.iter().filter(|login| is_near(login));
+                !person.logins.is_empty() && !near.any(|login| login.fit(used).is_match())
+            })
+        })
+    }
+
     fn subjects(&self, is_wanted: impl Fn(&FoundPerson) -> bool) -> BTreeSet<SubjectPseudonym> {
         let people = self.people.iter().filter(|person| is_wanted(person));
         people.map(|person| person.subject).collect()
@@ -198,6 +221,9 @@ impl Searched {
         let best_fits: Vec<BestFit> = uses
             .iter()
             .filter_map(|used| self.best_fit(*used, issued_at))
+            .filter(|best| {
+                best.fit != Fit::Possible || !self.fits_only_from_afar(&best.used, &uses)
+            })
             .collect();
         let (mut meant, mut rivals) = (BTreeSet::new(), BTreeSet::new());
         self.is_settled = true;
@@ -364,6 +390,25 @@ mod tests {
         );
         assert_eq!(outcome(&[used(PORT), any], &logins), (vec![1, 2], false));
         assert_eq!(outcome(&[], &logins), (vec![1, 2], false));
+    }
+
+    #[test]
+    fn an_address_at_two_times_means_the_user_of_each() {
+        const LATER: i32 = 5 * 3600;
+        for (ports, logins, meant) in [
+            ([None, None], [(PORT, 0), (OTHER, LATER)], vec![1, 2]),
+            ([PORT, PORT], [(PORT, -9), (PORT, LATER - 9)], vec![1, 2]),
+            ([PORT, OTHER], [(PORT, 0), (OTHER, LATER - 600)], vec![1, 2]),
+            // A search around the first time has also found a stranger.
+            ([PORT, OTHER], [(PORT, 0), (OTHER, 60)], vec![1]),
+            ([None, None], [(PORT, 0), (OTHER, -600)], vec![1]),
+        ] {
+            let mut uses = ports.map(used);
+            let later = AT.saturating_add_signed(LATER);
+            uses[1].at = Some(Timestamp::from_seconds(later.into()));
+            let seen = logins.map(|(port, at)| login(port, at));
+            assert_eq!(outcome(&uses, &seen), (meant, true), "{logins:?}");
+        }
     }
 
     #[test]
