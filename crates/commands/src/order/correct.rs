@@ -34,11 +34,8 @@ pub(super) async fn stop_earlier(
     for name in replaced {
         let view = read_named(caller, name, None).await?;
         // A file number also names the corrected request, which a repeated call must not stop.
-        if !view
-            .id
-            .to_string()
-            .starts_with(&name.to_string().to_lowercase())
-        {
+        let digits = name.to_string().to_lowercase();
+        if digits.len() < 8 || !view.id.to_string().starts_with(&digits) {
             return Err(Failure::usage(
                 "could not correct the order",
                 format!("--replaces: {name} is a file number"),
