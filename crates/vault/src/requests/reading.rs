@@ -149,17 +149,28 @@ impl Vault {
         self.check_enrolled(peer, list.shard).await?;
         let limit = list.limit.min(MAX_LIST_ROWS) as usize;
         let now = clock::now();
+        let recipient = (peer.role == PeerRole::Recipient).then(|| peer.id.clone());
         let (requests, more) = self
             .query(list.shard, move |store| {
-                query::requests(store, list.after, limit, list.open_only, now)
+                let mut after = list.after;
+                // A caller continues after the last request that it got, so a recipient's page is
+                // empty only at the end.
+                loop {
+                    let (mut page, more) =
+                        query::requests(store, after, limit, list.open_only, now)?;
+                    after = page.last().map(|found| found.id);
+                    if let Some(recipient) = &recipient {
+                        page.retain(|found| found.request.recipient.name == *recipient);
+                    }
+                    if !more || !page.is_empty() {
+                        return Ok((page, more));
+                    }
+                }
             })
             .await?;
         self.confirm_empty_requests(list.shard, &requests).await?;
-        let own = |found: &&RequestView| {
-            peer.role != PeerRole::Recipient || found.request.recipient.name == peer.id
-        };
         Ok(RequestList {
-            requests: requests.iter().filter(own).map(request_summary).collect(),
+            requests: requests.iter().map(request_summary).collect(),
             more,
         })
     }
