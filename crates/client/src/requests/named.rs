@@ -1,6 +1,8 @@
 //! Finds a request by its full id, by a prefix of its id, or by the case reference of its order.
 //!
 //! Ids are unique across all jurisdictions. A prefix or a reference must match exactly one request.
+//! The jurisdictions list their requests, and the name is compared here, so that a court's reference
+//! does not reach a jurisdiction that never got the order.
 
 use std::fmt;
 use std::str::FromStr;
@@ -14,10 +16,18 @@ use futures::future::{BoxFuture, join_all};
 
 use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
-use crate::intake::read_request;
+use crate::intake::{list_requests, read_request};
 
 /// How long to wait for each jurisdiction's answer about a full id, which another one may have.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
+/// The number of requests that a jurisdiction lists at a time.
+const PAGE: u32 = 1000;
+/// The number of pages after which a list counts as incomplete, so that a vault cannot keep the caller busy.
+const PAGES: usize = 1000;
+/// The number of matching requests that are kept for each jurisdiction.
+const MAX_FOUND: usize = 16;
+/// The number of digits in the shortest prefix of an id.
+const MIN_ID_PREFIX_DIGITS: usize = 8;
 
 /// The text by which a person refers to a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -199,19 +209,26 @@ async fn find_named(
         None => cluster.describe().await?.jurisdictions(),
     };
     let looks = looked.iter().copied().map(|jurisdiction| async move {
-        let shard = ShardId::home(jurisdiction);
-        let name = name.to_owned();
-        let find = FindNamed { shard, name };
         // Every jurisdiction must answer, so each gets the caller's whole deadline.
-        let found = cluster.ask_shard(shard, calls::FIND_NAMED, &find);
-        (jurisdiction, found.await)
+        let found = match list_named(cluster, jurisdiction, name).await {
+            // The list is incomplete, but the caller has said that the request is here.
+            Ok(None) if of.is_some() => {
+                let shard = ShardId::home(jurisdiction);
+                let name = name.to_owned();
+                let find = FindNamed { shard, name };
+                let list = cluster.ask_shard(shard, calls::FIND_NAMED, &find).await;
+                list.map(|list| Some(list.requests))
+            }
+            found => found,
+        };
+        (jurisdiction, found)
     });
     let mut requests = Vec::new();
     let mut silent = Vec::new();
     for (jurisdiction, found) in join_all(looks).await {
         match found {
-            Ok(list) => requests.extend(list.requests),
-            Err(CallFailure::Deadline { .. }) => silent.push(jurisdiction),
+            Ok(Some(named)) => requests.extend(named),
+            Ok(None) | Err(CallFailure::Deadline { .. }) => silent.push(jurisdiction),
             Err(failure) if of.is_some() => return Err(failure.into()),
             Err(CallFailure::Refused(_)) => {}
             Err(_) => silent.push(jurisdiction),
@@ -229,6 +246,51 @@ async fn find_named(
         Err(requests) if requests.is_empty() => Err(FindError::Unknown { name, looked }),
         Err(requests) => Err(FindError::Ambiguous { name, requests }),
     }
+}
+
+/// Returns a jurisdiction's latest requests with this name, or `None` if its list is incomplete.
+async fn list_named(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+    name: &str,
+) -> Result<Option<Vec<RequestSummary>>, CallFailure> {
+    let mut named: Vec<RequestSummary> = Vec::new();
+    let mut after = None;
+    for _ in 0..PAGES {
+        let page = list_requests(cluster, jurisdiction, after, PAGE, false).await?;
+        after = page.requests.last().map(|summary| summary.id);
+        for summary in page.requests {
+            if has_name(&summary, name) && named.iter().all(|known| known.id != summary.id) {
+                named.push(summary);
+            }
+            if named.len() > MAX_FOUND {
+                named.remove(0);
+            }
+        }
+        if !page.more {
+            return Ok(Some(named));
+        }
+        // A vault of an earlier release gives a recipient an empty page if only others' requests are on it.
+        if after.is_none() {
+            break;
+        }
+    }
+    Ok(None)
+}
+
+/// Returns whether `name` begins a request's id or is its reference. As in the vaults, separators and
+/// letter case are ignored.
+fn has_name(summary: &RequestSummary, name: &str) -> bool {
+    let parts = |text: &str| -> Vec<String> {
+        text.split(|letter: char| !letter.is_alphanumeric())
+            .filter(|part| !part.is_empty())
+            .map(str::to_lowercase)
+            .collect()
+    };
+    let wanted = parts(name);
+    summary.reference == name
+        || (!wanted.is_empty() && parts(&summary.reference) == wanted)
+        || (name.len() >= MIN_ID_PREFIX_DIGITS && begins_an_id(name, std::slice::from_ref(summary)))
 }
 
 /// Removes searches whose result has been delivered, unless that would leave nothing. After such a
@@ -313,6 +375,17 @@ mod tests {
         }
         for wrong in [" ", &"a".repeat(TEXT_BYTES + 1)[..]] {
             assert_eq!(wrong.parse::<RequestName>(), Err(ParseRequestNameError));
+        }
+    }
+
+    #[test]
+    fn a_name_is_a_whole_reference_or_eight_digits_of_an_id() {
+        let summary = request(0xab, RequestState::InReview);
+        for name in ["2026/4711", "2026 - 4711", "ABABABAB"] {
+            assert!(has_name(&summary, name), "{name}");
+        }
+        for name in ["4711", "202/64711", "abababa", "/"] {
+            assert!(!has_name(&summary, name), "{name}");
         }
     }
 

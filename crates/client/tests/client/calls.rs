@@ -7,13 +7,13 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
-use bailiwick_api::request::RequestList;
+use bailiwick_api::request::{RequestList, RequestSummary};
 use bailiwick_api::session::{AppendBlock, BlockStored};
 use bailiwick_client::named::{FindError, find_request};
 use bailiwick_client::operator::Operator;
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_transport::Operation;
-use bailiwick_types::NodeId;
+use bailiwick_types::{NodeId, RequestId, RequestState, Timestamp};
 use tokio::net::TcpListener;
 use tokio::time::Instant;
 
@@ -327,6 +327,44 @@ async fn a_lookup_by_case_reference_outlasts_an_election() {
     let reference = "2026/4711".parse().expect("a reference");
     let found = find_request(&cluster, &reference, None, None).await;
     assert!(matches!(found, Err(FindError::Unknown { .. })), "{found:?}");
+}
+
+#[tokio::test]
+async fn a_request_is_found_on_any_page_without_sending_its_reference() {
+    let place = home().jurisdiction;
+    let page = |id: u8, reference: &str, more| {
+        let requests = vec![RequestSummary {
+            id: RequestId([id; 32]),
+            jurisdiction: place,
+            forum: place,
+            authority: "court-1".parse().expect("a name"),
+            reference: reference.to_owned(),
+            state: RequestState::InReview,
+            count: 1,
+            not_after: Timestamp(0),
+            workflow_approvals: Vec::new(),
+            legal_approvals: Vec::new(),
+        }];
+        answer(&RequestList { requests, more })
+    };
+    let reference = "2026/4711".parse().expect("a reference");
+    let vault = alone(vec![page(1, "2026/1", true), page(2, "2026-4711", false)]).await;
+    let auditor = cluster(&[&vault], "auditor", SOON);
+    let found = find_request(&auditor, &reference, None, None).await;
+    assert_eq!(found.expect("found"), (place, RequestId([2; 32])));
+    assert_eq!(vault.asked(Operation::ListRequests).len(), 2);
+    assert!(vault.asked(Operation::FindNamed).is_empty());
+
+    // A vault does not get the reference by withholding its list.
+    let withheld = RequestList {
+        requests: Vec::new(),
+        more: true,
+    };
+    let vault = alone(vec![answer(&withheld)]).await;
+    let auditor = cluster(&[&vault], "auditor", SOON);
+    let found = find_request(&auditor, &reference, None, None).await;
+    assert!(matches!(found, Err(FindError::Silent { .. })), "{found:?}");
+    assert!(vault.asked(Operation::FindNamed).is_empty());
 }
 
 /// The leader is vault-1. Its claim to be vault-2's neighbour counts only once vault-2 has shown its region.
