@@ -15,7 +15,7 @@ use bailiwick_types::{Jurisdiction, Name, RequestId, RequestState, ShardId, Time
 use futures::future::join_all;
 use unicode_normalization::UnicodeNormalization;
 
-use super::views;
+use super::{search_places, views};
 pub use crate::display_name::unaccented;
 
 /// The default number of requests in a page.
@@ -96,7 +96,7 @@ impl Search {
     }
 
     /// Runs the search in the given jurisdictions. `titles` has the authorities' display names,
-    /// which vaults do not know.
+    /// which vaults do not know. Of several jurisdictions, only those that have a file number get it.
     pub async fn run(
         &self,
         cluster: &Cluster,
@@ -104,6 +104,7 @@ impl Search {
         titles: &BTreeMap<Name, String>,
     ) -> CaseList {
         let words = self.with_authorities(titles);
+        let (places, silent) = search_places::choose(cluster, places, &words).await;
         let pages: Vec<_> = places
             .iter()
             .map(|jurisdiction| {
@@ -118,7 +119,9 @@ impl Search {
                 }
             })
             .collect();
-        self.merge(join_all(pages).await)
+        let mut pages = join_all(pages).await;
+        pages.extend(silent.into_iter().map(|place| (place, None)));
+        self.merge(pages)
     }
 
     /// Pairs each word with the authorities whose titles contain it.

@@ -5,6 +5,7 @@ pub mod doubts;
 pub mod findings;
 pub mod history;
 pub mod queue;
+mod search_places;
 pub mod views;
 
 pub use bailiwick_service::review::{links, objection};

@@ -9,17 +9,17 @@ use bailiwick_api::order::ReadFilePart;
 use bailiwick_api::request::{Decide, FindRequests, LookAgain};
 use bailiwick_calls::proxy::{self, ProxiedCall, ProxiedReply};
 use bailiwick_transport::Procedure;
-use bailiwick_types::codec::{self, CodecError};
-use bailiwick_types::{Jurisdiction, Name};
+use bailiwick_types::{Jurisdiction, Name, codec};
 
 use super::ReviewService;
 use super::protocol::Fault;
 
 /// The calls that a reviewer may make in their own jurisdictions. Each request begins with its shard.
-const IN_OWN_JURISDICTION: [Procedure; 14] = [
+const IN_OWN_JURISDICTION: [Procedure; 15] = [
     Procedure::Decide,
     Procedure::DecideHoldByPasskey,
     Procedure::FindRequests,
+    Procedure::ListRequests,
     Procedure::LookAgain,
     Procedure::ReadDoubtfulEndings,
     Procedure::ReadExtensions,
@@ -77,7 +77,7 @@ fn is_allowed(call: &ProxiedCall, places: &[Jurisdiction]) -> bool {
 }
 
 /// Returns the action and the object with which the access log records a call, if it does.
-fn access_entry(call: &ProxiedCall) -> Result<Option<(&'static str, String)>, CodecError> {
+fn access_entry(call: &ProxiedCall) -> Result<Option<(&'static str, String)>, codec::CodecError> {
     let Some((procedure, shard)) = Procedure::from_code(call.procedure).zip(call.shard) else {
         return Ok(None);
     };
