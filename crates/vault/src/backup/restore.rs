@@ -409,23 +409,14 @@ impl RestorePlan {
             let group = header.group;
             return Err(RestoreError::UnknownGroup { subject, group });
         };
-        let mut voters = Vec::new();
-        for node in known.voters.iter().filter_map(|id| view.node(*id)) {
-            if header.allowed_regions.contains(&node.region) {
-                voters.push(node.id);
-            } else if whole {
-                // That vault could be restored neither with this file nor without it.
-                return Err(RestoreError::ForbiddenRegion {
-                    jurisdiction: shard.jurisdiction,
-                    region: node.region.clone(),
-                    allowed: header.allowed_regions.clone(),
-                });
-            } else {
-                self.warnings.push(format!(
-                    "{subject} starts without node {}, because its file does not allow the region {}",
-                    node.id, node.region
-                ));
-            }
+        let nodes = known.voters.iter().filter_map(|id| view.node(*id));
+        let (voters, abroad) =
+            split_voters(nodes, shard.jurisdiction, &header.allowed_regions, whole)?;
+        for node in abroad {
+            self.warnings.push(format!(
+                "{subject} starts without node {}, because its file does not allow the region {}",
+                node.id, node.region
+            ));
         }
         if !voters.contains(&config.node) {
             self.elsewhere.push((subject, voters));
@@ -605,6 +596,32 @@ fn check_stayed_frozen(
     Err(RestoreError::NotFrozen { subject, reason })
 }
 
+/// Splits the directory's voters of a group into those in the `allowed` regions and the others. If the
+/// `whole` cluster is restored, there must be no others.
+fn split_voters<'a>(
+    nodes: impl Iterator<Item = &'a VaultNode>,
+    jurisdiction: Jurisdiction,
+    allowed: &[Region],
+    whole: bool,
+) -> Result<(Vec<NodeId>, Vec<&'a VaultNode>), RestoreError> {
+    let (mut voters, mut abroad) = (Vec::new(), Vec::new());
+    for node in nodes {
+        if allowed.contains(&node.region) {
+            voters.push(node.id);
+        } else if whole {
+            // That vault could be restored neither with this file nor without it.
+            return Err(RestoreError::ForbiddenRegion {
+                jurisdiction,
+                region: node.region.clone(),
+                allowed: allowed.to_vec(),
+            });
+        } else {
+            abroad.push(node);
+        }
+    }
+    Ok((voters, abroad))
+}
+
 /// Checks that both the directory and the snapshot's header allow this vault's region. Widening the
 /// regions later does not override the promise made when the snapshot was taken.
 fn check_region(
@@ -675,5 +692,41 @@ fn check_log(
         (Err(LogFault::Unknown { .. }), _) if options.without_checkpoint && !anew => Ok(None),
         (Err(fault), _) => Err(RestoreError::Log { subject, fault }),
         (Ok(()), _) => Ok(None),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_group_is_restored_only_with_voters_of_its_own_regions() -> anyhow::Result<()> {
+        let germany: Jurisdiction = "DE".parse()?;
+        let (eu, us): (Region, Region) = ("eu".parse()?, "us".parse()?);
+        let mut nodes = Vec::new();
+        for (id, region) in [(1, &eu), (2, &us), (3, &eu)] {
+            nodes.push(VaultNode {
+                id: NodeId(id),
+                name: format!("vault-{id}").parse()?,
+                region: region.clone(),
+                address: format!("vault-{id}.example:7400"),
+            });
+        }
+        let home = [eu.clone()];
+
+        // If the directory has survived, the group starts without the vault abroad.
+        let (voters, abroad) = split_voters(nodes.iter(), germany, &home, false)?;
+        assert_eq!(voters, [NodeId(1), NodeId(3)]);
+        assert_eq!(abroad, [&nodes[1]]);
+
+        // After the loss of all vaults, the operator must correct the regions first.
+        let refused = split_voters(nodes.iter(), germany, &home, true);
+        assert!(
+            matches!(&refused, Err(RestoreError::ForbiddenRegion { region, .. }) if *region == us),
+            "{refused:?}"
+        );
+        let (voters, abroad) = split_voters(nodes.iter(), germany, &[eu, us], true)?;
+        assert_eq!((voters.len(), abroad.len()), (3, 0));
+        Ok(())
     }
 }
