@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use bailiwick_api::cluster::ClusterDescription;
 use bailiwick_client::{Cluster, calls};
 use bailiwick_types::Jurisdiction;
 use futures::future::join_all;
@@ -18,27 +19,43 @@ const PAUSE: Duration = Duration::from_millis(500);
 /// How long a vault may take to answer a question that needs neither a leader nor its disk.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The latest result of asking the vaults, which all waiting calls share.
+/// Asks the vaults for all waiting calls, which share the result.
 #[derive(Default)]
-pub(super) struct SilenceProbe(tokio::sync::Mutex<Option<(Instant, BTreeSet<Jurisdiction>)>>);
+pub(super) struct SilenceProbe(tokio::sync::Mutex<ProbeState>);
+
+#[derive(Default)]
+struct ProbeState {
+    /// The latest result, with its time.
+    latest: Option<(Instant, BTreeSet<Jurisdiction>)>,
+    description: Option<ClusterDescription>,
+}
 
 impl SilenceProbe {
     async fn silent(&self, cluster: &Cluster) -> BTreeSet<Jurisdiction> {
-        let mut latest = self.0.lock().await;
-        if let Some((at, silent)) = &*latest
+        let mut state = self.0.lock().await;
+        if let Some((at, silent)) = &state.latest
             && at.elapsed() < PAUSE
         {
             return silent.clone();
         }
-        let silent = ask_vaults(cluster).await;
-        *latest = Some((Instant::now(), silent.clone()));
+        let silent = ask_vaults(cluster, &mut state.description).await;
+        state.latest = Some((Instant::now(), silent.clone()));
         silent
     }
 }
 
-/// Returns the jurisdictions that have a group of which no voter answers.
-async fn ask_vaults(cluster: &Cluster) -> BTreeSet<Jurisdiction> {
-    let Some(description) = cluster.cached_description() else {
+/// Returns the jurisdictions that have a group of which no voter answers. It keeps the cluster's
+/// description in `known`, because every failed call to a silent region clears the client's copy.
+pub(super) async fn ask_vaults(
+    cluster: &Cluster,
+    known: &mut Option<ClusterDescription>,
+) -> BTreeSet<Jurisdiction> {
+    *known = cluster.cached_description().or(known.take());
+    if known.is_none() {
+        let described = tokio::time::timeout(ANSWER_TIMEOUT, cluster.describe()).await;
+        *known = described.ok().and_then(Result::ok);
+    }
+    let Some(description) = known.clone() else {
         return BTreeSet::new();
     };
     let questions: Vec<_> = description
@@ -52,9 +69,16 @@ async fn ask_vaults(cluster: &Cluster) -> BTreeSet<Jurisdiction> {
     let alive: BTreeSet<_> = description
         .nodes
         .iter()
-        .zip(answers)
+        .zip(&answers)
         .filter_map(|(node, answer)| answer.is_ok().then_some(node.id))
         .collect();
+    let newer = answers
+        .into_iter()
+        .flatten()
+        .find(|answer| answer.version > description.version);
+    if newer.is_some() {
+        *known = newer;
+    }
     description
         .groups
         .iter()

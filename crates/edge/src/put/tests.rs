@@ -390,3 +390,33 @@ fn an_old_record_of_a_silent_jurisdiction_fails_without_a_wait() -> anyhow::Resu
     assert!(error.is_some_and(|error| error.code == FieldErrorCode::NoSession));
     Ok(())
 }
+
+#[test]
+fn a_silent_region_is_noticed_after_failed_calls_have_cleared_the_cache() -> anyhow::Result<()> {
+    use bailiwick_api::cluster::{ClusterDescription, GroupDescription};
+    use bailiwick_types::{GroupId, NodeId};
+
+    let folder = tempfile::tempdir()?;
+    let edge = sample_edge(folder.path())?;
+    assert!(edge.cluster.cached_description().is_none());
+    let mut known = Some(ClusterDescription {
+        cluster: None,
+        version: 1,
+        answered_by: NodeId(1),
+        nodes: Vec::new(),
+        groups: vec![GroupDescription {
+            id: GroupId(1),
+            shard: Some(bailiwick_types::ShardId::home(france())),
+            voters: vec![NodeId(2)],
+            leader: None,
+        }],
+    });
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()?;
+    for _ in 0..2 {
+        let silent = runtime.block_on(crate::silence::ask_vaults(&edge.cluster, &mut known));
+        assert_eq!(silent, BTreeSet::from([france()]));
+    }
+    Ok(())
+}
