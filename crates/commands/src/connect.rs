@@ -7,6 +7,7 @@ use bailiwick_client::edge_http::EdgeClient;
 use bailiwick_client::{Cluster, ClusterOptions};
 use bailiwick_daemon::failure::{Failure, WithRemedy};
 use bailiwick_daemon::revocations;
+use bailiwick_daemon::terminal::note;
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::PeerRole;
 
@@ -41,13 +42,21 @@ pub fn cluster(profile: &Profile) -> Result<Cluster, Failure> {
     })
 }
 
-/// Limits a client to the regions of the voters in the profile's trust file. The commands that need that
-/// file report its faults. An operator is exempt, because a freeze must reach a group wherever it is.
+/// Limits a client to the regions of the voters in the profile's trust file, or warns that the file is
+/// unusable. An operator is exempt, because a freeze must reach a group wherever it is.
 pub(crate) fn trust_voters(cluster: &Cluster, profile: &Profile) {
     if cluster.tls().identity().role != PeerRole::Operator
-        && let Ok(trust) = profile.trust_file()
+        && let Some(path) = &profile.trust
     {
-        cluster.trust_voters(&trust);
+        match profile.trust_file() {
+            Ok(trust) => cluster.trust_voters(&trust),
+            Err(failure) => note(&format!(
+                "warning: cannot use the trust file {}, so calls may go to vaults outside the \
+                 regions of its voters: {}",
+                path.display(),
+                failure.why
+            )),
+        }
     }
 }
 
