@@ -266,7 +266,8 @@ impl Vault {
     }
 
     /// Deletes the files that are expired according to both this vault's replica of the directory
-    /// and the directory's leader. The vaults must also confirm that a group has left the region.
+    /// and the directory's leader. The vaults must also confirm that a group has left the region,
+    /// unless the file is overdue anyway. A group's newest file never is.
     pub(super) async fn delete_expired_snapshots(
         &self,
         section: &SnapshotsSection,
