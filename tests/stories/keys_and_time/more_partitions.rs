@@ -110,7 +110,15 @@ async fn holds_erasures_and_the_end_of_keys_work_across_growths() -> anyhow::Res
     let request = order(&story, asked, &[story.ago(10), story.ago(1)]).await?;
 
     let mut inflow = Inflow::begin(&story, CODE, Duration::from_secs(60)).await?;
-    ensure!(grow(&story, 3)?["partitions"] == "3");
+    // No look-up fails while the new partitions learn who is enrolled.
+    let grown = std::thread::scope(|scope| {
+        let growth = scope.spawn(|| grow(&story, 3));
+        while !growth.is_finished() {
+            ensure!(listed(&story, held)? == 1);
+        }
+        growth.join().expect("no panic")
+    })?;
+    ensure!(grown["partitions"] == "3");
     inflow.goes_on(&story, 1).await?;
     inflow.is_there(&story, 0).await?;
     inflow.end().await?;

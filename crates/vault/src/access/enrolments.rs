@@ -81,7 +81,12 @@ impl Vault {
             return Ok(());
         }
         let view = self.leader_view(shard).await?;
-        let enrolled = read_inline(|| query::enrolments(&view))?
+        let enrolments = read_inline(|| query::enrolments(&view))?;
+        // A new partition is in the layout before its home group has told it who is enrolled.
+        if shard.partition > 0 && enrolments.is_empty() {
+            return Err(Refusal::Unavailable);
+        }
+        let enrolled = enrolments
             .iter()
             .any(|enrolled| match (peer.role, enrolled) {
                 (PeerRole::Intake, view::Enrolled::Intake { name })

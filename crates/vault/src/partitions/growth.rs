@@ -46,6 +46,8 @@ impl Vault {
                 .await?;
             self.keep_lists().forget(home.jurisdiction);
             tracing::info!(by = %call.peer, jurisdiction = %home.jurisdiction, count, "an operator added partitions");
+            // Look-ups wait for the new partitions. If this fails, the leader tells them later.
+            let _ = self.wait_for_partitions(home).await;
         }
         // Partitions get no list of records to keep before the jurisdiction has a policy.
         let policy = self
