@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::hold::{ReadHolds, WhichHolds};
+use bailiwick_calls::case_hash::logged_case;
 use bailiwick_calls::lookups::accounts_with_records;
 use bailiwick_calls::{CallFailure, calls};
 use bailiwick_daemon::http::Denial;
@@ -49,12 +50,8 @@ impl ReviewService {
             return Ok(None);
         }
         let aliases = key.map(|key| key.aliases_in(scope)).unwrap_or_default();
-        let reference = AttributedText {
-            text: &view.order.basis,
-            author: reviewer.person.as_str(),
-        }
-        .to_string();
-        let lines = accounts_with_records(&self.cluster, jurisdiction, scope, &reference).await;
+        let case = logged_basis(key, &view.order.basis, reviewer.person.as_str());
+        let lines = accounts_with_records(&self.cluster, jurisdiction, scope, &case).await;
         Ok(lines.ok().and_then(|lines| {
             let accounts: BTreeSet<_> = lines
                 .iter()
@@ -64,6 +61,12 @@ impl ReviewService {
             u32::try_from(accounts.len()).ok()
         }))
     }
+}
+
+/// Returns the case of the lookup. A basis can have a court's reference, so the log gets at most its hash.
+fn logged_basis(key: Option<&PseudonymKey>, basis: &str, author: &str) -> String {
+    let text = &key.map_or("a hold".to_owned(), |key| logged_case(key, basis));
+    AttributedText { text, author }.to_string()
 }
 
 /// Returns whether a scope has each of its lines under the first `keys` pseudonym keys.
@@ -80,6 +83,15 @@ mod tests {
     use bailiwick_types::{Category, Minute};
 
     use super::*;
+
+    #[test]
+    fn the_lookup_for_a_hold_does_not_log_its_basis() {
+        let (key, basis) = (PseudonymKey::new(1, [1; 32]), "StPO 100g (1 Js 47/26)");
+        let hash = bailiwick_calls::case_hash::CaseHash::new(&key, basis).hash;
+        let logged = logged_basis(Some(&key), basis, "anna");
+        assert_eq!(logged, format!("{hash} [by anna]"));
+        assert_eq!(logged_basis(None, basis, "anna"), "a hold [by anna]");
+    }
 
     /// A hold that claims too many keys would show a reviewer fewer accounts than it has.
     #[test]
