@@ -161,10 +161,16 @@ impl Host {
         keeps_to_it
     }
 
-    /// Takes the list from a replica's rows, unless a newer one is known.
+    /// Takes the list from a replica's rows, unless a newer one is known. Any vault can have given an empty
+    /// replica that newer list, so it counts only until the replica has caught up.
     pub(crate) async fn refresh_regions(&self, group: &HostedGroup) {
         let (regions, machine) = (self.links().regions(), &group.machine);
         let applied = Some(machine.applied_index());
+        // A replica that replays an old membership of its own may not admit the present leader yet.
+        let leaders_region = group
+            .leader()
+            .filter(|_| machine.has_applied_voter(self.node()))
+            .and_then(|leader| self.links().region_of(leader));
         let is_read = read(&regions.0)
             .get(&group.id)
             .is_some_and(|it| it.read_at == applied);
@@ -173,14 +179,16 @@ impl Host {
             && let Ok(stored) = machine.state_machine().regions(&machine.view())
         {
             regions.update(group.id, |known| {
-                known.read_at = applied;
                 let Some((revision, regions)) = stored else {
+                    known.read_at = applied;
                     return;
                 };
-                let list = RegionList { revision, regions };
-                let replaces = |own: &RegionList| own.revision <= revision && *own != list;
-                if known.list.as_ref().is_none_or(replaces) {
-                    (known.list, known.is_unsaved) = (Some(list), true);
+                let has_caught_up = leaders_region.is_some_and(|region| regions.contains(&region));
+                let list = Some(RegionList { revision, regions });
+                let is_newer = |own: &RegionList| own.revision > revision;
+                if has_caught_up || !known.list.as_ref().is_some_and(is_newer) {
+                    known.is_unsaved |= known.list != list;
+                    (known.list, known.read_at) = (list, applied);
                 }
             });
         }

@@ -16,7 +16,7 @@ use bailiwick_storage::{
     Disk, FileEntry, FileList, GroupLog, RecordStore, RecordStoreOptions, SnapshotReader, StoreView,
 };
 use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
-use bailiwick_types::{GroupId, Timestamp};
+use bailiwick_types::{GroupId, NodeId, Timestamp};
 use bytes::Bytes;
 use futures::{Stream, StreamExt};
 use openraft::storage::{
@@ -31,6 +31,7 @@ use crate::consistency::replica_checks::{Checks, write_content};
 use crate::consistency::running_digest::RunningDigest;
 use crate::locks::lock;
 use crate::measure::Recorders;
+use crate::membership::member_id::MemberId;
 use crate::options::Fatal;
 use crate::raft::{
     Entry, LogId, Outcome, SnapshotMeta, StoredMembership, Types, decode, encode, index_or_zero,
@@ -262,6 +263,13 @@ impl GroupMachine {
     pub(crate) fn position(&self) -> (Option<LogId>, Timestamp) {
         let applied = self.applied();
         (applied.last, applied.log_time)
+    }
+
+    /// Returns whether a node is a voter as of the last applied entry.
+    pub(crate) fn has_applied_voter(&self, node: NodeId) -> bool {
+        let membership = self.applied().membership.clone();
+        let mut voters = membership.voter_ids();
+        voters.any(|voter| MemberId(voter).node() == node)
     }
 
     pub(crate) fn state_machine(&self) -> &Arc<dyn StateMachine> {

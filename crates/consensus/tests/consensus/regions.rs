@@ -182,3 +182,32 @@ async fn a_new_member_knows_the_regions_before_its_first_entry() {
     let has_record = || (cluster.local_rows(SPARE) == [SECRET]).then_some(());
     until("the record at home", has_record).await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_list_that_was_planted_before_the_first_entry_gives_way_to_the_rows() {
+    let mut cluster = Cluster::new(AMERICAN, steady(), false).await;
+    cluster.certify_abroad(AMERICAN);
+    cluster.kind = GroupKind::Shard(ShardId::home("DE".parse().unwrap()));
+    cluster.machine = Arc::new(German);
+    for id in 1..=AMERICAN {
+        cluster.start(id).await;
+    }
+    let maker = GROUP.maker(&cluster.spec().voters).unwrap().0;
+    let follower = maker % 3 + 1;
+    open(&cluster, follower).await;
+    lie(&cluster, "us");
+    let wider = vec![region("eu"), region("us")];
+    let call = (MEMBER, GROUP, cluster.kind, REGIONS, (u32::MAX, &wider));
+    assert!(ask(&cluster, AMERICAN, follower, &call).await.is_some());
+    assert_eq!(cluster.host(follower).regions(GROUP), Some(wider));
+
+    for id in [follower % 3 + 1, maker] {
+        cluster.ensure(id).await;
+    }
+    cluster.propose(SECRET).await;
+    let at_home = Some(vec![region("eu")]);
+    let has_own_list = || (cluster.host(follower).regions(GROUP) == at_home).then_some(());
+    until("the list of the rows", has_own_list).await;
+    assert!(pulls_secret(&cluster, maker, follower).await);
+    assert!(!pulls_secret(&cluster, AMERICAN, follower).await);
+}
