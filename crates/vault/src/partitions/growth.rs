@@ -38,7 +38,9 @@ impl Vault {
                         return Err(lost_growth(home, &lost));
                     }
                     first_at = Some(lost.at);
-                } else if !self.has_inherited(added).await? {
+                }
+                // A forged group can claim a lost growth too.
+                if !self.has_inherited(added).await? {
                     return Ok(false);
                 }
             }
