@@ -37,6 +37,7 @@ fn closed(store: &dyn ReadStore) -> Result<Vec<Loss>, StoreError> {
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn record(store: &mut dyn WriteStore, from: Timestamp) -> Result<(), StoreError> {
+    crate::administration::residency::forget_waiting(store)?;
     let open: Option<Timestamp> = read(store, LOSSES, OPEN)?;
     write(store, LOSSES, OPEN, &open.map_or(from, |it| it.min(from)))
 }

@@ -10,7 +10,7 @@
 //! before it has keys, as soon as it inherits them from a home group that has some.
 
 use bailiwick_envelope::residency::{Residency, ResidencyAct, ResidencyEvent};
-use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 use bailiwick_types::{Name, Region, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -265,6 +265,15 @@ pub(crate) fn cancel(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     };
     cancel_waiting(machine, &mut row)?;
     write(machine.store, RESIDENCY, RULES, &row)
+}
+
+/// Drops the waiting change of a restored group, because a lost entry may have cancelled it.
+pub(crate) fn forget_waiting(store: &mut dyn WriteStore) -> Result<(), StoreError> {
+    let Some(mut row) = read::<ResidencyRow>(store, RESIDENCY, RULES)? else {
+        return Ok(());
+    };
+    row.waiting = None;
+    write(store, RESIDENCY, RULES, &row)
 }
 
 fn cancel_waiting(machine: &mut Machine<'_>, row: &mut ResidencyRow) -> Result<(), StoreError> {

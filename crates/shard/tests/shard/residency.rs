@@ -91,6 +91,10 @@ fn only_the_same_recent_change_is_confirmed_and_a_freeze_cancels_it() {
 
     let mut frozen = proposed;
     send(&mut frozen, "omar", consent(&new));
+    // A restore from this state has lost the freeze.
+    let mut restored = frozen.clone();
+    bailiwick_shard::record_loss(&mut restored.store, START).unwrap();
+    assert_eq!(after(&mut restored, 24), present);
     freeze(&mut frozen);
     let outcome = send(&mut frozen, "olga", consent(&new));
     assert_eq!(outcome, Outcome::Rejected(Rejection::Frozen));
