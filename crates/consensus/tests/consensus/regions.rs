@@ -204,7 +204,8 @@ async fn a_list_that_was_planted_before_the_first_entry_gives_way_to_the_rows() 
     for id in [follower % 3 + 1, maker] {
         cluster.ensure(id).await;
     }
-    cluster.propose(SECRET).await;
+    let leader = cluster.leader_among(&[1, 2, 3]).await;
+    cluster.propose_at(leader, SECRET).await;
     let at_home = Some(vec![region("eu")]);
     let has_own_list = || (cluster.host(follower).regions(GROUP) == at_home).then_some(());
     until("the list of the rows", has_own_list).await;
