@@ -371,7 +371,7 @@ impl<'a, 'b> Row<'a, 'b> {
                 (!is_enclosed && is_true && is_searched(at)?, Class::NoData)
             }
             (Claim::LastUse, [at, cut_off]) => {
-                let is_enclosed = self.records().any(|record| record.fact.is_login());
+                let is_enclosed = self.quoted().any(|record| record.fact.is_login());
                 let is_true = order.is_cut_off(world, time::parse(cut_off)?);
                 (is_enclosed && is_true && is_searched(at)?, Class::Summary)
             }

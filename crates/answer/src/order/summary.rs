@@ -49,10 +49,12 @@ impl Summary<'_> {
             for number in numbers {
                 self.add_number(number);
             }
-            if let Some((search, lookup)) = last_address.filter(|_| !addresses.is_empty()) {
-                self.add(search.describe(lookup.period.to, self.language));
-            }
-            self.add_addresses(&addresses);
+            let last_use = last_address.and_then(|(search, lookup)| {
+                let latest = addresses.iter().max_by_key(|login| format_instant(&login.at))?;
+                let sentence = search.describe(lookup.period.to, self.language);
+                Some((latest.value.as_str(), sentence))
+            });
+            self.add_addresses(&addresses, last_use);
         }
         if users.iter().any(|user| user.introduction.is_some()) {
             let reservation = self.language.of(users::DIFFERENT_PEOPLE).to_owned();
@@ -123,7 +125,8 @@ impl Summary<'_> {
     }
 
     /// Adds the addresses by which the account was found, and then those that it used last.
-    fn add_addresses(&mut self, records: &[&AnswerRecord]) {
+    /// `last_use` is the account's last address, with the sentence that stands under it.
+    fn add_addresses(&mut self, records: &[&AnswerRecord], mut last_use: Option<(&str, String)>) {
         let mut by_address = BTreeMap::<&str, Vec<&AnswerRecord>>::new();
         for record in records {
             by_address.entry(&record.value).or_default().push(record);
@@ -139,6 +142,9 @@ impl Summary<'_> {
         for uses in &addresses {
             self.add_value(words::ADDRESS, &uses[0].value);
             self.add(describe_uses(uses, self.language));
+            if let Some((_, sentence)) = last_use.take_if(|(last, _)| *last == uses[0].value) {
+                self.add(sentence);
+            }
             self.add_reservations(uses);
         }
         if !further.is_empty() {

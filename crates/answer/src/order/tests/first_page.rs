@@ -614,6 +614,17 @@ fn the_last_address_comes_with_its_cutoff_and_the_places_that_were_not_asked() {
         assert!(text.contains(sentence), "{sentence}: {text}");
     }
 
+    // The sentence stands under the latest address, and not under the number or another address.
+    let all = [
+        record("ada", NUMBER, "07-12", json!({})),
+        record("ada", "198.51.100.9", "11-01", json!({})),
+        records[0].clone(),
+    ];
+    let pages = printed("last-address-and-number", &cover, Language::English, &all).pages;
+    let places = [NUMBER, ADDRESS, "This is the last use", "198.51.100.9"]
+        .map(|text| pages[0].find(text).unwrap());
+    assert!(places.is_sorted(), "{}", pages[0]);
+
     // Bob may have older addresses here, so the letter denies only his last one.
     let mut cover = cover;
     cover.asked.retain(|lookup| lookup.kind == Category::Ip);
