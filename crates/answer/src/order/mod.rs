@@ -109,6 +109,17 @@ pub struct Part {
     pub status: Status,
 }
 
+impl Part {
+    /// Returns whether it has ended without a review, because the vaults had no records for it. A search
+    /// without a result has [`Self::searched_at`] only in that case.
+    pub fn has_no_records(&self) -> bool {
+        match &self.status {
+            Status::Searched(report) => report.matches.is_empty() && self.searched_at.is_some(),
+            status => matches!(status, Status::NoData { .. }),
+        }
+    }
+}
+
 /// How far one request of an order has come.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

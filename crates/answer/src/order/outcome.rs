@@ -142,7 +142,7 @@ impl TargetInOrder<'_> {
         }
         let is_unapproved = |outcome: &Outcome| {
             let part = outcome.denial();
-            part.is_some_and(|part| matches!(parts[part].status, Status::NoData { .. }))
+            part.is_some_and(|part| parts[part].has_no_records())
         };
         if outcomes.contains(&Outcome::Open) || outcomes.contains(&Outcome::Refused) {
             let hide = |outcome: Outcome| match outcome {
@@ -439,13 +439,17 @@ impl TargetInOrder<'_> {
 
     /// Returns the result of a search, unless a better match in another jurisdiction answers for it.
     fn in_search(&self, part: usize, report: &SearchReport) -> Option<Outcome> {
-        let Some(matches) = report.matches.get(&self.position) else {
-            return Some(Outcome::SearchIncomplete { part });
-        };
         let has_gap = report
             .gaps
             .iter()
             .any(|gap| Some(gap.category) == self.target.kind);
+        let Some(matches) = report.matches.get(&self.position) else {
+            return Some(if self.outline.parts[part].has_no_records() && !has_gap {
+                Outcome::NotHeld { part }
+            } else {
+                Outcome::SearchIncomplete { part }
+            });
+        };
         Some(match matches.accounts {
             0 if has_gap || !report.is_whole => Outcome::SearchIncomplete { part },
             _ if matches.is_outranked => return None,

@@ -316,6 +316,8 @@ impl WholeOrder<'_> {
         // The cover of opened records has their time.
         let may_deny = match &status {
             Status::NoData { .. } => true,
+            // The vaults refuse a search that selects nothing because it had to skip records.
+            Status::Searched(_) if view.state == RequestState::NoData => refusal_by_rule(view).is_none(),
             Status::Searched(report) => report.matches.values().any(|found| found.accounts == 0),
             _ => false,
         };

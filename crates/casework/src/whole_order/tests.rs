@@ -471,3 +471,41 @@ fn a_search_around_the_ordered_times_is_complete() {
         assert_eq!(scope.period.map(|period| period.to), Some(to.start()));
     }
 }
+
+#[test]
+fn a_search_denies_records_only_if_the_vaults_had_none_of_that_time() {
+    use RequestState::{InReview, NoData, Refused};
+    use bailiwick_answer::order::{Outcome, outcomes};
+    use bailiwick_envelope::search::GapCause;
+
+    let key = PseudonymKey::new(1, [1; 32]);
+    let order = OrderSaid {
+        targets: vec!["203.0.113.177".to_owned()],
+        ..OrderSaid::default()
+    };
+    let search = |place: &str, state| {
+        let mut view = view_about(&pseudonyms(&key, &order.targets[0]));
+        view.request.jurisdiction = place.parse().unwrap();
+        (view.request.purpose, view.state) = (Purpose::Search, state);
+        view.selection.count = u32::from(state == InReview);
+        request(view, &key)
+    };
+    let gap = SearchGap::new(Category::Ip, GapCause::NoTokens, Minute(0), Minute(60));
+    let with_gap = OrderRequest {
+        gaps: vec![gap],
+        ..search("DE", NoData)
+    };
+    let incomplete = Outcome::SearchIncomplete { part: 0 };
+    for (requests, expected) in [
+        (vec![search("DE", NoData)], Outcome::NotHeld { part: 0 }),
+        (vec![with_gap], incomplete.clone()),
+        (vec![search("DE", Refused)], incomplete),
+        // No committee has released the denial, and it would show where the records are.
+        (vec![search("DE", NoData), search("FR", InReview)], Outcome::Open),
+    ] {
+        let outline = outline(&order, &requests, &[]);
+        assert_eq!(outcomes(&outline, &[]), [BTreeSet::from([expected])]);
+        let is_dated = outline.parts[0].searched_at.is_some();
+        assert_eq!(is_dated, requests[0].view.state == NoData);
+    }
+}

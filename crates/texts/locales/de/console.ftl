@@ -604,7 +604,7 @@ codes-search-state-disclosed = Suche möglich
 codes-search-state-disclosed-meaning = Der Empfänger kann feststellen, wem die Nummer oder Adresse gehört.
 codes-search-state-delivered = Suche erledigt
 codes-search-state-delivered-meaning = Der Empfänger hat gesucht und kennt das Ergebnis.
-codes-search-state-no-data = Nicht durchsucht
+codes-search-state-no-data = Nichts zu durchsuchen
 codes-search-state-no-data-meaning = Aus dieser Zeit lassen sich keine Datensätze durchsuchen.
 codes-search-state-failed = Die Suche ist genehmigt, aber zu viele Mitglieder wirken nicht daran mit.
 

@@ -756,7 +756,7 @@ codes-search-state-disclosed = Ready to search
 codes-search-state-disclosed-meaning = The recipient can find out who used the number or address.
 codes-search-state-delivered = Searched
 codes-search-state-delivered-meaning = The recipient has made the search, and knows its result.
-codes-search-state-no-data = Not searched
+codes-search-state-no-data = Nothing to search
 codes-search-state-no-data-meaning = No records of that time can be searched.
 codes-search-state-failed = It was approved, but too many members refuse to take part in it.
 

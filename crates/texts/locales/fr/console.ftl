@@ -600,7 +600,7 @@ codes-search-state-disclosed = Recherche possible
 codes-search-state-disclosed-meaning = Le destinataire peut rechercher à qui appartient le numéro ou l'adresse.
 codes-search-state-delivered = Recherche faite
 codes-search-state-delivered-meaning = Le destinataire a fait la recherche et en connaît le résultat.
-codes-search-state-no-data = Recherche impossible
+codes-search-state-no-data = Rien à rechercher
 codes-search-state-no-data-meaning = Aucune donnée de cette période ne permet une recherche.
 codes-search-state-failed = La recherche est approuvée, mais trop de membres refusent d'y participer.
 

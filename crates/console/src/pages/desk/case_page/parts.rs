@@ -242,8 +242,6 @@ pub(super) fn awaits_entry(outline: &Outline) -> bool {
 /// Returns whether a request found no records, and no second person has seen its targets.
 fn awaits_comparison(outline: &Outline, detail: &RequestDetail) -> bool {
     outline.parts.iter().any(|part| {
-        part.request == detail.id
-            && matches!(part.status, Status::NoData { .. })
-            && !part.is_compared
+        part.request == detail.id && part.has_no_records() && !part.is_compared
     })
 }
