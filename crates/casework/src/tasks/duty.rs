@@ -69,7 +69,7 @@ listed! {
         Panel,
         /// A clerk asks for the validation of an emergency order.
         Validation,
-        /// A clerk tells the authority that it will receive no data.
+        /// A clerk replies about a request that gives no records. Other requests of its order may give some.
         Letter,
         /// The clerk who typed the order signs that it matches its original.
         Transcription,

@@ -938,7 +938,7 @@ desk_tables-task-notification = Vollstreckungsbehörde unterrichten
 desk_tables-task-clearance = Nachfragen, ob die Vollstreckungsbehörde Einwände hat
 desk_tables-task-panel = Entscheidung des Grundrechtsgremiums
 desk_tables-task-validation = Bestätigung der Anordnung anfordern
-desk_tables-task-letter = Behörde mitteilen, dass sie keine Auskunft erhält
+desk_tables-task-letter = Der Behörde antworten
 
 ## desk_tables, how: The instructions for an entry in the clerks' to-do list, without the contact to
 ## call.

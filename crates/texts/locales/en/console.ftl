@@ -1191,7 +1191,7 @@ desk_tables-task-notification = Notify the enforcing authority
 desk_tables-task-clearance = Ask whether the enforcing authority objects
 desk_tables-task-panel = Decision of the rights panel
 desk_tables-task-validation = Ask for the order's validation
-desk_tables-task-letter = Tell the authority that it will receive nothing
+desk_tables-task-letter = Reply to the authority
 
 ## desk_tables, how: The instructions for an entry in the clerks' to-do list, without the contact to
 ## call.

@@ -934,7 +934,7 @@ desk_tables-task-notification = Informer l'autorité chargée de l'exécution
 desk_tables-task-clearance = Demander si l'autorité chargée de l'exécution s'oppose
 desk_tables-task-panel = Décision du collège des droits fondamentaux
 desk_tables-task-validation = Demander la validation de l'injonction
-desk_tables-task-letter = Informer l'autorité qu'elle ne recevra rien
+desk_tables-task-letter = Répondre à l'autorité
 
 ## desk_tables, how: The instructions for an entry in the clerks' to-do list, without the contact to
 ## call.

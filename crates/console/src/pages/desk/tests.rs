@@ -624,7 +624,7 @@ async fn a_task_is_the_next_step_on_its_requests_page() {
         ("02", Language::English.of(desk::OPEN_ANSWER)),
         ("04", Language::English.of(desk::FIND)),
         ("77", Language::English.of(desk::SEND_ANSWER)),
-        ("08", "Tell the authority that it will receive nothing"),
+        ("08", "Reply to the authority"),
         ("06", Language::English.of(desk::ENTER_AGAIN)),
     ];
     for (role, is_clerk) in [(AccessRole::Clerk, true), (AccessRole::Panel, false)] {
