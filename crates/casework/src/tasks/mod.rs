@@ -11,7 +11,7 @@ mod tests;
 use std::time::Duration;
 
 use bailiwick_api::desk::NoticeStage;
-use bailiwick_types::{Digest, Timestamp};
+use bailiwick_types::{Digest, RequestId, Timestamp};
 
 pub use duty::{Actor, Duty, Urgency};
 pub use list::{CaseTask, CaseTasks, TodoList};
@@ -27,6 +27,8 @@ pub struct CaseStanding {
     pub unentered: Option<UnenteredOrder>,
     /// The requests that were entered.
     pub requests: Vec<RequestStanding>,
+    /// The searches that have been run, and have left nothing to enter.
+    pub empty_searches: Vec<RequestId>,
     /// The messages about the case that no clerk has read.
     pub unread: Vec<UnreadMessage>,
     /// The time at which an e-mail to the authority failed, until a clerk has taken note of that.
@@ -72,6 +74,22 @@ impl CaseStanding {
             .chain(self.unentered.map(|order| (order.urgency, order.due)))
             .min()
     }
+
+    /// Lists a request's tasks. A search that has found nobody needs only the answer, and leaves even
+    /// that to any other request for which the authority waits.
+    fn tasks_of(&self, request: &RequestStanding, now: Timestamp) -> Vec<CaseTask> {
+        let is_empty = |part: &RequestStanding| self.empty_searches.contains(&part.of.request);
+        let goes_on = |part: &RequestStanding| !is_empty(part) && part.is_awaited(now);
+        let mut tasks = request_tasks(request, now);
+        tasks.retain_mut(|task| {
+            if task.duty != Duty::Find || !is_empty(request) {
+                return true;
+            }
+            task.duty = Duty::Send;
+            !self.requests.iter().any(goes_on)
+        });
+        tasks
+    }
 }
 
 /// Lists a case's tasks. The first is the one thing to do next: an unread message if there is one,
@@ -106,7 +124,7 @@ pub fn case_tasks(case: &CaseStanding, now: Timestamp) -> Vec<CaseTask> {
     let of_requests = case
         .requests
         .iter()
-        .flat_map(|request| request_tasks(request, now));
+        .flat_map(|request| case.tasks_of(request, now));
     let notice = case
         .notice
         .and_then(|(stage, due)| notice_task(stage, due, now));

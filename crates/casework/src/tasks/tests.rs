@@ -173,3 +173,18 @@ fn a_notice_needs_a_clerk_only_when_it_is_their_turn() {
         assert_eq!(case.deadline(NOW), None, "the authority waits for nothing");
     }
 }
+
+#[test]
+fn a_search_that_has_found_nobody_needs_only_the_answer() {
+    let mut search = request(RequestState::Delivered, &[]);
+    (search.purpose, search.of.request) = (Purpose::Search, RequestId([2; 32]));
+    let mut case = CaseStanding {
+        requests: vec![search.clone()],
+        ..CaseStanding::default()
+    };
+    assert_eq!(duties(&case_tasks(&case, NOW)), [Duty::Find]);
+    case.empty_searches.push(search.of.request);
+    assert_eq!(duties(&case_tasks(&case, NOW)), [Duty::Send]);
+    case.requests.push(request(RequestState::Disclosed, &[]));
+    assert_eq!(duties(&case_tasks(&case, NOW)), [Duty::Open]);
+}

@@ -128,6 +128,11 @@ impl SearchSummary {
         self.is_whole.then(|| people.clone())
     }
 
+    /// Returns whether the search has found nobody whom the order can mean.
+    pub fn is_empty(&self) -> bool {
+        self.people.values().all(|(people, _)| people.is_empty())
+    }
+
     /// Returns a paragraph for each address that was used only with other ports or at other times than
     /// the order names.
     pub fn other_users(&self, language: Language) -> Vec<String> {

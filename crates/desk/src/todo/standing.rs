@@ -8,9 +8,11 @@ use bailiwick_casework::tasks::{
     Actor, CaseStanding, CaseTasks, Duty, UnenteredOrder, UnreadMessage, Urgency,
 };
 use bailiwick_daemon::access::Post;
-use bailiwick_policy::Policy;
+use bailiwick_envelope::request::Purpose;
+use bailiwick_policy::{Order, Policy};
 use bailiwick_service::http::Problem;
-use bailiwick_types::{Digest, Identity, Jurisdiction, Name, Timestamp};
+use bailiwick_types::account::number_or_address;
+use bailiwick_types::{Digest, Identity, Jurisdiction, Name, RequestId, Timestamp};
 use serde::Deserialize;
 
 use super::OpenRequest;
@@ -218,6 +220,7 @@ impl Listing<'_> {
         CaseStanding {
             unentered: self.unentered(case, unread),
             requests: requests.collect(),
+            empty_searches: empty_searches(case, parts),
             unread: Vec::new(),
             mail_failed_at: case.open_failures().map(|mail| mail.changed_at).max(),
             is_unchecked: case.restored_from.is_some() && !case.entries.is_empty() && !is_over,
@@ -273,6 +276,22 @@ impl Listing<'_> {
             .collect();
         listed
     }
+}
+
+/// Returns the searches that have found nobody, unless they must lead on to the order's accounts.
+fn empty_searches(case: &Case, parts: &[&OpenRequest]) -> Vec<RequestId> {
+    let names_accounts = || {
+        let order = case.entries.last().and_then(|entry| Order::parse(&entry.order).ok());
+        let mut subjects = order.iter().flat_map(|order| &order.scope.subjects);
+        subjects.any(|subject| number_or_address(subject).is_none())
+    };
+    let has_only_searches =
+        !parts.is_empty() && parts.iter().all(|part| part.standing.purpose == Purpose::Search);
+    case.searches
+        .iter()
+        .filter(|search| search.is_empty() && !(has_only_searches && names_accounts()))
+        .map(|search| search.request)
+        .collect()
 }
 
 /// The vaults' wait for a notice can last for years, and does not keep a case on the list.
