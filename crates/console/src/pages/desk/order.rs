@@ -59,6 +59,8 @@ const ENTRY_IGNORED: &str = "ignored=entry";
 pub(super) struct OrderSection {
     shell: Shell,
     pub(super) head: OrderHead,
+    /// Whether the session has results of the order's searches. They stay after their request is entered.
+    pub(super) has_found: bool,
     /// The heading and text that describe the next step for the order.
     ready: [&'static str; 2],
     /// Whether the policy's rules would refuse the order in its current form.
@@ -294,12 +296,14 @@ pub(super) async fn section(
                 .filter(|(order, arrival)| order.valid_until < arrival.due.0)
                 .map(|(order, _)| instant(visit.language, order.valid_until)),
             has_original: !draft.files.is_empty(),
-            is_changed: goes_on(&draft)
+            is_changed: draft.replaces.is_some()
+                || draft.is_preservation()
                 || differs_from_entered(&draft, &stand)
                 || draft.follows.is_some()
                 || !unsaved.is_empty()
                 || !query.is_empty(),
         },
+        has_found: !draft.found.is_empty(),
         ready: match evidence {
             _ if preview.has_holds => [
                 visit.say(words::arrival::PRESERVED),

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_answer::Language;
-use bailiwick_answer::order::{Outline, SearchReport, Status};
+use bailiwick_answer::order::{Matches, Outline, SearchReport, Status};
 use bailiwick_api::cases::OrderCase;
 use bailiwick_api::desk::{KeptOrder, RequestDetail, SignerDetail};
 use bailiwick_casework::mail::messages::{Conversation, EnteredHold};
@@ -277,6 +277,32 @@ async fn a_search_that_names_nobody_leads_on_to_the_accounts() {
         assert!(!super::parts::awaits_entry(outline));
         outline.parts.remove(0);
         assert!(super::parts::awaits_entry(outline));
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn a_search_is_followed_once_the_request_about_its_people_is_entered() {
+    use RequestState::{Disclosed, Withdrawn};
+
+    let world = World::at(&Arc::default());
+    changed_parts(&world, &world.cookie(), Status::Open, |outline| {
+        for (state, is_closed, is_followed) in [
+            (Some(Disclosed), true, true),
+            (Some(Disclosed), false, false),
+            (Some(Withdrawn), true, false),
+            (None, true, false),
+        ] {
+            let found = Matches { accounts: 1, ..Matches::default() };
+            outline.parts[1].status = Status::Searched(SearchReport {
+                matches: [(0, found)].into(),
+                is_closed,
+                ..SearchReport::default()
+            });
+            let mut case = OrderCase::default();
+            case.requests.extend(state.map(|state| RequestDetail { state, ..request() }));
+            assert_eq!(super::parts::has_followed_searches(&case, outline), is_followed);
+        }
     })
     .await;
 }
