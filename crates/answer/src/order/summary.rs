@@ -50,7 +50,9 @@ impl Summary<'_> {
                 self.add_number(number);
             }
             let last_use = last_address.and_then(|(search, lookup)| {
-                let latest = addresses.iter().max_by_key(|login| format_instant(&login.at))?;
+                let latest = addresses
+                    .iter()
+                    .max_by_key(|login| format_instant(&login.at))?;
                 let sentence = search.describe(lookup.period.to, self.language);
                 Some((latest.value.as_str(), sentence))
             });

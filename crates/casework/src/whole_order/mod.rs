@@ -322,7 +322,9 @@ impl WholeOrder<'_> {
         let may_deny = match &status {
             Status::NoData { .. } => true,
             // The vaults refuse a search that selects nothing because it had to skip records.
-            Status::Searched(_) if view.state == RequestState::NoData => refusal_by_rule(view).is_none(),
+            Status::Searched(_) if view.state == RequestState::NoData => {
+                refusal_by_rule(view).is_none()
+            }
             Status::Searched(report) => report.matches.values().any(|found| found.accounts == 0),
             _ => false,
         };

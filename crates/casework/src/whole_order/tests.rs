@@ -501,7 +501,10 @@ fn a_search_denies_records_only_if_the_vaults_had_none_of_that_time() {
         (vec![with_gap], incomplete.clone()),
         (vec![search("DE", Refused)], incomplete),
         // No committee has released the denial, and it would show where the records are.
-        (vec![search("DE", NoData), search("FR", InReview)], Outcome::Open),
+        (
+            vec![search("DE", NoData), search("FR", InReview)],
+            Outcome::Open,
+        ),
     ] {
         let outline = outline(&order, &requests, &[]);
         assert_eq!(outcomes(&outline, &[]), [BTreeSet::from([expected])]);

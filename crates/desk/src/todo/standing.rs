@@ -281,12 +281,17 @@ impl Listing<'_> {
 /// Returns the searches that have found nobody, unless they must lead on to the order's accounts.
 fn empty_searches(case: &Case, parts: &[&OpenRequest]) -> Vec<RequestId> {
     let names_accounts = || {
-        let order = case.entries.last().and_then(|entry| Order::parse(&entry.order).ok());
+        let order = case
+            .entries
+            .last()
+            .and_then(|entry| Order::parse(&entry.order).ok());
         let mut subjects = order.iter().flat_map(|order| &order.scope.subjects);
         subjects.any(|subject| number_or_address(subject).is_none())
     };
-    let has_only_searches =
-        !parts.is_empty() && parts.iter().all(|part| part.standing.purpose == Purpose::Search);
+    let has_only_searches = !parts.is_empty()
+        && parts
+            .iter()
+            .all(|part| part.standing.purpose == Purpose::Search);
     case.searches
         .iter()
         .filter(|search| search.is_empty() && !(has_only_searches && names_accounts()))

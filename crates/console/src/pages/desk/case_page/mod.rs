@@ -146,7 +146,8 @@ pub(super) async fn with_order(
         whole => whole?,
     };
     let is_folded = whole.as_ref().is_some_and(|whole| {
-        let goes_on = section.has_found && !parts::has_followed_searches(&whole.case, &whole.outline);
+        let goes_on =
+            section.has_found && !parts::has_followed_searches(&whole.case, &whole.outline);
         !section.head.is_changed && !goes_on && !whole.needs_entry()
     });
     if is_folded || whole.as_ref().is_some_and(WholeCase::has_sent) {

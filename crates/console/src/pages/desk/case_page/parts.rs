@@ -241,11 +241,15 @@ pub(super) fn awaits_entry(outline: &Outline) -> bool {
 
 /// Returns whether the requests that follow an order's searches have been entered, and none has failed.
 pub(super) fn has_followed_searches(case: &OrderCase, outline: &Outline) -> bool {
-    let following = || case.requests.iter().filter(|detail| detail.purpose != Purpose::Search);
-    let stands = |state: RequestState| state.is_open() || state.is_disclosed() || state == RequestState::NoData;
-    let has_people = |status: &Status| {
-        matches!(status, Status::Searched(report) if !report.is_closed && report.matches.values().any(|found| found.accounts > 0))
+    let following = || {
+        case.requests
+            .iter()
+            .filter(|detail| detail.purpose != Purpose::Search)
     };
+    let stands = |state: RequestState| {
+        state.is_open() || state.is_disclosed() || state == RequestState::NoData
+    };
+    let has_people = |status: &Status| matches!(status, Status::Searched(report) if !report.is_closed && report.matches.values().any(|found| found.accounts > 0));
     following().next().is_some()
         && following().all(|detail| stands(detail.state))
         && !outline.parts.iter().any(|part| has_people(&part.status))
@@ -253,7 +257,8 @@ pub(super) fn has_followed_searches(case: &OrderCase, outline: &Outline) -> bool
 
 /// Returns whether a request found no records, and no second person has seen its targets.
 fn awaits_comparison(outline: &Outline, detail: &RequestDetail) -> bool {
-    outline.parts.iter().any(|part| {
-        part.request == detail.id && part.has_no_records() && !part.is_compared
-    })
+    outline
+        .parts
+        .iter()
+        .any(|part| part.request == detail.id && part.has_no_records() && !part.is_compared)
 }

@@ -293,15 +293,22 @@ async fn a_search_is_followed_once_the_request_about_its_people_is_entered() {
             (Some(Withdrawn), true, false),
             (None, true, false),
         ] {
-            let found = Matches { accounts: 1, ..Matches::default() };
+            let found = Matches {
+                accounts: 1,
+                ..Matches::default()
+            };
             outline.parts[1].status = Status::Searched(SearchReport {
                 matches: [(0, found)].into(),
                 is_closed,
                 ..SearchReport::default()
             });
             let mut case = OrderCase::default();
-            case.requests.extend(state.map(|state| RequestDetail { state, ..request() }));
-            assert_eq!(super::parts::has_followed_searches(&case, outline), is_followed);
+            case.requests
+                .extend(state.map(|state| RequestDetail { state, ..request() }));
+            assert_eq!(
+                super::parts::has_followed_searches(&case, outline),
+                is_followed
+            );
         }
     })
     .await;
