@@ -313,29 +313,6 @@ impl Order {
         }
     }
 
-    /// Returns whether the target is an address, and a jurisdiction need not have anybody's login from
-    /// the times of its uses. Every record that it has can be searched.
-    pub(crate) fn has_nothing_to_search(
-        &self,
-        world: &World,
-        target: &Target,
-        place: Place,
-    ) -> bool {
-        let is_asked = |at: Time| {
-            let mut uses = target.uses().iter();
-            uses.any(|used| used.at.unwrap_or(self.window).contains(at))
-        };
-        matches!(target, Target::Address { .. })
-            && self.fits(world, target, place).contains(&0)
-            && !world.accounts.iter().any(|account| {
-                account.logins.iter().any(|login| {
-                    login.place == place
-                        && is_asked(login.at)
-                        && world.must_keep_login(account, login)
-                })
-            })
-    }
-
     /// Returns whether the records of a stage were stored after the order, or may be forged.
     pub(crate) fn doubts(&self, world: &World, stage: Stage) -> bool {
         stage == Stage::Theft || world.during(stage).from > self.issued_at

@@ -94,11 +94,7 @@ impl Results {
                     || named.any(is_abroad)
             }
             "Still open" => is_early,
-            "Not searched" => {
-                let mut places = order.places.iter();
-                places.any(|place| order.has_nothing_to_search(world, target, place))
-                    || self.has_rest(target)
-            }
+            "Not searched" => self.has_rest(target),
             // Every package is enclosed.
             "Not enclosed" => false,
             _ => bail!("the test does not know this result"),
@@ -458,10 +454,8 @@ impl<'a, 'b> Row<'a, 'b> {
                 });
                 (is_true && at < order.window.from, Class::End)
             }
-            (Claim::NothingSearched, [place]) => {
-                let is_true = order.has_nothing_to_search(world, target, order.place(place)?);
-                (is_true && label == "Not searched", Class::Outcome)
-            }
+            // Every record of these worlds can be searched.
+            (Claim::NothingSearched, _) => (false, Class::Outcome),
             (Claim::RestNotSearched, _) => (self.results.has_rest(target), Class::Outcome),
             _ => self.evaluate_reservation(sentence.claim, &values)?,
         })
