@@ -20,7 +20,7 @@ use crate::hosted_group::HostedGroup;
 use crate::membership::member_id::{MemberId, Seat};
 use crate::membership::steps::Step;
 use crate::network::wire::Presence;
-use crate::raft::{LogId, Types, Vote, current_vote, decode, encode, log_id};
+use crate::raft::{LogId, Types, Vote, current_vote, decode, encode, index_or_zero, log_id};
 
 /// The timeout for a leadership transfer, which should take at most one election.
 const TRANSFER_DEADLINE: Duration = Duration::from_secs(5);
@@ -33,6 +33,22 @@ const STEP_DEADLINE: Duration = Duration::from_secs(10);
 const RETRY_PAUSE: Duration = Duration::from_millis(100);
 /// The timeout for a snapshot on demand, which only has to make the store durable.
 const SNAPSHOT_DEADLINE: Duration = Duration::from_secs(60);
+
+/// Refuses to make a learner a voter before it has the entry of the present membership. In a short log,
+/// a learner that is still copying a large store lacks only a few entries, and commits would wait for it.
+fn check_have_copied(group: &HostedGroup, voters: &[NodeId]) -> Result<(), AdministerError> {
+    let metrics = group.raft.metrics().borrow_watched().clone();
+    let needed = index_or_zero(*metrics.membership_config.log_id());
+    let matched = metrics.replication.unwrap_or_default();
+    let copying = seats(group).into_iter().find(|(node, seat)| {
+        let index = index_or_zero(matched.get(&seat.member.0).copied().flatten());
+        voters.contains(node) && !seat.is_voter && index < needed
+    });
+    copying.map_or(Ok(()), |(node, _)| {
+        let reason = format!("node {node} is still copying the group");
+        Err(AdministerError::Refused(reason))
+    })
+}
 
 fn check_serves(group: &HostedGroup) -> Result<(), AdministerError> {
     let Some(index) = group.machine.differs_at() else {
@@ -230,6 +246,9 @@ impl Host {
             check_is_member(&group)?;
             if let Step::AddLearner(node) = step {
                 self.introduce(&group, node).await?;
+            }
+            if let Step::SetVoters(voters) = &step {
+                check_have_copied(&group, voters)?;
             }
             let seats = seats(&group);
             let change = match step {

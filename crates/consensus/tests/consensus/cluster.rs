@@ -703,9 +703,7 @@ async fn a_step_is_taken_from_the_membership_that_was_seen_and_no_other() {
     let mut cluster = Cluster::of_three(steady()).await;
     cluster.propose(b"one").await;
     let leader = cluster.leader().await;
-    cluster.start(4).await;
-    cluster.ensure(4).await;
-    let host = cluster.host(leader);
+    let host = cluster.host(leader).clone();
     let seen = host.group_report(GROUP).unwrap();
     assert_eq!(seen.voters(), [1, 2, 3].map(NodeId));
     let add = Step::AddLearner(NodeId(4));
@@ -716,6 +714,17 @@ async fn a_step_is_taken_from_the_membership_that_was_seen_and_no_other() {
         matches!(refused, Err(AdministerError::Refused(_))),
         "{refused:?}"
     );
+    // A learner without the group's data gets no vote, although it lacks only a few entries.
+    let added = until("the learner", || {
+        let report = host.group_report(GROUP)?;
+        report.member(NodeId(4)).and(report.membership)
+    })
+    .await;
+    let early = Step::SetVoters([1, 2, 3, 4].map(NodeId).into());
+    let refused = host.take_step(GROUP, Some(added), early).await.unwrap_err();
+    assert!(refused.to_string().contains("still copying"), "{refused}");
+    cluster.start(4).await;
+    cluster.ensure(4).await;
     let report = until("the learner to catch up", || {
         let report = host.group_report(GROUP)?;
         let member = *report.member(NodeId(4))?;
