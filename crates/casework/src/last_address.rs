@@ -219,10 +219,13 @@ pub(crate) async fn fit_request(
     // This machine cannot have entered the order where it has no key.
     let mut reachable = &others - &entered.out_of_reach;
     reachable.retain(|place| lookup.keys.contains_key(place));
-    // A deleted jurisdiction never answers again, but its key can be left on this machine.
+    // A deleted jurisdiction never answers again, but its key can be left on this machine. The
+    // trust file must lack it too, because one vault could leave a jurisdiction out.
     if let Ok(described) = lookup.cluster.describe().await {
         let existing = described.jurisdictions();
-        reachable.retain(|place| existing.contains(place));
+        reachable.retain(|place| {
+            existing.contains(place) || lookup.trust.jurisdiction(*place).is_some()
+        });
     }
 
     // The approvers here check their own log, so an incomplete list is enough.
