@@ -50,6 +50,8 @@ pub struct LastAddresses {
     minutes: BTreeMap<Jurisdiction, BTreeMap<String, Minute>>,
     /// The jurisdictions that could not be asked, each with the reason.
     unasked: BTreeMap<Jurisdiction, String>,
+    /// Those of them that did not answer in time.
+    timed_out: BTreeSet<Jurisdiction>,
 }
 
 impl LastAddresses {
@@ -73,21 +75,32 @@ impl LastAddresses {
     ) -> Self {
         let ask_one = |place: Jurisdiction| async move {
             let key = lookup.keys.get(&place);
-            let key = *key.ok_or("this machine does not have its pseudonym key")?;
+            let Some(&key) = key else {
+                return Ok(Err(
+                    "this machine does not have its pseudonym key".to_owned()
+                ));
+            };
             let accounts = key.pseudonyms_by_account(names);
             let reply = tokio::time::timeout(PATIENCE, ask(lookup, (place, key), &accounts, end));
-            let reply = reply.await.map_err(|_| "it did not answer")?;
-            reply.map_err(|error| error.to_string())
+            reply
+                .await
+                .map(|reply| reply.map_err(|error| error.to_string()))
         };
         let replies = join_all(places.iter().copied().map(ask_one)).await;
         let mut found = Self::default();
         for (place, reply) in places.into_iter().zip(replies) {
             match reply {
-                Ok(minutes) => found.minutes.extend([(place, minutes)]),
-                Err(why) => found.unasked.extend([(place, why)]),
+                Ok(Ok(minutes)) => found.minutes.extend([(place, minutes)]),
+                Ok(Err(why)) => found.unasked.extend([(place, why)]),
+                Err(_) => found.note_timeout(place),
             }
         }
         found
+    }
+
+    fn note_timeout(&mut self, place: Jurisdiction) {
+        self.unasked.insert(place, "it did not answer".to_owned());
+        self.timed_out.insert(place);
     }
 
     fn minute_in(&self, place: Jurisdiction, account: &str) -> Option<Minute> {
@@ -197,17 +210,18 @@ pub(crate) enum FitError {
 }
 
 /// Makes each window of IP addresses begin with its account's newest minute, if the order asks for
-/// the last address. `key` is the pseudonym key of the request's jurisdiction.
+/// the last address. `key` is the pseudonym key of the request's jurisdiction. Returns the
+/// jurisdictions that did not answer in time, which this entry must not wait for again.
 pub(crate) async fn fit_request(
     lookup: ConfirmationLookup<'_>,
     entered: &mut Entered,
     key: &PseudonymKey,
-) -> Result<(), FitError> {
+) -> Result<BTreeSet<Jurisdiction>, FitError> {
     let Some((cutoff, own_end)) = entered
         .ordered_last_address()
         .zip(entered.last_address_end())
     else {
-        return Ok(());
+        return Ok(BTreeSet::new());
     };
     let (request, names) = (&entered.request, &entered.document.accounts);
     let here = request.jurisdiction;
@@ -232,7 +246,8 @@ pub(crate) async fn fit_request(
     let (mut earlier, _) = entries_in(lookup, here, (request, cutoff), &accounts)
         .await
         .map_err(FitError::Lookup)?;
-    let (elsewhere, unlisted) = entries_elsewhere(lookup, &others, entered, cutoff).await;
+    let (elsewhere, unlisted, timed_out) =
+        entries_elsewhere(lookup, &others, entered, cutoff).await;
     earlier.extend(elsewhere);
     let entries = earlier
         .iter()
@@ -249,9 +264,12 @@ pub(crate) async fn fit_request(
     if accounts.len() > named.len() {
         unasked.found.extend(&others);
     }
-    others.retain(|_| !named.is_empty());
+    others.retain(|place| !named.is_empty() && !timed_out.contains(place));
     let mut found = LastAddresses::look_up_in(lookup, others, names, end).await;
     found.minutes.insert(here, own);
+    for place in timed_out {
+        found.note_timeout(place);
+    }
     unasked.named.extend(found.unasked.keys());
     let silent = found.unasked.keys().copied().chain(unlisted);
     found.check_answered(
@@ -285,7 +303,7 @@ pub(crate) async fn fit_request(
     entered.request.salt = sha256(&entered.request.salt).0;
     key.cover(scope, &mut entered.request.salt);
     entered.limits.unasked = unasked;
-    Ok(())
+    Ok(found.timed_out)
 }
 
 /// Adds the subjects of `scope` that are none of the `accounts`, each under its first pseudonym.
@@ -322,27 +340,29 @@ fn end_of_order<'a>(
     if is_same_entry { end } else { local_end }
 }
 
-/// Finds the requests for the same order in `places`. Also returns the places that may have more.
+/// Finds the requests for the same order in `places`. Also returns the places that may have more,
+/// and those of them that did not answer in time.
 async fn entries_elsewhere(
     lookup: ConfirmationLookup<'_>,
     places: &BTreeSet<Jurisdiction>,
     entered: &Entered,
     cutoff: LastAddress,
-) -> (Entries, Vec<Jurisdiction>) {
+) -> (Entries, Vec<Jurisdiction>, Vec<Jurisdiction>) {
     let find = |place: Jurisdiction| async move {
         let key = lookup.keys.get(&place)?;
         let accounts = key.pseudonyms_by_account(&entered.document.accounts);
         let entries = entries_in(lookup, place, (&entered.request, cutoff), &accounts);
-        tokio::time::timeout(PATIENCE, entries).await.ok()?.ok()
+        Some(tokio::time::timeout(PATIENCE, entries).await)
     };
     let replies = join_all(places.iter().copied().map(find)).await;
-    let (mut all, mut unlisted) = (Vec::new(), Vec::new());
+    let (mut all, mut unlisted, mut timed_out) = (Vec::new(), Vec::new(), Vec::new());
     for (place, reply) in places.iter().zip(replies) {
-        let (entries, is_complete) = reply.unwrap_or_default();
+        timed_out.extend(matches!(reply, Some(Err(_))).then_some(*place));
+        let (entries, is_complete) = reply.and_then(|reply| reply.ok()?.ok()).unwrap_or_default();
         all.extend(entries);
         unlisted.extend((!is_complete).then_some(*place));
     }
-    (all, unlisted)
+    (all, unlisted, timed_out)
 }
 
 /// Finds the requests in `place` that ask for the last address of one of `accounts`, for the same

@@ -29,6 +29,7 @@ fn replies() -> LastAddresses {
     LastAddresses {
         minutes: [(de, reply(10, 30)), (fr, reply(20, 30))].into(),
         unasked: [(us, "it did not answer".to_owned())].into(),
+        timed_out: [us].into(),
     }
 }
 

@@ -132,7 +132,15 @@ pub fn submit<'a>(
             keys: options.all_pseudonyms,
             case: &case,
         };
-        Box::pin(fit_request(lookup, &mut entered, options.pseudonyms)).await?;
+        let silent = Box::pin(fit_request(lookup, &mut entered, options.pseudonyms)).await?;
+        // Without its key, a jurisdiction counts as unanswered at once.
+        let answering = |keys: &BTreeMap<Jurisdiction, &'a PseudonymKey>| {
+            let mut keys = keys.clone();
+            keys.retain(|place, _| !silent.contains(place));
+            keys
+        };
+        let keys = &answering(options.all_pseudonyms);
+        let lookup = ConfirmationLookup { keys, ..lookup };
         let confirmations = lookup.for_request(&entered).await;
         let mut thefts = Vec::new();
         if entered.found.is_some() {
@@ -177,7 +185,7 @@ pub fn submit<'a>(
             Plan::Enter => false,
         };
         if let Some(check) = &options.namesake_check {
-            check_marks(cluster, &check.keys, &entered, check.case)
+            check_marks(cluster, &answering(&check.keys), &entered, check.case)
                 .await
                 .map_err(SubmissionError::Namesake)?;
         }
