@@ -2,6 +2,7 @@
 //! need not wait for any other jurisdiction (docs/decisions/0033-last-address.md).
 
 use std::collections::BTreeSet;
+use std::sync::{Arc, Weak};
 
 use bailiwick_casework::entry::Entered;
 use bailiwick_client::intake::find_requests;
@@ -11,7 +12,7 @@ use bailiwick_policy::is_same_reference;
 use bailiwick_service::http::Problem;
 use bailiwick_types::{Digest, Jurisdiction, Name};
 use serde::{Deserialize, Serialize};
-use tokio::sync::MutexGuard;
+use tokio::sync::{Mutex, OwnedMutexGuard};
 
 use super::Desk;
 use super::inbox::Inbox;
@@ -38,6 +39,38 @@ impl Attempt {
     }
 }
 
+/// The entries for a last address that are under way, each with the attempts of its case.
+#[derive(Default)]
+pub(super) struct Turns(Mutex<Vec<(BTreeSet<Attempt>, Weak<Mutex<()>>)>>);
+
+impl Turns {
+    /// Waits for the earlier entries that share a reference with `attempts`. Later ones wait until
+    /// the guard is dropped.
+    async fn take(&self, attempts: BTreeSet<Attempt>) -> OwnedMutexGuard<()> {
+        let own = Arc::new(Mutex::new(()));
+        let guard = own.clone().lock_owned().await;
+        let mut turns = self.0.lock().await;
+        turns.retain(|(_, turn)| turn.strong_count() > 0);
+        let earlier: Vec<_> = turns
+            .iter()
+            .filter(|(others, _)| share_reference(&attempts, others))
+            .filter_map(|(_, turn)| turn.upgrade())
+            .collect();
+        turns.push((attempts, Arc::downgrade(&own)));
+        drop(turns);
+        for turn in earlier {
+            drop(turn.lock().await);
+        }
+        guard
+    }
+}
+
+fn share_reference(first: &BTreeSet<Attempt>, second: &BTreeSet<Attempt>) -> bool {
+    first
+        .iter()
+        .any(|own| second.iter().any(|other| own.has_reference_of(other)))
+}
+
 impl Desk {
     /// Records the attempt if `entered` asks for a last address, and frees an emergency from waiting
     /// for the jurisdictions in which its order was never tried. The caller must keep the guard until
@@ -46,7 +79,7 @@ impl Desk {
         &self,
         arrival: Option<Digest>,
         entered: &mut Entered,
-    ) -> Result<Option<MutexGuard<'_, ()>>, Problem> {
+    ) -> Result<Option<OwnedMutexGuard<()>>, Problem> {
         if entered.last_address_end().is_none() {
             return Ok(None);
         }
@@ -56,17 +89,24 @@ impl Desk {
         let subjects = Vec::from_iter(request.scope.first().map(|line| line.subject));
         find_requests(&self.cluster, request.jurisdiction, subjects, None).await?;
 
-        let turn = self.entering_last_address.lock().await;
-        let Some(id) = arrival else {
-            return Ok(Some(turn));
-        };
         let attempt = Attempt::new(request);
+        let mut attempts = BTreeSet::from([attempt.clone()]);
+        let Some(id) = arrival else {
+            return Ok(Some(self.entering_last_address.take(attempts).await));
+        };
         self.in_inbox(move |inbox| {
             inbox.update(id, |case| {
                 case.attempts.insert(attempt);
             })
         })
         .await?;
+        attempts.extend(
+            self.inbox
+                .get(id)
+                .iter()
+                .flat_map(|case| case.attempts.clone()),
+        );
+        let turn = self.entering_last_address.take(attempts).await;
         if let Some(ticket) = &entered.ticket
             && ticket.priority == TicketPriority::Emergency
             && let Some(tried) = self.inbox.tried_places(id, ticket.order)
@@ -88,14 +128,9 @@ impl Inbox {
         if self.unreadable > 0 || case.restored_from.is_some() {
             return None;
         }
-        let is_related = |attempt: &Attempt| {
-            case.attempts
-                .iter()
-                .any(|own| own.has_reference_of(attempt))
-        };
         let related = self.collect(|_, other| {
             let attempts = &other.attempts;
-            attempts.iter().any(is_related).then(|| attempts.clone())
+            share_reference(&case.attempts, attempts).then(|| attempts.clone())
         });
         let with_digest = self.collect_parts(|(place, _), part| {
             let facts = part.facts.as_ref()?;
@@ -115,9 +150,28 @@ mod tests {
     use std::io;
 
     use bailiwick_testkit::parties::name;
+    use futures::FutureExt;
 
     use super::*;
     use crate::inbox::testing::{MONDAY, enter, open};
+
+    #[test]
+    fn an_entry_waits_only_for_those_of_its_own_order() {
+        let turns = Turns::default();
+        let take = |reference: &str| {
+            let attempt = Attempt {
+                jurisdiction: "FR".parse().expect("a state"),
+                authority: name("court-1"),
+                reference: reference.to_owned(),
+            };
+            turns.take([attempt].into()).now_or_never()
+        };
+        let first = take("2026/4711").expect("no entry is under way");
+        assert!(take("2026/4712").is_some());
+        assert!(take("2026-4711").is_none());
+        drop(first);
+        assert!(take("2026-4711").is_some());
+    }
 
     #[test]
     fn an_emergency_waits_only_where_its_order_was_tried() -> io::Result<()> {

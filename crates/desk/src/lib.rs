@@ -126,9 +126,8 @@ struct Desk {
     backup: Arc<Mutex<BackupHealth>>,
     /// Held while an extension of secrecy goes to the vaults, so that an outdated one is not sent last.
     sending_extension: Arc<tokio::sync::Mutex<()>>,
-    /// A mutex that is locked while a request for a last address is entered, so that each such entry
-    /// knows of all earlier ones.
-    entering_last_address: Arc<tokio::sync::Mutex<()>>,
+    /// One order's entries for a last address run one at a time, so that each knows of the earlier ones.
+    entering_last_address: Arc<last_address::Turns>,
     /// Whether all vaults are known to support passkey signatures on statements and panel
     /// decisions.
     has_passkeys: AtomicBool,
