@@ -33,8 +33,16 @@ impl Unasked {
         self.named.is_empty() && self.found.is_empty()
     }
 
+    /// Leaves out the jurisdictions that have answered for another request.
+    pub(crate) fn without(&self, answered: &[Jurisdiction]) -> Self {
+        let mut rest = self.clone();
+        rest.named.retain(|place| !answered.contains(place));
+        rest.found.retain(|place| !answered.contains(place));
+        rest
+    }
+
     /// Returns the reservation about an account, if it needs one.
-    pub(crate) fn reservation(&self, is_found: bool, language: Language) -> Option<String> {
+    pub fn reservation(&self, is_found: bool, language: Language) -> Option<String> {
         let places = if is_found { &self.found } else { &self.named };
         let places: Vec<&str> = places.iter().map(Jurisdiction::as_str).collect();
         (!places.is_empty()).then(|| text::unasked(language, &places.join(", ")))

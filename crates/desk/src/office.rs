@@ -193,7 +193,8 @@ async fn write_letter(
     let places: Vec<Jurisdiction> = desk.custodies.keys().copied().collect();
     let custody = desk.custodies.get(&asked.jurisdiction);
     let key = custody.map(|custody| &custody.pseudonyms);
-    let coverage = Coverage::find(&desk.cluster, &view, &order, key, &places).await?;
+    let mut coverage = Coverage::find(&desk.cluster, &view, &order, key, &places).await?;
+    coverage.unasked = desk.inbox.part((asked.jurisdiction, view.id)).unasked;
     let gaps = search_gaps(&desk.cluster, &view).await?;
     let policies: Vec<&Policy> = desk.policies.values().map(|file| &file.policy).collect();
     let draft = Draft {

@@ -182,6 +182,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfOrderCase) -> Result<OrderCa
         policies: &policies,
     };
     let mut outline = whole.outline();
+    outline.add_unasked(|part| desk.inbox.part((part.jurisdiction, part.request)).unasked);
     for (jurisdiction, is_search) in &arrival.mail.versions.missing {
         outline.add_missing(*jurisdiction, *is_search);
     }

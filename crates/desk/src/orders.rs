@@ -391,6 +391,11 @@ impl Desk {
         drop(turn);
         let mut warnings = warning_lines(&submission.warnings)?;
         let view = submission.view;
+        if view.state == RequestState::NoData {
+            let (request, unasked) = ((jurisdiction, view.id), submission.unasked.clone());
+            self.in_inbox(move |inbox| inbox.update_part(request, |part| part.unasked = unasked))
+                .await?;
+        }
         for warning in &submission.warnings {
             if let Warning::BeforeRestore(since) = warning {
                 let answered = self.inbox.answered_before(&view, *since);
@@ -456,7 +461,8 @@ impl Desk {
         let elsewhere = self.elsewhere(jurisdiction, &accounts, digest).await;
         let records = match view.state {
             RequestState::NoData if names_accounts => {
-                self.record_places(caller, &accounts, &view).await
+                self.record_places(caller, &accounts, &view, &submission.unasked.named)
+                    .await
             }
             _ => None,
         };
@@ -482,12 +488,13 @@ impl Desk {
 
     /// Looks up where the accounts have records, after their request found none. Only jurisdictions
     /// whose pseudonym keys the desk has can be checked. One that may have lost such records counts
-    /// as unknown.
+    /// as unknown, and so do the `unasked` ones.
     async fn record_places(
         &self,
         caller: &Identity,
         accounts: &[String],
         view: &RequestView,
+        unasked: &[Jurisdiction],
     ) -> Option<RecordPlaces> {
         let case = attributed(&view.request.reference, &caller.id);
         let asked = AskedAccounts {
@@ -495,7 +502,8 @@ impl Desk {
             line: &view.request.lookup_line()?,
             case: &case,
         };
-        let keys = self.pseudonym_keys();
+        let mut keys = self.pseudonym_keys();
+        keys.retain(|place, _| !unasked.contains(place));
         let holdings = look_for_records(&self.cluster, &keys, asked)
             .await
             .ok()?

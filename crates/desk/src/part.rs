@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use bailiwick_answer::last_address::Unasked;
 use bailiwick_report::yearly::RequestFacts;
 use bailiwick_types::{Digest, Jurisdiction, Name, Quarter, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -25,6 +26,9 @@ pub(super) struct Part {
     pub(super) reminders: BTreeSet<Digest>,
     /// The request's line for the yearly sheet.
     pub(super) facts: Option<RequestFacts>,
+    /// The jurisdictions that could not be asked for the last address, if the request has found no records.
+    #[serde(default, skip_serializing_if = "Unasked::is_empty")]
+    pub(super) unasked: Unasked,
 }
 
 impl Part {
@@ -36,6 +40,7 @@ impl Part {
             sent: None,
             reminders: BTreeSet::new(),
             facts: None,
+            unasked: Unasked::default(),
         }
     }
 
@@ -75,6 +80,9 @@ impl Part {
             self.is_due |= other.is_due;
         }
         self.reminders.extend(&other.reminders);
+        if self.unasked.is_empty() {
+            self.unasked.clone_from(&other.unasked);
+        }
         // Facts without a type of case came from the vaults, which can supply them again.
         let worth = |part: &Self| part.facts.as_ref().map(|facts| facts.case_type.is_some());
         if worth(other) > worth(self) {
@@ -90,6 +98,7 @@ impl Part {
         let is_old = |facts: &mut RequestFacts| Quarter::of(facts.logged_at).year() < first_year;
         if self.facts.take_if(is_old).is_some() {
             self.reminders.clear();
+            self.unasked = Unasked::default();
         }
     }
 }

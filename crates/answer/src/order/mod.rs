@@ -26,6 +26,7 @@ use crate::cover::{AddressUse, Cover, Period};
 use crate::formatting::format_account;
 use crate::heading::Heading;
 use crate::language::Language;
+use crate::last_address::Unasked;
 use crate::link_doubts::LinkDoubts;
 use crate::readable::ListedFile;
 use crate::record::AnswerRecord;
@@ -105,6 +106,9 @@ pub struct Part {
     /// The first instant after the cut-off, if it asks for the last address and has selected nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_address: Option<Timestamp>,
+    /// The jurisdictions that could not be asked for that address. It is written only if there are any.
+    #[serde(default, skip_serializing_if = "Unasked::is_empty")]
+    pub unasked: Unasked,
     /// How far it has come.
     pub status: Status,
 }
@@ -243,8 +247,19 @@ impl Outline {
             retention: Vec::new(),
             searched_at: None,
             last_address: None,
+            unasked: Unasked::default(),
             status: Status::Open,
         });
+    }
+
+    /// Notes where each request that has found no last address could not ask. The cover of opened
+    /// records says that itself.
+    pub fn add_unasked(&mut self, unasked: impl Fn(&Part) -> Unasked) {
+        for part in &mut self.parts {
+            if part.last_address.is_some() {
+                part.unasked = unasked(part);
+            }
+        }
     }
 
     /// Returns the parts whose requests have yet to be entered.

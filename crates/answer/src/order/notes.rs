@@ -13,6 +13,7 @@ use bailiwick_types::{Category, Jurisdiction};
 use super::letter::OrderLetter;
 use super::{Outcome, Part, Status, words};
 use crate::language::Language;
+use crate::last_address::Unasked;
 use crate::letter::MAY_LACK_RECORDS;
 use crate::loss::{self, Statements};
 use crate::pdf::Paragraph;
@@ -110,13 +111,7 @@ impl OrderLetter<'_> {
         {
             reservations.push(self.say(crate::elsewhere::HOLDER_NOT_CHECKED).to_owned());
         }
-        let is_found = self.outline.targets[position].kind.is_some();
-        for enclosure in sources.iter().filter_map(|(part, _)| self.enclosure(*part)) {
-            let search = enclosure.cover.last_address.as_ref();
-            let language = self.outline.language;
-            reservations
-                .extend(search.and_then(|search| search.unasked.reservation(is_found, language)));
-        }
+        reservations.extend(self.about_unasked(position, &sources));
         reservations.extend(self.about_gaps(position, outcome, &sources));
         reservations.extend(self.about_retention(position, &sources));
         let is_hidden = |(number, _): &(usize, &Part)| {
@@ -246,6 +241,36 @@ impl OrderLetter<'_> {
             _ => false,
         };
         parts.iter().enumerate().filter(is_source).collect()
+    }
+
+    /// Names the jurisdictions that could not be asked for a target's last address, unless the target's
+    /// row has their own result.
+    fn about_unasked(&self, position: usize, sources: &[(usize, &Part)]) -> Vec<String> {
+        let is_found = self.outline.targets[position].kind.is_some();
+        // Each jurisdiction's search can have found another account.
+        let answered: Vec<Jurisdiction> = self.outcomes[position]
+            .iter()
+            .filter(|outcome| is_result(outcome) && !is_found)
+            .flat_map(|outcome| self.sources(position, outcome))
+            .filter(|(number, _)| self.unasked(*number).is_some())
+            .map(|(_, part)| part.jurisdiction)
+            .collect();
+        sources
+            .iter()
+            .filter_map(|(number, _)| {
+                let unasked = self.unasked(*number)?.without(&answered);
+                unasked.reservation(is_found, self.outline.language)
+            })
+            .collect()
+    }
+
+    /// Returns where a part could not ask, or `None` if it has not looked for the last address.
+    fn unasked(&self, number: usize) -> Option<&Unasked> {
+        let part = &self.outline.parts[number];
+        match self.enclosure(number) {
+            Some(enclosure) => Some(&enclosure.cover.last_address.as_ref()?.unasked),
+            None => part.last_address.map(|_| &part.unasked),
+        }
     }
 
     /// Names the records that the search for a target could not examine, whatever it has found.

@@ -37,6 +37,7 @@ pub(super) fn describe(
         retention: Vec::new(),
         searched_at: None,
         last_address: None,
+        unasked: Default::default(),
         status: Status::Opened,
     });
     let outline = Outline {

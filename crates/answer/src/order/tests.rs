@@ -57,6 +57,7 @@ fn part(place: &str, targets: &[usize], status: Status) -> Part {
         retention: Vec::new(),
         searched_at: None,
         last_address: None,
+        unasked: Default::default(),
         status,
     }
 }
@@ -374,6 +375,32 @@ fn a_refused_or_open_part_shows_neither_who_has_records_nor_where() {
         let letter = letters.first().unwrap();
         assert!(!letter.contains("FR") && !letter.contains("US"), "{letter}");
         assert_eq!(letter.contains("Partial answer"), status == Status::Open);
+    }
+}
+
+#[test]
+fn a_denial_of_the_last_address_names_a_silent_jurisdiction_until_that_has_answered() {
+    let denial = |place| Part {
+        last_address: Some(Timestamp::from_seconds(60)),
+        ..part(place, &[0], no_data())
+    };
+    let mut silent = outline(vec![denial("FR")]);
+    assert!(!serde_json::to_string(&silent).unwrap().contains("unasked"));
+    silent.add_unasked(|_| Unasked {
+        named: vec!["US".parse().unwrap()],
+        found: Vec::new(),
+    });
+    let silent: Outline = serde_json::from_str(&serde_json::to_string(&silent).unwrap()).unwrap();
+    for (later, is_named) in [
+        (None, true),
+        (Some(denial("US")), false),
+        // This request asks only for the number.
+        (Some(part("US", &[0], no_data())), true),
+        // The letter hides the denial beside a refusal.
+        (Some(part("DE", &[0], refused())), false),
+    ] {
+        let letter = text(silent.parts.iter().cloned().chain(later).collect()).replace('\n', " ");
+        assert_eq!(letter.contains("We could not ask US"), is_named, "{letter}");
     }
 }
 

@@ -5,6 +5,7 @@
 
 use bailiwick_answer::cover::Period;
 use bailiwick_answer::heading::BLANK;
+use bailiwick_answer::last_address::Unasked;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::related::was_answered;
 use bailiwick_client::{CallFailure, Cluster, SendError};
@@ -44,6 +45,8 @@ pub struct Coverage {
     pub may_lack_records: bool,
     /// The times of storage whose data may be lost, as far as they can make a denial of records false.
     pub losses: Vec<Period>,
+    /// The jurisdictions that could not be asked for the last address. The vaults do not know them.
+    pub unasked: Unasked,
 }
 
 /// The state of an order's other requests. A later variant restricts the letter more.

@@ -136,6 +136,11 @@ impl Draft<'_> {
                     .iter()
                     .map(|limit| limit.describe(place, self.language)),
             );
+            if request.last_address_lines().next().is_some() {
+                let unasked = |is_found| self.coverage.unasked.reservation(is_found, self.language);
+                reservations.extend([false, true].into_iter().filter_map(unasked));
+                reservations.dedup();
+            }
         }
         let hidden = self.language.of(MAY_LACK_RECORDS).to_owned();
         reservations

@@ -19,6 +19,7 @@ mod warning;
 
 use std::collections::BTreeMap;
 
+use bailiwick_answer::last_address::Unasked;
 use bailiwick_client::intake::Intake;
 use bailiwick_client::large_files::submit_large_file;
 use bailiwick_client::normalise::target::{Reading, read_target};
@@ -103,6 +104,9 @@ pub struct Submission {
     pub was_entered_before: bool,
     /// What the clerk should know about the request.
     pub warnings: Vec<Warning>,
+    /// The jurisdictions that this call could not ask for the last address. If the request has selected
+    /// no records, nobody reads its cover note, so the caller must pass them to the letter.
+    pub unasked: Unasked,
 }
 
 /// Enters a request with its order, files and cover note.
@@ -141,6 +145,7 @@ pub fn submit<'a>(
         };
         let keys = &answering(options.all_pseudonyms);
         let lookup = ConfirmationLookup { keys, ..lookup };
+        let unasked = entered.limits.unasked.clone();
         let confirmations = lookup.for_request(&entered).await;
         let mut thefts = Vec::new();
         if entered.found.is_some() {
@@ -175,6 +180,7 @@ pub fn submit<'a>(
                     view: *view,
                     was_entered_before: true,
                     warnings,
+                    unasked,
                 });
             }
             Plan::Repeat => true,
@@ -252,6 +258,7 @@ pub fn submit<'a>(
                 view,
                 was_entered_before,
                 warnings,
+                unasked,
             }),
             Err((step, failure)) => Err(SubmissionError::Unfinished {
                 request: view.id,

@@ -344,6 +344,7 @@ impl WholeOrder<'_> {
             retention,
             searched_at: may_deny.then_some(view.logged_at),
             last_address: last_address.map(|line| line.to.start()),
+            unasked: Default::default(),
             status,
         })
     }

@@ -12,7 +12,7 @@ use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
-use bailiwick_types::RejectionCode;
+use bailiwick_types::{RejectionCode, RequestState};
 
 use crate::caller::Caller;
 
@@ -76,6 +76,13 @@ pub(crate) async fn submit_request(
     })
     .map_err(|error| failure_of(error, purpose))?;
     print_warnings(&submission.warnings);
+    if submission.view.state == RequestState::NoData {
+        for place in &submission.unasked.named {
+            note(&format!(
+                "could not ask {place} for the last address: add `--unasked {place}` to `bailiwick request letter`, so that the letter says so"
+            ));
+        }
+    }
     if submission.was_entered_before {
         print_entered_before(&submission.view);
     }

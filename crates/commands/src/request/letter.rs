@@ -4,6 +4,7 @@
 
 use std::path::PathBuf;
 
+use bailiwick_answer::last_address::Unasked;
 use bailiwick_answer::{Language, pdf};
 use bailiwick_casework::comparison::{NOT_COMPARED, awaits_comparison};
 use bailiwick_casework::correspondence::OrderSaid;
@@ -76,9 +77,21 @@ pub struct LetterOptions {
     /// The result of a search, so that the letter can say whom it did not find; may be repeated.
     #[arg(long, value_name = "FILE", requires = "order")]
     pub found: Vec<PathBuf>,
+    /// A jurisdiction that could not be asked for the last address when the order was entered; may be
+    /// repeated. A letter that finds no address then names it.
+    #[arg(long, value_name = "JURISDICTION", requires = "request")]
+    pub unasked: Vec<Jurisdiction>,
 }
 
 impl LetterOptions {
+    /// Returns the jurisdictions of `--unasked`, which apply to every account.
+    pub(super) fn unasked(&self) -> Unasked {
+        Unasked {
+            named: self.unasked.clone(),
+            found: self.unasked.clone(),
+        }
+    }
+
     /// Converts the command line options into a description of the letter's content.
     fn request(&self) -> Result<LetterRequest, Failure> {
         let received = self.received.as_deref();
@@ -134,6 +147,7 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
         }
         None => Coverage::default(),
     };
+    coverage.unasked = options.unasked();
     let mut request = options.request()?;
     // A question, or a refusal for another reason, does not say that no data are held.
     let denies_records = match &request.code {

@@ -131,6 +131,7 @@ pub(super) async fn run(
         policies: &policies,
     };
     let mut outline = whole.outline();
+    outline.add_unasked(|_| options.unasked());
     let missing = Box::pin(MissingRequests::find(
         profile,
         &caller.cluster,
