@@ -25,7 +25,9 @@ use bailiwick_policy::is_same_reference;
 use bailiwick_policy::last_address::LastAddress;
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::account::unmarked;
-use bailiwick_types::{Category, Jurisdiction, Minute, RequestState, ShardId, SubjectPseudonym};
+use bailiwick_types::{
+    Category, Jurisdiction, Minute, RequestId, RequestState, ShardId, SubjectPseudonym,
+};
 use futures::future::{BoxFuture, join_all};
 
 use crate::confirmations::ConfirmationLookup;
@@ -166,6 +168,20 @@ impl LastAddresses {
         }
     }
 
+    /// Returns whether no address of `names` can be opened in `here`, because each account's newest is
+    /// elsewhere, or one of the `earlier` requests has opened another minute of it.
+    fn has_nothing_to_open(&self, here: Jurisdiction, names: &[String], earlier: &Entries) -> bool {
+        let own = self.newest_in(here, names).unwrap_or_default();
+        own.into_iter().all(|index| {
+            let account = canonical_spelling(unmarked(&names[index]));
+            earlier.iter().any(|(view, accounts)| {
+                let mut accounts = accounts.clone();
+                accounts.retain(|name, _| *name == account);
+                self.has_other_minute(&view.request, &accounts)
+            })
+        })
+    }
+
     /// Returns whether an earlier request has opened another minute of one of its `accounts` than
     /// the newest.
     fn has_other_minute(&self, earlier: &DisclosureRequest, accounts: &Accounts) -> bool {
@@ -205,6 +221,8 @@ pub(crate) enum FitError {
     TooOld,
     /// The order has opened another minute of an account, or still may.
     SecondMinute,
+    /// These requests have released other minutes, and the order asks for nothing else here.
+    AlreadyReleased(Vec<RequestId>),
     /// This jurisdiction did not say whether the order has opened a minute there.
     EntriesUnknown(Jurisdiction),
 }
@@ -277,13 +295,23 @@ pub(crate) async fn fit_request(
         names,
         silent.filter(|place| reachable.contains(place)),
     )?;
-    for (view, accounts) in &earlier {
+    earlier.retain(|(view, accounts)| {
         let is_superseded =
             view.request.jurisdiction == here && view.request.generation < request.generation;
         let may_open = !view.releases.is_empty() || (view.state.is_open() && !is_superseded);
-        if may_open && found.has_other_minute(&view.request, accounts) {
-            return Err(FitError::SecondMinute);
-        }
+        may_open && found.has_other_minute(&view.request, accounts)
+    });
+    if !earlier.is_empty() {
+        let mut kinds = entered.ordered.iter().flat_map(|scope| &scope.kinds);
+        let is_final = kinds.all(|kind| *kind == Category::Ip)
+            && accounts.len() == named.len()
+            && earlier.iter().all(|(view, _)| view.state.is_disclosed())
+            && found.has_nothing_to_open(here, names, &earlier);
+        return Err(if is_final {
+            FitError::AlreadyReleased(earlier.iter().map(|(view, _)| view.id).collect())
+        } else {
+            FitError::SecondMinute
+        });
     }
 
     let scope = &mut entered.request.scope;

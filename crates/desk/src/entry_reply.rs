@@ -150,8 +150,8 @@ pub(super) fn submission_problem(error: SubmissionError) -> Problem {
                 reason,
             )
         }
-        SubmissionError::SecondMinute => {
-            let reason = "this order was entered for another minute of an account: withdraw that request if nothing has been released for it, or ask the authority for a new order";
+        SubmissionError::SecondMinute | SubmissionError::AlreadyReleased(_) => {
+            let reason = "this order was entered for another minute of an account: withdraw that request if nothing has been released for it; otherwise that address needs a new order, and you can enter the phone numbers and the other accounts without it";
             Problem::input("order.scope.last_address", "second_minute", reason)
         }
         SubmissionError::EntriesUnknown(place) => {

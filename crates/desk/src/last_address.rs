@@ -2,6 +2,7 @@
 //! need not wait for any other jurisdiction (docs/decisions/0033-last-address.md).
 
 use std::collections::BTreeSet;
+use std::io;
 use std::sync::{Arc, Weak};
 
 use bailiwick_casework::entry::Entered;
@@ -10,7 +11,7 @@ use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::is_same_reference;
 use bailiwick_service::http::Problem;
-use bailiwick_types::{Digest, Jurisdiction, Name};
+use bailiwick_types::{Digest, Jurisdiction, Name, RequestId};
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Mutex, OwnedMutexGuard};
 
@@ -120,6 +121,35 @@ impl Desk {
 }
 
 impl Inbox {
+    /// Stops waiting for a request in `place`, which the `released` requests have made impossible,
+    /// if the case's letter reports them all. With `is_due`, their reply is due again, because a
+    /// partial answer has promised a final one.
+    pub(super) fn stop_awaiting(
+        &self,
+        id: Digest,
+        place: Jurisdiction,
+        released: &[RequestId],
+        is_due: bool,
+    ) -> io::Result<()> {
+        let missing = (place, false);
+        let Some(case) = self.get(id) else {
+            return Ok(());
+        };
+        let own: Vec<_> = case
+            .current_entries()
+            .filter(|entry| released.contains(&entry.request))
+            .collect();
+        if own.len() < released.len() || !case.mail.versions.missing.contains(&missing) {
+            return Ok(());
+        }
+        for entry in own.iter().filter(|_| is_due) {
+            self.note_due((entry.jurisdiction, entry.request))?;
+        }
+        self.update(id, |case| {
+            case.mail.versions.missing.remove(&missing);
+        })
+    }
+
     /// Returns the jurisdictions in which the order of the case `id` may have been entered: from that
     /// case, from another with one of its references, or under the digest `order`. Returns `None` if
     /// the inbox may have lost an attempt.
@@ -147,8 +177,6 @@ impl Inbox {
 
 #[cfg(test)]
 mod tests {
-    use std::io;
-
     use bailiwick_testkit::parties::name;
     use futures::FutureExt;
 
@@ -171,6 +199,26 @@ mod tests {
         assert!(take("2026-4711").is_none());
         drop(first);
         assert!(take("2026-4711").is_some());
+    }
+
+    #[test]
+    fn a_case_whose_address_was_released_gets_its_final_letter() -> io::Result<()> {
+        let data = tempfile::tempdir()?;
+        let inbox = open(data.path(), 1)?;
+        let us: Jurisdiction = "US".parse().expect("a state");
+        let (id, request) = enter(&inbox, 1, false)?;
+        inbox.update(id, |case| case.mail.versions.missing.extend([(us, false)]))?;
+        inbox.note_sent(request, &name("anna"), MONDAY)?;
+        let is_partial = || inbox.get(id).expect("a case").is_partly_entered();
+
+        // The letter would not mention another case's request.
+        let (_, other) = enter(&inbox, 2, false)?;
+        inbox.stop_awaiting(id, us, &[request.1, other.1], true)?;
+        assert!(is_partial() && !inbox.is_due(request));
+
+        inbox.stop_awaiting(id, us, &[request.1], true)?;
+        assert!(!is_partial() && inbox.is_due(request));
+        Ok(())
     }
 
     #[test]

@@ -137,6 +137,17 @@ fn a_jurisdiction_that_was_silent_opens_no_second_minute_when_it_returns() {
         found.minutes.insert(us, reply);
         assert_eq!(found.has_other_minute(&emergency, &accounts), is_refused);
     }
+
+    // The US can still open the address of an account for which France has opened none.
+    let earlier = vec![(in_review(emergency, Awaited::Recipient), accounts)];
+    let names = ["ada", "eve"].map(str::to_owned);
+    assert!(found.has_nothing_to_open(us, &names, &earlier));
+    found
+        .minutes
+        .entry(us)
+        .or_default()
+        .insert("eve".to_owned(), Minute(40));
+    assert!(!found.has_nothing_to_open(us, &names, &earlier));
 }
 
 #[test]

@@ -27,6 +27,9 @@ pub enum SubmissionError {
     LastAddressTooOld,
     /// The order asks for the last address, and has opened another minute of an account, or still may.
     SecondMinute,
+    /// The order asks only for last addresses, and these requests have released other minutes. Nothing
+    /// remains to be entered in this jurisdiction.
+    AlreadyReleased(Vec<RequestId>),
     /// The order asks for the last address, and this jurisdiction did not say whether it has opened one there.
     EntriesUnknown(Jurisdiction),
     /// The order asks for the last address, and a later one was stored after the look-up.
@@ -75,6 +78,7 @@ impl From<FitError> for SubmissionError {
             FitError::Lookup(failure) => Self::Lookup(failure),
             FitError::TooOld => Self::LastAddressTooOld,
             FitError::SecondMinute => Self::SecondMinute,
+            FitError::AlreadyReleased(requests) => Self::AlreadyReleased(requests),
             FitError::EntriesUnknown(place) => Self::EntriesUnknown(place),
         }
     }
@@ -108,10 +112,10 @@ impl From<SubmissionError> for Failure {
                 "the order asks for the last address, and a vault is too old for that",
                 "enter it again when the operators have upgraded all vaults and approvers",
             ),
-            SubmissionError::SecondMinute => Self::refused(
+            SubmissionError::SecondMinute | SubmissionError::AlreadyReleased(_) => Self::refused(
                 "nothing was entered",
                 "this order was already entered for an account's last address, and would now open another minute",
-                "withdraw the earlier request if nothing has been released for it; otherwise ask the authority for a new order",
+                "withdraw the earlier request if nothing has been released for it; otherwise that address needs a new order, and you can enter the rest with --kind phone or --subject",
             ),
             SubmissionError::EntriesUnknown(place) => Self::refused(
                 "nothing was entered",
