@@ -10,6 +10,7 @@ mod day;
 mod evidence;
 mod numbers;
 mod search;
+mod silence;
 mod team;
 mod users;
 
@@ -21,5 +22,6 @@ async fn an_order_goes_the_way_that_the_script_shows() -> anyhow::Result<()> {
     let folder = [("DEV", cluster.root().display().to_string())];
     tokio::task::block_in_place(|| pages::run("deploy/local/orders.sh", binary, &folder))?;
     day::of_a_team(&cluster).await?;
-    evidence::holds_for_outsiders(&cluster).await
+    evidence::holds_for_outsiders(&cluster).await?;
+    silence::of_the_us(&cluster, binary).await
 }
