@@ -115,7 +115,7 @@ impl Results {
             .iter()
             .filter(|sentence| sentence.claim != Claim::Remark)
         {
-            let (is_true, class) = row.evaluate(sentence, label)?;
+            let (is_true, class) = row.evaluate(sentence)?;
             let text = format!("`{}` in {text}", sentence.text);
             row.judge.check_target(is_true, class, target, &text);
             let claims = row.results.claims.entry(target.subject()).or_default();
@@ -295,7 +295,7 @@ impl Results {
 
 impl<'a, 'b> Row<'a, 'b> {
     /// Returns whether a sentence is true, and the class of the fault if it is not.
-    fn evaluate(&mut self, sentence: &Sentence, label: &str) -> Result<(bool, Class)> {
+    fn evaluate(&mut self, sentence: &Sentence) -> Result<(bool, Class)> {
         let (world, order, target) = (self.judge.world, self.judge.order, self.target);
         let values: Vec<&str> = sentence.values.iter().map(String::as_str).collect();
         let time = |text: &str| time::parse(text).map(Some);
