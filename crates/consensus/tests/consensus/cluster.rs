@@ -703,6 +703,8 @@ async fn a_step_is_taken_from_the_membership_that_was_seen_and_no_other() {
     let mut cluster = Cluster::of_three(steady()).await;
     cluster.propose(b"one").await;
     let leader = cluster.leader().await;
+    cluster.start(4).await;
+    cluster.ensure(4).await;
     let host = cluster.host(leader).clone();
     let seen = host.group_report(GROUP).unwrap();
     assert_eq!(seen.voters(), [1, 2, 3].map(NodeId));
@@ -714,17 +716,6 @@ async fn a_step_is_taken_from_the_membership_that_was_seen_and_no_other() {
         matches!(refused, Err(AdministerError::Refused(_))),
         "{refused:?}"
     );
-    // A learner without the group's data gets no vote, although it lacks only a few entries.
-    let added = until("the learner", || {
-        let report = host.group_report(GROUP)?;
-        report.member(NodeId(4)).and(report.membership)
-    })
-    .await;
-    let early = Step::SetVoters([1, 2, 3, 4].map(NodeId).into());
-    let refused = host.take_step(GROUP, Some(added), early).await.unwrap_err();
-    assert!(refused.to_string().contains("still copying"), "{refused}");
-    cluster.start(4).await;
-    cluster.ensure(4).await;
     let report = until("the learner to catch up", || {
         let report = host.group_report(GROUP)?;
         let member = *report.member(NodeId(4))?;
@@ -736,6 +727,7 @@ async fn a_step_is_taken_from_the_membership_that_was_seen_and_no_other() {
     voters.retain(|voter| voter.0 != other);
     voters.push(NodeId(4));
     voters.sort();
+    cluster.stop(other).await;
     let swap = Step::SetVoters(voters.clone());
     host.take_step(GROUP, report.membership, swap)
         .await
@@ -746,4 +738,9 @@ async fn a_step_is_taken_from_the_membership_that_was_seen_and_no_other() {
         report.member(NodeId(other)).map(|member| member.voter),
         Some(false)
     );
+
+    // A learner that lacks the present membership gets no vote, however few entries that is.
+    let all = Step::SetVoters([1, 2, 3, 4].map(NodeId).into());
+    let refused = host.take_step(GROUP, report.membership, all).await;
+    assert!(refused.is_err_and(|error| error.to_string().contains("still copying")));
 }

@@ -194,7 +194,7 @@ async fn a_list_that_was_planted_before_the_first_entry_gives_way_to_the_rows() 
     }
     let maker = GROUP.maker(&cluster.spec().voters).unwrap().0;
     let follower = maker % 3 + 1;
-    open(&cluster, follower).await;
+    cluster.ensure(follower).await;
     lie(&cluster, "us");
     let wider = vec![region("eu"), region("us")];
     let call = (MEMBER, GROUP, cluster.kind, REGIONS, (u32::MAX, &wider));
