@@ -210,6 +210,14 @@ fn parse_statistics(output: &Output) -> BTreeMap<String, u64> {
         .collect()
 }
 
+/// In this seed, a log loses committed entries and the file that tells of its damage.
+#[test]
+fn a_log_that_ends_before_its_commit_position_opens() {
+    let output = run_in_subprocess(50_179, None);
+    let errors = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{errors}");
+}
+
 #[test]
 fn a_seed_repeats_itself() {
     for seed in [1, 2] {

@@ -288,10 +288,11 @@ impl RaftLogStorage<Types> for LogStore {
 
     async fn read_committed(&mut self) -> io::Result<Option<LogId>> {
         planted!(EagerCommit => return Ok(self.get_log_state().await?.last_log_id));
-        match self.log.state().committed {
-            Some(committed) => decode(&committed),
-            None => Ok(None),
-        }
+        let state = self.log.state();
+        let hint: Option<LogId> = state.committed.map_or(Ok(None), |hint| decode(&hint))?;
+        // openraft applies entries up to the hint at once, but a damaged log may have lost them.
+        let end = state.last.or(state.purged.map(|(upto, _)| upto));
+        Ok(hint.filter(|hint| Some(hint.index) <= end))
     }
 
     async fn append<I>(&mut self, entries: I, callback: IOFlushed<Types>) -> io::Result<()>
