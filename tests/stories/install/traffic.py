@@ -9,6 +9,7 @@ import ssl
 import subprocess
 import threading
 import time
+import uuid
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 
@@ -75,9 +76,11 @@ class Traffic:
         self.done = threading.Event()
 
     def send(self, prefix: str, numbers: range) -> set[str]:
-        """Sends one call, and returns the statuses in its answer. An account has up to 100 logins."""
+        """Sends one call, and returns the statuses in its answer. An account has up to 100 logins. Each has
+        an id, because the guide's edges conceal addresses, and would otherwise store a repeated login again."""
         records = [
             {
+                "id": str(uuid.uuid5(uuid.NAMESPACE_OID, f"{prefix}-{n}")),
                 "account": f"{prefix}-{n // 100}",
                 "residence": self.code,
                 "ip": {"address": "9.9.9.9", "port": 1024 + n % 100, "seen_at": self.seen_at},
