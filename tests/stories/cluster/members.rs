@@ -368,8 +368,6 @@ async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
             .find(|node| node["name"] == "vault-3")
             .map(|node| node["state"].clone())
     };
-    let members = operated(&cluster, binary(), &["operator", "members"]).await?;
-    ensure!(state(&members) == Some("lost".into()), "{members}");
     // Restore the defaults. Otherwise a vault that stalls for two seconds would count as lost too,
     // and its replicas would move to the one that returns.
     let defaults = [
@@ -380,6 +378,15 @@ async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
         "--yes",
     ];
     operated(&cluster, binary(), &[&config[..], &defaults].concat()).await?;
+    // A new leader of the directory has not heard from the vault either.
+    eventually("another leader of the directory", PATIENCE, || async {
+        let step_down = operated(&cluster, binary(), &["operator", "step-down"]);
+        step_down.await.map(Some)
+    })
+    .await?;
+    tokio::time::sleep(Duration::from_secs(2)).await;
+    let members = operated(&cluster, binary(), &["operator", "members"]).await?;
+    ensure!(state(&members) == Some("lost".into()), "{members}");
 
     cluster.stage.start_one("vault-3").map_err(failed)?;
     cluster.ready("vault-3").await?;

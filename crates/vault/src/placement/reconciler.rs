@@ -269,7 +269,8 @@ impl Vault {
             };
             let lost_since = match known {
                 None if silent > view.autopilot.dead_after() => Some(clock::now().minus(silent)),
-                Some(_) if silent < view.autopilot.last_contact() => None,
+                // A new leader has not heard from the vault yet, which does not show that it is back.
+                Some(_) if is_in_contact(&view.autopilot, member) => None,
                 _ => continue,
             };
             let node = member.node;
