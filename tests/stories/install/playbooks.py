@@ -140,7 +140,7 @@ def check_refuses_two_roles() -> None:
         ("[vault]\none ansible_host=127.0.0.1\n[edge]\ntwo ansible_host=127.0.0.1\n", "have the same address"),
     ]:
         WORK.mkdir(parents=True, exist_ok=True)
-    (WORK / "shared.ini").write_text(inventory)
+        (WORK / "shared.ini").write_text(inventory)
         command = ["ansible-playbook", "--inventory", WORK / "shared.ini", PLAYBOOKS / "install.yml"]
         done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True)
         is_refused = done.returncode != 0 and reason in done.stdout and "Make the keys" not in done.stdout
