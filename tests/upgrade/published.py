@@ -93,8 +93,8 @@ class PublishingCluster(Cluster):
 def upgrade(cluster, previous, new, samples, report):
     cluster.create(previous, samples / "policies/minimal.toml")
     cluster.publish(previous)
-    too_early = cluster.run(new, None, "org", "--dir", "provider", "publish")
-    require("runs an earlier release" in too_early.stderr, f"old vaults get a bundle that is not encrypted: {too_early.stderr}")
+    cluster.publish(new)
+    report("The previous release's services have fetched the new release's bundles.")
     for name in SERVICES:
         cluster.replace(name, new)
         cluster.publish(previous)
@@ -103,19 +103,7 @@ def upgrade(cluster, previous, new, samples, report):
 
     cluster.exchange_rosters(new)
     cluster.publish(new)
-    require(cluster.is_encrypted("counsel"), "a vault can read counsel's bundle")
-    # Counsel can issue a reviewer's certificate in any name, so no reviewer may get the provider's plain bundle.
-    require(cluster.people_behind(new) == set(REVIEWERS), "exactly the reviewers should lack their bundles")
-    report("All services have fetched the new release's bundles.")
-
-    # Cards of release 1.1.0 get the keys to which bundles are encrypted (docs/upgrading.md).
-    renewing = PEOPLE | dict.fromkeys(VAULTS, "provider")
-    for name, organisation in renewing.items():
-        cluster.call(new, None, "node", "renew", "--dir", cluster.data / name, "--out", f"{organisation}/{name}.renewal")
-    for organisation in COMMITTEES:
-        cluster.org(new, organisation, "renew", *cluster.folder.glob(f"{organisation}/*.renewal"))
-    cluster.publish(new)
-    require(all(map(cluster.is_encrypted, COMMITTEES)), "a bundle is still published without encryption")
+    require(all(map(cluster.is_encrypted, COMMITTEES)), "a bundle is published without encryption")
     require(not cluster.people_behind(new), "a person cannot read the new release's bundle")
     wait_for("`status --check`", lambda: cluster.run(new, "operator-1", "status", "--check").returncode == 0)
-    report("After the renewals, both bundles are encrypted, and everybody has fetched them.")
+    report("Everybody has fetched the new release's bundles, which are encrypted.")
