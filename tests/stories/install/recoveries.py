@@ -134,11 +134,11 @@ def group(cluster: Incidents, _: Traffic) -> None:
         cluster.lose(name)
     ip(f"link set dev {STORAGE} up")
 
-    lost_at = time.monotonic()
     for lost, name in zip(old, new, strict=True):
         add_swiss_vault(cluster, name, f"--replaces {lost} --departure lost")
-    time.sleep(max(0, lost_at + 330 - time.monotonic()))
-    cluster.run("olga", "bailiwick operator placement explain --jurisdiction CH")
+    cluster.run("olga", "bailiwick operator autopilot config --dead-server-last-contact-threshold 30 --yes")
+    explain = "bailiwick operator placement explain --jurisdiction CH"
+    wait_for(lambda: all(name in hosts["olga"].run(explain)[1] for name in new), "the group stays on the lost vaults")
     for name in new:
         cluster.run(name, "systemctl stop bailiwick-vault")
         cluster.run("provider", f"scp backup.key {name}:/run")
