@@ -530,7 +530,8 @@ impl Cluster {
             loop {
                 let leader = self.host(self.leader().await);
                 match leader.propose(GROUP, command.clone()).await {
-                    Err(ProposeError::NotLeader { .. }) => {
+                    // A replica that differs can win an election, and then hands over.
+                    Err(ProposeError::NotLeader { .. } | ProposeError::Differs(_)) => {
                         tokio::time::sleep(POLL).await;
                     }
                     outcome => return number(&outcome.unwrap()),
