@@ -51,7 +51,12 @@ async fn cluster_with_two_copies() -> (Cluster, SimulatedDisk) {
 /// differs from one voter and has not heard from the other.
 fn serves_rows(cluster: &Cluster, node: u64, rows: &[&[u8]]) -> bool {
     let view = cluster.host(node).read_local(GROUP);
-    view.is_ok_and(|view| crate::support::rows(&view) == rows)
+    view.is_ok_and(|view| {
+        // Two voters can report one loss at the same time. A shard merges the two records.
+        let mut own = crate::support::rows(&view);
+        own.dedup_by(|later, earlier| *later == LOSS && *earlier == LOSS);
+        own == rows
+    })
 }
 
 /// Waits until the running voters have exactly these rows.
