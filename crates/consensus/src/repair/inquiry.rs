@@ -43,7 +43,7 @@ use crate::host::Host;
 use crate::locks::lock;
 use crate::membership::member_id::MemberId;
 use crate::network::links::{LinkError, Links};
-use crate::network::wire::{Target, refusal, refuse};
+use crate::network::wire::{Presence, Target, refusal, refuse};
 use crate::options::RaftTimings;
 use crate::raft::{LogId, Raft, Types, Vote, current_vote, decode, encode};
 use crate::repair::member_calls::MemberCall;
@@ -618,8 +618,27 @@ impl Inquirer {
             answer.has_loss = asked.await.unwrap_or(false);
             let asked = MemberCall::CannotLead.send::<bool>(&self.links, voter, target, patience);
             answer.cannot_lead = asked.await.unwrap_or(answer.voters.is_empty());
+        } else if own.last.is_none() && answer.last.is_none() {
+            answer.has_loss = self.has_new_id(voter).await;
         }
         Ok(Some((voter, answer)))
+    }
+
+    /// Returns whether a node has given up its first member id, as it does when it has lost its whole log.
+    async fn has_new_id(&self, node: NodeId) -> bool {
+        let (target, patience) = (self.question.target, self.timings.election_min);
+        let Ok(question) = encode(&target) else {
+            return false;
+        };
+        let asked = self.links.call(
+            target.group,
+            node,
+            Operation::RaftMember,
+            question,
+            patience,
+        );
+        let presence = asked.await.ok().and_then(|reply| decode(&reply).ok());
+        presence.is_some_and(|Presence { member, .. }| member != MemberId::original(node))
     }
 }
 

@@ -210,12 +210,15 @@ fn parse_statistics(output: &Output) -> BTreeMap<String, u64> {
         .collect()
 }
 
-/// In this seed, a log loses committed entries and the file that tells of its damage.
+/// In the first seed, a log loses committed entries and the file that tells of its damage. In the
+/// second, one voter's disk goes back to a time before the group, and another loses its whole log.
 #[test]
-fn a_log_that_ends_before_its_commit_position_opens() {
-    let output = run_in_subprocess(50_179, None);
-    let errors = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{errors}");
+fn seeds_with_rare_faults_hold() {
+    for seed in [50_179, 50_647] {
+        let output = run_in_subprocess(seed, None);
+        let errors = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.success(), "{errors}");
+    }
 }
 
 #[test]
