@@ -368,16 +368,10 @@ async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
             .find(|node| node["name"] == "vault-3")
             .map(|node| node["state"].clone())
     };
-    // Restore the defaults. Otherwise a vault that stalls for two seconds would count as lost too,
+    // Restore the default. Otherwise a vault that stalls for two seconds would count as lost too,
     // and its replicas would move to the one that returns.
-    let defaults = [
-        "--last-contact-threshold",
-        "10",
-        "--dead-server-last-contact-threshold",
-        "300",
-        "--yes",
-    ];
-    operated(&cluster, binary(), &[&config[..], &defaults].concat()).await?;
+    let default = ["--dead-server-last-contact-threshold", "300", "--yes"];
+    operated(&cluster, binary(), &[&config[..], &default].concat()).await?;
     // A new leader of the directory has not heard from the vault either.
     eventually("another leader of the directory", PATIENCE, || async {
         let step_down = operated(&cluster, binary(), &["operator", "step-down"]);
@@ -387,6 +381,8 @@ async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
     tokio::time::sleep(Duration::from_secs(2)).await;
     let members = operated(&cluster, binary(), &["operator", "members"]).await?;
     ensure!(state(&members) == Some("lost".into()), "{members}");
+    let default = ["--last-contact-threshold", "10", "--yes"];
+    operated(&cluster, binary(), &[&config[..], &default].concat()).await?;
 
     cluster.stage.start_one("vault-3").map_err(failed)?;
     cluster.ready("vault-3").await?;
