@@ -148,7 +148,7 @@ def group(cluster: Incidents, _: Traffic) -> None:
         "--nodes /var/lib/bailiwick/bundle/nodes.toml": "",
         "FR --new-origin BE": "CH",
         "FR BE": "CH",
-        "--out old-logs": "--out old-logs 2>&1 | grep 'why: CH: its backup ends'; ls old-logs/CH-*",
+        "--out old-logs": "--out old-logs &> said || grep 'why: CH: its backup ends' said; ls old-logs/CH-*",
         "backup-eu.toml": "backup-ch.toml --also-from backup-eu.toml",
         "verify FR": "verify CH",
     }
