@@ -40,9 +40,12 @@ impl Attempt {
     }
 }
 
-/// The entries for a last address that are under way, each with the attempts of its case.
+/// The attempts of an entry's case, and the lock that the entry holds while it is under way.
+type Turn = (BTreeSet<Attempt>, Weak<Mutex<()>>);
+
+/// The entries for a last address that are under way.
 #[derive(Default)]
-pub(super) struct Turns(Mutex<Vec<(BTreeSet<Attempt>, Weak<Mutex<()>>)>>);
+pub(super) struct Turns(Mutex<Vec<Turn>>);
 
 impl Turns {
     /// Waits for the earlier entries that share a reference with `attempts`. Later ones wait until
