@@ -7,7 +7,7 @@ use bailiwick_api::request::{ListLabels, LookUp, LookUpAccounts};
 use bailiwick_envelope::evidence::LabelList;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_threshold::PseudonymKey;
-use bailiwick_types::{Category, Jurisdiction, Minute, ShardId, SubjectPseudonym};
+use bailiwick_types::{Category, Jurisdiction, Minute, RejectionCode, ShardId, SubjectPseudonym};
 use futures::future::{join_all, try_join_all};
 
 use crate::calls;
@@ -21,6 +21,8 @@ const CONCURRENT_LOOKUPS: usize = 16;
 /// The number of an account's records to list on vaults of earlier releases, if the order asks for
 /// only one kind.
 const LABELS: u32 = 1000;
+/// The refusal of a look-up whose jurisdiction has grown since its layout was read.
+const HAS_GROWN: Option<&RejectionCode> = Some(&RejectionCode::UpgradeFirst);
 
 /// Returns the indices of those accounts in `lines` that have records. Asks each partition once, or
 /// once for each account if a vault is too old for that.
@@ -54,6 +56,9 @@ pub async fn accounts_with_records(
     });
     let replies = match try_join_all(lookups).await {
         Err(SendError::TooOld(_)) => return look_up_each(cluster, jurisdiction, lines, case).await,
+        Err(error) if error.rejection_code() == HAS_GROWN => {
+            return look_up_each(cluster, jurisdiction, lines, case).await;
+        }
         replies => replies?,
     };
     Ok(replies
@@ -125,6 +130,22 @@ pub async fn accounts_with_records_under(
 
 /// Lists the labels of a subject's records within `window`.
 pub async fn list_labels(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+    subject: SubjectPseudonym,
+    window: (Minute, Minute),
+    limit: u32,
+    case: Option<&str>,
+) -> Result<LabelList, CallFailure> {
+    match list_once(cluster, jurisdiction, subject, window, limit, case).await {
+        Err(failure) if failure.rejection_code() == HAS_GROWN => {
+            list_once(cluster, jurisdiction, subject, window, limit, case).await
+        }
+        listed => listed,
+    }
+}
+
+async fn list_once(
     cluster: &Cluster,
     jurisdiction: Jurisdiction,
     subject: SubjectPseudonym,
