@@ -38,6 +38,9 @@ fn closed(store: &dyn ReadStore) -> Result<Vec<Loss>, StoreError> {
 /// [`StoreError`] when the disk fails.
 pub fn record(store: &mut dyn WriteStore, from: Timestamp) -> Result<(), StoreError> {
     crate::administration::residency::forget_waiting(store)?;
+    if has_feature(&*store, Feature::LossCancelsConsents)? {
+        crate::administration::consents::cancel(store)?;
+    }
     let open: Option<Timestamp> = read(store, LOSSES, OPEN)?;
     write(store, LOSSES, OPEN, &open.map_or(from, |it| it.min(from)))
 }

@@ -5,7 +5,7 @@
 
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::{HashTag, hash};
-use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 use bailiwick_types::{Name, Timestamp};
 
 use super::changes::{CONFIRM_WITHIN, COOL_DOWN};
@@ -66,11 +66,11 @@ fn add(machine: &mut Machine<'_>, topic: Topic) -> Result<usize, StoreError> {
     Ok(people.len())
 }
 
-/// Cancels all consents, because the freeze has ended.
-pub(crate) fn cancel(machine: &mut Machine<'_>) -> Result<(), StoreError> {
+/// Cancels all consents, because the freeze has ended, or a lost entry may have ended it.
+pub(crate) fn cancel(store: &mut dyn WriteStore) -> Result<(), StoreError> {
     for topic in [Topic::Unfreeze, Topic::Deletion] {
-        if !load_consents(machine.reader(), topic)?.is_empty() {
-            machine.store.delete(CONSENTS, topic.as_str().as_bytes())?;
+        if !load_consents(&*store, topic)?.is_empty() {
+            store.delete(CONSENTS, topic.as_str().as_bytes())?;
         }
     }
     Ok(())

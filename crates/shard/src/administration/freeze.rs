@@ -30,7 +30,7 @@ pub(crate) fn unfreeze(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     if machine.state.frozen.take().is_some() {
         let by = machine.by.clone();
         machine.log(LeafContent::Unfreeze { by })?;
-        consents::cancel(machine)?;
+        consents::cancel(machine.store)?;
     }
     Ok(Outcome::Accepted)
 }

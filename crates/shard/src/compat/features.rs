@@ -43,7 +43,7 @@ impl CommandVersion {
     pub const NEWEST: Self = Self(19);
 }
 
-// Releases have the versions 7, 13, 16 and 17, and a released feature never changes its version.
+// Releases have the versions 7, 13, 16, 17 and 18, and a released feature never changes its version.
 // Until the next release, add each new feature to the newest version.
 features! {
     /// Enrolments, key certificates, records, decisions, releases, partitions and the directory.
@@ -289,4 +289,6 @@ features! {
     Residency = 19,
     /// A request can ask for the last address, and intake can look up its minute.
     LastAddress = 19,
+    /// A loss cancels the consents to end a freeze or to delete the group.
+    LossCancelsConsents = 19,
 }
