@@ -677,6 +677,25 @@ async fn waiting_records_share_a_block() {
     }
 }
 
+#[tokio::test]
+async fn a_disk_that_is_too_full_for_a_session_is_named() {
+    let world = World::new();
+    let certificates = world.certificates();
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
+    let own = listener.local_addr().expect("bound").to_string();
+    let vault = Vault::on(listener, move |operation, _| match operation {
+        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Operation::ReadCertificate => answer(&certificates),
+        _ => Err(Refusal::Overloaded),
+    });
+    vault.fill_disk();
+    let identity = identity(&world, Arc::new(MemoryHighWater::default()));
+    let cluster = cluster(&[&vault], "edge", Duration::from_secs(3));
+    let sealing = Sealing::start(cluster, home(), identity, 1);
+    let error = sealing.put(vec![record(1)], 1).await.expect_err("no space");
+    assert!(error.to_string().contains("are full"), "{error}");
+}
+
 /// Starts to seal for a mock vault whose policy keeps phone numbers while they are in use. It answers
 /// the call for their keys with `lasting`.
 async fn keeping_numbers(lasting: Answer) -> (Vault, Sealing) {

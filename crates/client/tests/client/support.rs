@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::blocks::{AppendBlocks, BlockResult};
-use bailiwick_api::cluster::{ClusterDescription, GroupDescription};
+use bailiwick_api::cluster::{ClusterDescription, GroupDescription, RefusingGroup};
 use bailiwick_api::log::{LogPage, ReadLog};
 use bailiwick_api::session::{Certificates, LoggedCertificate, RecordsStored};
 use bailiwick_client::calls::unknown_operation;
@@ -96,6 +96,8 @@ struct Scripted {
     relays_to: OnceLock<String>,
     /// The number of blocks in each list that has arrived, if the vault takes lists.
     lists: OnceLock<Mutex<Vec<usize>>>,
+    /// The group that the vault names as lacking space.
+    refusing: OnceLock<RefusingGroup>,
 }
 
 impl Handler for Scripted {
@@ -130,6 +132,10 @@ impl Handler for Scripted {
     ) -> BoxFuture<'_, Result<Bytes, bailiwick_transport::Refusal>> {
         if let Some(operation) = procedure.operation() {
             return self.call(peer, operation, payload, deadline);
+        }
+        if let (Procedure::ReadRefusingGroups, Some(group)) = (procedure, self.refusing.get()) {
+            let groups = codec::encode(&vec![*group]).expect("encodes");
+            return Box::pin(async move { Ok(groups.into()) });
         }
         if let (Procedure::AppendBlocks, Some(lists)) = (procedure, self.lists.get()) {
             let list: AppendBlocks = codec::decode(&payload).expect("blocks");
@@ -213,6 +219,7 @@ impl Vault {
             patience: Mutex::default(),
             relays_to: OnceLock::new(),
             lists: OnceLock::new(),
+            refusing: OnceLock::new(),
         });
         let options = ServerOptions::default();
         let server =
@@ -232,6 +239,12 @@ impl Vault {
     pub(crate) fn take_lists(&self) -> Vec<usize> {
         let lists = self.scripted.lists.get_or_init(Mutex::default);
         lists.lock().expect("not poisoned").clone()
+    }
+
+    /// Makes the vault say that its group has no space for records or orders.
+    pub(crate) fn fill_disk(&self) {
+        let group = RefusingGroup::new(home(), true);
+        self.scripted.refusing.get_or_init(|| group);
     }
 
     pub(crate) fn stop(&self) {

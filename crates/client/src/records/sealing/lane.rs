@@ -10,13 +10,12 @@ use bailiwick_threshold::SealError;
 use bailiwick_types::limits::{BLOCK_RECORDS, SESSION_BLOCKS};
 use bailiwick_types::{Name, RejectionCode};
 use tokio::task::JoinHandle;
-use tokio::time::{Instant, sleep, sleep_until, timeout};
+use tokio::time::{Instant, sleep, sleep_until};
 
 use super::block::{account_padding, seal};
 use super::job::{Job, refuse};
 use super::opening::{FailedOpening, LaneState, OpenError, Session};
 use super::{Appended, Sealed, SealingError};
-use crate::calls;
 use crate::cluster::SendError;
 use crate::compat::{BlockBytes, append_block};
 use crate::lock;
@@ -31,8 +30,6 @@ const RESEALS: u32 = 3;
 /// A brief freeze then costs no session, and callers learn of a lasting freeze within seconds.
 const FROZEN_PAUSE: Duration = Duration::from_millis(500);
 const FROZEN_PATIENCE: Duration = Duration::from_secs(2);
-/// How long to wait for the leader's reason for not taking a block.
-const REASON_TIMEOUT: Duration = Duration::from_secs(1);
 /// The largest block that is sealed on the lane's own thread. That takes under a millisecond, and
 /// changing threads would add a noticeable share.
 const SEALED_IN_PLACE: usize = 256;
@@ -160,7 +157,7 @@ impl Lane {
             }
             Err(AppendFailure::Frozen) => return refuse(jobs, &SealingError::Frozen),
             Err(AppendFailure::Passing(why)) => {
-                let why = self.lack_of_space().await.unwrap_or(why);
+                let why = self.state.lack_of_space().await.unwrap_or(why);
                 return refuse(jobs, &SealingError::NoSession(why));
             }
             Err(AppendFailure::Final(why)) => return refuse(jobs, &SealingError::Refused(why)),
@@ -170,26 +167,6 @@ impl Lane {
             let own = results.by_ref().take(job.records.len()).collect();
             job.answer(Ok(own));
         }
-    }
-
-    /// Asks the leader whether the group lacks space, because it refuses blocks only as overloaded.
-    /// Earlier edges would take any other refusal as final.
-    async fn lack_of_space(&self) -> Option<String> {
-        let shard = self.state.shard;
-        let asked = self
-            .state
-            .cluster
-            .send(shard, calls::READ_REFUSING_GROUPS, &());
-        let groups = timeout(REASON_TIMEOUT, asked).await.ok()?.ok()?;
-        let cause = match groups
-            .iter()
-            .find(|group| group.shard == shard)?
-            .refuses_orders
-        {
-            false => "are nearly full",
-            true => "are full or damaged",
-        };
-        Some(format!("the disks of the vaults of {shard} {cause}"))
     }
 
     /// Classifies the answer to a block. While the shard is frozen, the same bytes are sent again for

@@ -15,6 +15,7 @@ use bailiwick_threshold::{
 use bailiwick_types::limits::{SESSION_BLOCKS, SESSION_LIFETIME_CEILING};
 use bailiwick_types::{CertificateId, Jurisdiction, Name, RejectionCode, ShardId, Timestamp};
 use tokio::task::{JoinError, JoinHandle};
+use tokio::time::timeout;
 
 use super::{SealingError, SealingIdentity};
 use crate::calls;
@@ -40,6 +41,8 @@ const NOT_READY_AFTER: Duration = Duration::from_secs(12);
 /// The maximum number of sessions that one block waits for. The session that was opened in advance
 /// may have expired, and the next attempt may fall between two key periods.
 const OPEN_ATTEMPTS: u32 = 3;
+/// How long to wait for the leader's reason for not taking a session or a block.
+const REASON_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A confirmed session.
 pub(super) struct Session {
@@ -215,6 +218,11 @@ impl LaneState {
                 // no longer apply.
                 Ok(Err(error)) if was_ahead => reason = error.to_string(),
                 Ok(Err(error)) if error.is_frozen() => return Err(SealingError::Frozen),
+                Ok(Err(OpenError::Call(failure @ CallFailure::Deadline { .. }))) => {
+                    let cause = self.lack_of_space().await;
+                    reason = cause.unwrap_or_else(|| failure.to_string());
+                    break;
+                }
                 Ok(Err(error)) => {
                     reason = error.to_string();
                     let Some(pause) = error.period_pause() else {
@@ -226,6 +234,23 @@ impl LaneState {
             }
         }
         Err(SealingError::NoSession(reason))
+    }
+
+    /// Asks the leader whether the group lacks space, because it refuses only as overloaded.
+    /// Earlier edges would take any other refusal as final.
+    pub(super) async fn lack_of_space(&self) -> Option<String> {
+        let shard = self.shard;
+        let asked = self.cluster.send(shard, calls::READ_REFUSING_GROUPS, &());
+        let groups = timeout(REASON_TIMEOUT, asked).await.ok()?.ok()?;
+        let cause = match groups
+            .iter()
+            .find(|group| group.shard == shard)?
+            .refuses_orders
+        {
+            false => "are nearly full",
+            true => "are full or damaged",
+        };
+        Some(format!("the disks of the vaults of {shard} {cause}"))
     }
 
     /// Opens a session, and waits until the approvers have decrypted their parts and a second voter
