@@ -62,7 +62,8 @@ impl Edge {
             .into_iter()
             .map(|input| input.and_then(|input| self.validate_ending(&input, now)))
             .collect();
-        self.store_endings(backend, endings, over_budget, BTreeSet::new())
+        let patience = Patience::new(self, BTreeSet::new());
+        self.store_endings(backend, endings, over_budget, patience)
             .await
     }
 
@@ -81,19 +82,18 @@ impl Edge {
         backend: &Name,
         mut endings: Vec<(usize, NormalisedEnding)>,
         results: &mut [RecordResult],
+        patience: Patience<'_>,
     ) {
         endings.retain(|(index, _)| is_confirmation(&results[*index]));
         if endings.is_empty() {
             return;
         }
-        // The new numbers' jurisdictions are waiting too.
-        let custodies = results.iter().filter_map(|result| result.custody).collect();
         let (indices, endings): (Vec<usize>, Vec<_>) = endings
             .into_iter()
             .map(|(index, ending)| (index, Ok(ending)))
             .unzip();
         let ended = self
-            .store_endings(Some(backend), endings, OverBudget::Accept, custodies)
+            .store_endings(Some(backend), endings, OverBudget::Accept, patience)
             .await;
         for (index, ended) in indices.into_iter().zip(ended) {
             if let Some(error) = former_failure(ended) {
@@ -103,13 +103,13 @@ impl Edge {
         }
     }
 
-    /// Stores endings for a call that also concerns these `custodies`.
+    /// Stores endings as a further step of the call that has this `patience`.
     async fn store_endings(
         self: &Arc<Self>,
         backend: Option<&Name>,
         endings: Vec<Result<NormalisedEnding, FieldError>>,
         over_budget: OverBudget,
-        mut custodies: BTreeSet<Jurisdiction>,
+        mut patience: Patience<'_>,
     ) -> Vec<RecordResult> {
         let mut groups = BTreeMap::<ShardId, Group>::new();
         let mut copied = BTreeMap::<usize, CopiedEnding>::new();
@@ -122,8 +122,7 @@ impl Edge {
                 is_number: true,
             })
             .collect();
-        custodies.extend(events.iter().map(|event| event.custody));
-        let patience = Patience::new(self, custodies);
+        patience.extend(events.iter().map(|event| event.custody).collect());
         let mut keys = self.choose_keys(&events, &patience).await.into_iter();
         for (place, ending) in endings.into_iter().enumerate() {
             let mut result = RecordResult {

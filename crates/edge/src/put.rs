@@ -132,7 +132,7 @@ impl Edge {
             guess.conceal(&mut results[place]);
         }
         // This comes last, or the ending would show whether a concealed guess was right.
-        self.end_former_numbers(backend, former_endings, &mut results)
+        self.end_former_numbers(backend, former_endings, &mut results, patience)
             .await;
         Ok(results)
     }

@@ -107,6 +107,14 @@ impl<'a> Patience<'a> {
         patience
     }
 
+    /// Adds the custodies of the call's next step.
+    pub(super) fn extend(&mut self, custodies: BTreeSet<Jurisdiction>) {
+        self.abandoned()
+            .retain(|custody| self.custodies.contains(custody));
+        self.custodies.extend(custodies);
+        self.abandon(self.edge.leaders.without_leader());
+    }
+
     /// Gives up the `silent` jurisdictions, unless the call has no other that they could hold up.
     pub(super) fn abandon(&self, mut silent: BTreeSet<Jurisdiction>) {
         let mut abandoned = self.abandoned();

@@ -368,7 +368,7 @@ fn an_old_record_of_a_silent_jurisdiction_fails_without_a_wait() -> anyhow::Resu
     let backend = name("backend-1");
     let body = format!(r#"{{"records":[{record}]}}"#);
     let records = edge.validate_batch(&backend, body.as_bytes())?;
-    let patience = Patience::new(&edge, BTreeSet::from([france(), "US".parse()?]));
+    let mut patience = Patience::new(&edge, BTreeSet::from([france(), "US".parse()?]));
     let steps = async {
         // France is found silent only while the call waits for its retention.
         let notice = async {
@@ -388,6 +388,11 @@ fn an_old_record_of_a_silent_jurisdiction_fails_without_a_wait() -> anyhow::Resu
     let limit = Duration::from_secs(3);
     let error = runtime.block_on(async { tokio::time::timeout(limit, steps).await })?;
     assert!(error.is_some_and(|error| error.code == FieldErrorCode::NoSession));
+
+    // The endings of the same call do not wait for France again.
+    patience.extend(BTreeSet::from([france(), "DE".parse()?]));
+    let ending = patience.wait(france(), std::future::ready(()));
+    assert_eq!(runtime.block_on(ending), None);
     Ok(())
 }
 
