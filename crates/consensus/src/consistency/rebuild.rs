@@ -237,9 +237,12 @@ impl Host {
         let network = group.network.clone();
         let (group, to) = (group.clone(), member(&seats(group), to));
         tokio::spawn(async move {
-            let _sending = sending;
-            if let Err(error) = send(&group, &network, to, above).await {
+            let sent = send(&group, &network, to, above).await;
+            drop(sending);
+            if let Err(error) = sent {
                 tracing::warn!(group = %group.kind, to = %to.node(), error, "sending the content failed");
+            } else {
+                group.end_earlier_backups().await;
             }
         });
         Ok(())

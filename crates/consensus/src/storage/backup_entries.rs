@@ -4,6 +4,7 @@
 //! the backup. The wait is bounded by [`crate::HostOptions::backup_bytes`], by the disk's space, and by
 //! the time limit of an [erasure](super::forget). A group whose entries are gone needs a new base.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::ops::Range;
 use std::sync::Mutex;
@@ -13,6 +14,7 @@ use bailiwick_storage::{GroupLog, LogRecord};
 use bailiwick_types::{GroupId, NodeId};
 use bytes::Bytes;
 use openraft::async_runtime::WatchReceiver;
+use openraft::{ChangeMembers, EmptyNode};
 
 use crate::error::with_causes;
 use crate::host::Host;
@@ -96,6 +98,15 @@ impl HostedGroup {
         }
         let members_from = members_from.filter(|_| !state.is_replaced);
         state.applied_at_start.min(members_from.unwrap_or(u64::MAX)) + 1..applied + 1
+    }
+
+    /// Has the leader log the same members again, so that a replica that restarts after this entry continues
+    /// no earlier backup. A rebuilt replica may have written that backup, and a restart forgets that it differed.
+    pub(crate) async fn end_earlier_backups(&self) {
+        let unchanged = ChangeMembers::<u64, EmptyNode>::AddNodes(BTreeMap::new());
+        if let Err(error) = self.raft.change_membership(unchanged, true).await {
+            tracing::warn!(group = %self.kind, %error, "cannot note in the log that a replica has differed");
+        }
     }
 
     /// Answers [`MemberCall::BackedUp`].

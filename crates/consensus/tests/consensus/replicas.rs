@@ -186,6 +186,38 @@ async fn a_replica_with_another_entry_serves_no_more_and_does_not_lead() {
     ));
 }
 
+/// The replica that differed may have written the backup up to there.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn no_backup_from_before_a_rebuild_is_continued_after_a_restart() {
+    let mut cluster = of_three(steady(), 10).await;
+    let leader = cluster.leader().await;
+    let (odd, fine) = (leader % 3 + 1, (leader + 1) % 3 + 1);
+    let end = cluster.status(leader);
+    let continues = |cluster: &Cluster| {
+        let host = cluster.host(fine);
+        host.keeps_entries_after(GROUP, end.term, end.last_log)
+    };
+    until("the entry to be applied", || {
+        continues(&cluster).then_some(())
+    })
+    .await;
+    cluster.stop(odd).await;
+    plant(&cluster, odd, b"another", &4u64.to_be_bytes());
+    restart(&mut cluster, odd).await;
+    differs(&cluster, odd).await;
+    rebuild(&cluster, odd).await;
+
+    cluster.stop(fine).await;
+    restart(&mut cluster, fine).await;
+    let last = cluster.propose(b"afterwards").await;
+    until("the restarted replica to refuse the backup", || {
+        let view = cluster.host(fine).read_local(GROUP).ok()?;
+        let has_caught_up = crate::support::rows(&view).len() as u64 > last;
+        (has_caught_up && !continues(&cluster)).then_some(())
+    })
+    .await;
+}
+
 /// While one voter is down, there is no majority to decide which of the other two is right.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn two_that_differ_name_each_other_until_the_third_decides() {
