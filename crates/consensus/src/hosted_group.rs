@@ -30,7 +30,7 @@ use crate::network::wire::{APPEND_ENTRIES, Target};
 use crate::options::{HostOptions, RaftTimings};
 use crate::raft::{Raft, Types, Vote, index_or_zero};
 use crate::repair::former_store::FormerStore;
-use crate::repair::inquiry::{Inquirer, Inquiry, LossReports, Question};
+use crate::repair::inquiry::{Inquirer, Inquiry, LossReports, NO_MEMBER, Question};
 use crate::repair::lost_entries::LostEntries;
 use crate::repair::memory::DAMAGE_NOTE;
 use crate::repair::refused_leader::Refusals;
@@ -551,7 +551,7 @@ fn watch_leadership(
     // If the leader is an old Raft id of this node, from before it rejoined the group, report no
     // leader.
     let node = move |leader: Option<u64>| {
-        let leader = MemberId(leader?);
+        let leader = MemberId(leader.filter(|leader| *leader != NO_MEMBER)?);
         (leader == own || leader.node() != own.node()).then_some(leader.node())
     };
     let mut metrics = raft.server_metrics();

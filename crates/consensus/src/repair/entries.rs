@@ -7,7 +7,8 @@
 //!
 //! A fetched entry needs two copies, unless every voter has answered and none has a different one. Its only
 //! holder could claim to lead and send it anyway. If no copy can be used, the log is cut off there, and counts
-//! as one that has lost its end. The [entries that it drops](super::dropped_entries) are accounted for.
+//! as one that has lost its end. The later entries are [handed over](super::handover) first, and
+//! [accounted for](super::dropped_entries).
 
 use std::collections::BTreeSet;
 use std::io;
@@ -28,6 +29,7 @@ use crate::network::wire::Target;
 use crate::options::HostOptions;
 use crate::raft::{LogId, Vote, decode, encode, entry};
 use crate::repair::dropped_entries::save_note;
+use crate::repair::handover::Handover;
 use crate::repair::inquiry::NO_MEMBER;
 use crate::repair::store::LogEnds;
 use crate::storage::group_machine::{AppliedState, run_blocking};
@@ -345,7 +347,23 @@ impl LogRepair<'_> {
         truncated.map_err(io::Error::other)
     }
 
-    /// Asks for the record before `later`, until the voters agree or no better answer can be expected.
+    /// Offers the entries from `first` on to the other voters. Returns `false` if another attempt may do better.
+    async fn hand_over(&self, first: LogId, holders: &BTreeSet<NodeId>) -> io::Result<bool> {
+        let log = self.log.clone();
+        let ends = run_blocking(move || LogEnds::read(&log)).await?;
+        let handover = Handover {
+            links: self.host.links(),
+            target: self.target,
+            log: &self.log,
+            first,
+            last: ends.end().unwrap_or(first),
+            holders,
+        };
+        Box::pin(handover.run(&self.voters)).await
+    }
+
+    /// Asks for the record before `later`, until the voters agree or no better answer can be expected. In
+    /// that case the entries from `later` on have been offered to the other voters.
     async fn fetch(
         &self,
         index: u64,
@@ -360,12 +378,17 @@ impl LogRepair<'_> {
                 calls.push(host.ask_for_repair(self.target.group, *voter, call.clone()));
             }
             let mut copies: Vec<EntryCopy> = Vec::new();
-            for reply in join_all(calls).await.into_iter().flatten() {
-                copies.push(
-                    reply
-                        .and_then(|bytes| decode(&bytes).ok())
-                        .unwrap_or_default(),
-                );
+            let mut holders = BTreeSet::new();
+            let replies = join_all(calls).await;
+            for (voter, reply) in self.voters.iter().zip(replies) {
+                let Ok(reply) = reply else { continue };
+                let copy: EntryCopy = reply
+                    .and_then(|bytes| decode(&bytes).ok())
+                    .unwrap_or_default();
+                if copy.purged.is_some_and(|purged| purged.index >= index) {
+                    holders.insert(*voter);
+                }
+                copies.push(copy);
             }
             if let Some(record) = agreed_record(own, &copies, self.voters.len(), later) {
                 return Ok(Some(record));
@@ -375,7 +398,12 @@ impl LogRepair<'_> {
             } else {
                 u32::from(copies.iter().any(|copy| copy.is_starting))
             };
-            if host.disk_health().opened_at.elapsed() >= host.timings().inquiry_patience * factor {
+            let is_late = |factor: u32| {
+                host.disk_health().opened_at.elapsed() >= host.timings().inquiry_patience * factor
+            };
+            if is_late(factor)
+                && (self.hand_over(later, &holders).await? || is_late(SILENCE_FACTOR))
+            {
                 return Ok(None);
             }
             if host.is_closed() || self.target.group != GroupId::DIRECTORY {

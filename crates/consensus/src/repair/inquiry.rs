@@ -52,7 +52,7 @@ use crate::storage::group_machine::{GroupMachine, run_blocking};
 use crate::storage::log_store::write_durably;
 
 /// A member id that no node has. A vote for it uses up the replica's vote in a term.
-pub(super) const NO_MEMBER: u64 = u64::MAX;
+pub(crate) const NO_MEMBER: u64 = u64::MAX;
 
 /// The payload of `Operation::RaftMember` that asks for a [`Position`]. Earlier releases refuse it as
 /// malformed.
@@ -396,7 +396,11 @@ impl Inquirer {
                 leadership_transfer_from: Some(vote),
                 ..VoteRequest::new(Vote::new(term, NO_MEMBER), own.last)
             };
-            self.raft.vote(request).await.map_err(io::Error::other)?;
+            let voted = self.raft.vote(request).await.map_err(io::Error::other)?;
+            // A handover may have extended the log meanwhile, and the inquiry then begins anew.
+            if voted.vote.leader_id.term < term {
+                return Ok(());
+            }
         }
         // The entries of a replica that cannot lead are given up once a loss is noted.
         let is_loss_noted = self.inquiry.unrecorded_loss().is_some();
@@ -619,17 +623,19 @@ impl Inquirer {
             let asked = MemberCall::CannotLead.send::<bool>(&self.links, voter, target, patience);
             answer.cannot_lead = asked.await.unwrap_or(answer.voters.is_empty());
         } else if own.last.is_none() && answer.last.is_none() {
-            answer.has_loss = self.has_new_id(voter).await;
+            let Some(has_new_id) = self.has_new_id(voter).await else {
+                return Ok(None);
+            };
+            answer.has_loss = has_new_id;
         }
         Ok(Some((voter, answer)))
     }
 
     /// Returns whether a node has given up its first member id, as it does when it has lost its whole log.
-    async fn has_new_id(&self, node: NodeId) -> bool {
+    /// Returns `None` if it is silent.
+    async fn has_new_id(&self, node: NodeId) -> Option<bool> {
         let (target, patience) = (self.question.target, self.timings.election_min);
-        let Ok(question) = encode(&target) else {
-            return false;
-        };
+        let question = encode(&target).ok()?;
         let asked = self.links.call(
             target.group,
             node,
@@ -637,8 +643,13 @@ impl Inquirer {
             question,
             patience,
         );
-        let presence = asked.await.ok().and_then(|reply| decode(&reply).ok());
-        presence.is_some_and(|Presence { member, .. }| member != MemberId::original(node))
+        let presence = match asked.await {
+            Ok(reply) => decode(&reply).ok(),
+            // The node does not count this one as a member, or runs an earlier release.
+            Err(LinkError::Call(CallError::Refused { .. } | CallError::NotServed)) => None,
+            Err(_) => return None,
+        };
+        Some(presence.is_some_and(|Presence { member, .. }| member != MemberId::original(node)))
     }
 }
 

@@ -51,6 +51,11 @@ pub(crate) enum MemberCall {
     /// The leader names the group's regions before it adds the receiver. The answer is a `bool`: whether
     /// the receiver keeps to them.
     Regions(RegionList),
+    /// Asks how far the receiver's log has come. The answer is an `Option<LogReach>`.
+    Reach,
+    /// Hands over an encoded append with entries that the caller must cut off, the last of which has this
+    /// id. The answer is a `bool`: whether the receiver has stored the append.
+    Take(LogId, Vec<u8>),
 }
 
 impl MemberCall {
@@ -91,6 +96,10 @@ impl Host {
                 MemberCall::CannotLead => encode(&group.cannot_lead()),
                 MemberCall::Refuses(leader) => encode(&group.refusals.is_refused(leader)),
                 MemberCall::Regions(list) => encode(&self.accept_regions(from, group, list).await),
+                MemberCall::Reach => encode(&group.log_reach(from).await?),
+                MemberCall::Take(last, append) => {
+                    encode(&self.take_entries(from, group, last, append).await?)
+                }
                 MemberCall::BackedUp(last) => {
                     group.note_backup(from, last);
                     encode(&())

@@ -16,6 +16,7 @@ pub(crate) mod dropped_entries;
 pub(crate) mod entries;
 pub(crate) mod faults;
 pub(crate) mod former_store;
+pub(crate) mod handover;
 pub(crate) mod inquiry;
 pub(crate) mod log;
 pub(crate) mod lost_entries;

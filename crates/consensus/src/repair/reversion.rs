@@ -60,6 +60,9 @@ pub(crate) fn adoptable_vote(own: Vote, answer: Vote) -> Vote {
     let (own, later) = (own.leader_id, answer.leader_id);
     if later.term > own.term && later.voted_for == own.voted_for {
         Vote::new(later.term, NO_MEMBER)
+    } else if answer.committed && later.voted_for == NO_MEMBER {
+        // The member is taking a handover, and ends that term next.
+        Vote::new(later.term.saturating_add(1), NO_MEMBER)
     } else {
         answer
     }

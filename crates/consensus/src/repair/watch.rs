@@ -63,7 +63,7 @@ impl DiskHealth {
 pub(crate) struct RepairState {
     /// Whether a task is repairing the replica.
     has_task: AtomicBool,
-    /// Lets the replica answer one question about a range at a time, because each can take seconds.
+    /// Lets the replica answer one call of another's repair at a time. A range can take seconds.
     pub(super) answering: tokio::sync::Mutex<()>,
     /// Whether the group's folder is known to have no note about dropped entries.
     pub(super) has_settled_drops: AtomicBool,

@@ -211,10 +211,11 @@ fn parse_statistics(output: &Output) -> BTreeMap<String, u64> {
 }
 
 /// In the first seed, a log loses committed entries and the file that tells of its damage. In the
-/// second, one voter's disk goes back to a time before the group, and another loses its whole log.
+/// second, one voter's disk goes back to a time before the group, and another loses its whole log. In the
+/// third, all logs lose an entry that only one store has.
 #[test]
 fn seeds_with_rare_faults_hold() {
-    for seed in [50_179, 50_647] {
+    for seed in [50_179, 50_647, 50_359] {
         let output = run_in_subprocess(seed, None);
         let errors = String::from_utf8_lossy(&output.stderr);
         assert!(output.status.success(), "{errors}");

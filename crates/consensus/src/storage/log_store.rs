@@ -21,6 +21,7 @@ use crate::error::{HostError, with_causes};
 use crate::membership::member_id::{next_vote_record, read_vote};
 use crate::options::Fatal;
 use crate::raft::{Entry, LogId, Types, Vote, decode, encode, entry, malformed, record};
+use crate::repair::inquiry::NO_MEMBER;
 use crate::storage::group_machine::{GroupMachine, run_blocking};
 
 /// The maximum size in bytes of the entries returned by one read for replication, unless a single
@@ -240,7 +241,11 @@ impl RaftLogReader<Types> for LogStore {
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
         planted!(ForgottenVote => return Ok(None));
         let vote = self.log.state().vote.map(|record| read_vote(&record));
-        Ok(vote.transpose()?.map(|(vote, _)| vote))
+        Ok(vote.transpose()?.map(|(mut vote, _)| {
+            // A crash can interrupt a handover, whose term may get a real leader.
+            vote.committed &= vote.leader_id.voted_for != NO_MEMBER;
+            vote
+        }))
     }
 
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<Entry>> {

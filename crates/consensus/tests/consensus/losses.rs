@@ -5,14 +5,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use bailiwick_consensus::{GroupSpec, RaftTimings};
+use bailiwick_consensus::{GroupSpec, HostError, RaftTimings};
 use bailiwick_storage::SimulatedDisk;
 use bailiwick_types::{GroupId, NodeId};
 use bytes::Bytes;
 use tokio::time::Instant;
 
 use crate::support::chronicle::{Chronicle, LOSS};
-use crate::support::{Cluster, GROUP, quick, until};
+use crate::support::{Cluster, GROUP, quick, until, within};
 
 const HOLDER: u64 = 1;
 const FORGETFUL: u64 = 2;
@@ -292,6 +292,78 @@ async fn a_dropped_entry_is_accounted_for_although_the_leader_has_purged_its_pla
     purge_logs(&cluster).await;
     restart(&mut cluster, HOLDER).await;
     wait_for_rows(&cluster, &[PURGED, b"instead", LOSS]).await;
+}
+
+/// Two logs lose an entry that the third voter has only in its store. That voter lacks the later ones,
+/// which need several messages.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_entries_behind_a_gap_go_to_the_voter_whose_store_covers_it() {
+    let timings = RaftTimings {
+        inquiry_patience: Duration::from_secs(3),
+        keep_for_absent: Duration::ZERO,
+        checkpoint_period: Duration::from_secs(3600),
+        ..quick()
+    };
+    let mut cluster = Cluster::new(3, timings, false).await;
+    cluster.machine = Arc::new(Chronicle::default());
+    for node in [HOLDER, FORGETFUL] {
+        cluster.disks.insert(node, SimulatedDisk::new(node));
+    }
+    cluster.start_voters().await;
+    let large = [1, 2].map(|byte| vec![byte; 600_000]);
+    let rows: [&[u8]; 5] = [PURGED, b"everywhere", &large[0], &large[1], b"last"];
+    for row in &rows[..2] {
+        cluster.propose(row).await;
+    }
+    wait_for_rows(&cluster, &rows[..2]).await;
+    let forgotten = cluster.host(ABSENT).forget_applied(GROUP, u64::MAX);
+    forgotten.await.unwrap();
+    cluster.stop(ABSENT).await;
+    for row in &rows[2..] {
+        cluster.propose(row).await;
+    }
+    for (node, disk) in [HOLDER, FORGETFUL].map(|node| (node, cluster.disks[&node].durable_copy()))
+    {
+        let bytes = disk.content(SEGMENT).unwrap();
+        disk.flip_bit(SEGMENT, offset_of(&bytes, PURGED) as u64, 0);
+        cluster.stop(node).await;
+        cluster.disks.insert(node, disk);
+    }
+
+    for node in 1..=3 {
+        cluster.start(node).await;
+        let members = cluster.spec().voters.into_iter().collect();
+        cluster.host(node).set_members([(GROUP, members)].into());
+    }
+    // The others wait for a voter that opens the group late.
+    tokio::time::sleep(cluster.timings.inquiry_patience).await;
+    let early = cluster.host(HOLDER).ensure_group(cluster.spec()).await;
+    assert!(
+        matches!(early, Err(HostError::LacksEntries(_))),
+        "{early:?}"
+    );
+    for node in [ABSENT, HOLDER, FORGETFUL] {
+        open_with_gap(&cluster, node).await;
+    }
+    until("all voters to have all commands", || {
+        let has_all = |node| {
+            let view = cluster.host(node).read_local(GROUP);
+            view.is_ok_and(|view| crate::support::rows(&view).iter().take(5).eq(rows))
+        };
+        (1..=3).all(has_all).then_some(())
+    })
+    .await;
+}
+
+/// Opens the group as a vault does, which tries again while the log waits for other voters.
+async fn open_with_gap(cluster: &Cluster, node: u64) {
+    within("the group to open", async {
+        while let Err(error) = cluster.host(node).ensure_group(cluster.spec()).await {
+            assert!(matches!(error, HostError::LacksEntries(_)), "{error}");
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    })
+    .await;
 }
 
 async fn purge_logs(cluster: &Cluster) {
