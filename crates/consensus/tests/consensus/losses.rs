@@ -279,8 +279,27 @@ async fn a_group_does_not_wait_for_ever_for_a_replica_that_cannot_lead() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replica_that_drops_the_only_copy_of_an_entry_has_the_loss_recorded() {
     let mut cluster = cluster_with_a_gap_in_the_only_copy().await;
+    pass_terms(&cluster, 4).await;
     restart(&mut cluster, HOLDER).await;
     wait_for_rows(&cluster, &[PURGED, LOSS]).await;
+}
+
+/// The handover races with the other voters' election.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_only_copy_of_an_entry_is_handed_over_or_its_loss_is_recorded() {
+    let mut cluster = cluster_with_a_gap_in_the_only_copy().await;
+    cluster.start(HOLDER).await;
+    open_with_gap(&cluster, HOLDER).await;
+    let outcomes: [&[&[u8]]; 3] = [
+        &[PURGED, b"on two disks"],
+        &[PURGED, b"on two disks", LOSS],
+        &[PURGED, LOSS],
+    ];
+    until("the voters to have the command or the loss", || {
+        let is_served = |rows: &&[&[u8]]| (1..=3).all(|node| serves_rows(&cluster, node, rows));
+        outcomes.iter().any(is_served).then_some(())
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
