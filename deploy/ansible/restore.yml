@@ -17,6 +17,15 @@
           with backups. Otherwise follow docs/operators/restore-by-hand.md.
         quiet: true
 
+    - name: Make the folders for the public files
+      ansible.builtin.file:
+        path: "{{ exchange }}/{{ item }}"
+        state: directory
+        mode: "0755"
+      loop: [cards, in, out]
+      become: false
+      delegate_to: localhost
+
     - name: Rehearse the restore, and ask before anything changes
       ansible.builtin.import_tasks: tasks/check-backup.yml
       when: is_provider
@@ -61,7 +70,21 @@
   become: true
   tasks:
     - name: Copy the new cards, or the provider's roster
-      ansible.builtin.import_tasks: tasks/organisation.yml
+      ansible.builtin.import_tasks: tasks/incoming.yml
+      vars:
+        own_files: "{{ [exchange ~ '/cards/'] | product(groups.vault | default([]), ['.card']) | map('join') | list }}"
+
+    - name: Check that the provider's new roster has arrived
+      ansible.builtin.shell:
+        cmd: |
+          {% if pending.stdout_lines | select('search', '[.]roster$') | list %}
+          mkdir -p {{ restore_name }} && touch {{ restore_name }}/has-roster
+          {% else %}
+          echo Put the new roster of the provider into {{ exchange | quote }}/in, and run this playbook again. >&2; exit 1
+          {% endif %}
+        chdir: "{{ organisation_folder }}"
+        creates: "{{ restore_name }}/has-roster"
+      when: not is_provider
 
     - name: Run `org admit`
       ansible.builtin.shell:
@@ -81,6 +104,11 @@
   any_errors_fatal: true
   become: true
   tasks:
+    # An approver that has accepted a loss no longer has the old log's checkpoint.
+    - name: Keep the checkpoints with which the vaults were restored
+      ansible.builtin.meta: end_play
+      when: loss_file is file
+
     - name: Hand out the bundle
       ansible.builtin.import_tasks: tasks/join.yml
 
@@ -134,9 +162,10 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    # Edges and desks must stop trusting the old vaults at once. The others need only the last bundle.
     - name: Join
       ansible.builtin.include_tasks: tasks/join.yml
-      when: member_role != 'vault' or report is defined
+      when: report is defined or member_role in ['edge', 'desk'] or (member_role != 'vault' and loss_file is file)
 
 - name: Say what comes next
   hosts: administrator

@@ -30,7 +30,11 @@ is_provider: "{{ groups.vault | default([]) | length > 0 }}"
 vault_regions: "{{ groups.vault | default([]) | map('extract', hostvars, 'bailiwick_region') | unique | list }}"
 restore_name: restore-{{ restore }}
 vault_work: /var/lib/bailiwick/{{ restore_name }}
-accepts_faults: "{{ accept_faults | default(false) | bool }}"
+# This file has the state that the administrator has confirmed, and the variables of that run, which later runs inherit.
+confirmation_file: "{{ organisation_folder }}/{{ restore_name }}/confirmed.json"
+confirmed: "{{ hostvars[administrator].confirmation.stdout | default('{}') | from_json }}"
+accepts_faults: "{{ accept_faults | default(confirmed.accept_faults) | default(false) | bool }}"
+verify_options: "{{ backup_options | default(confirmed.backup_options) | default('') }}"
 has_checkpoints: "{{ (exchange ~ '/in/' ~ restore_name ~ '.checkpoints') is file }}"
 loss_file: "{{ exchange }}/{{ 'out' if is_provider else 'in' }}/{{ restore_name }}.loss"
 

@@ -12,5 +12,6 @@
     content: "{{ card.stdout }}\n"
     dest: "{{ exchange }}/cards/{{ inventory_hostname }}.card"
     mode: "0644"
+  become: false
   delegate_to: localhost
   when: lookup('ansible.builtin.file', exchange ~ '/cards/' ~ inventory_hostname ~ '.card', errors='ignore') != card.stdout

@@ -1,10 +1,10 @@
 - name: Look for an earlier run's confirmation
   ansible.builtin.stat:
-    path: "{{ organisation_folder }}/{{ restore_name }}/is-confirmed"
-  register: confirmation
+    path: "{{ confirmation_file }}"
+  register: earlier
 
 - name: Check the backup
-  when: not confirmation.stat.exists
+  when: not earlier.stat.exists
   block:
     - name: Copy the bucket's credentials
       ansible.builtin.copy:
@@ -21,7 +21,7 @@
         cmd: >-
           umask 077 && rm -rf {{ restore_name }}/old-logs && mkdir -p {{ restore_name }}/old-logs &&
           bailiwick operator snapshot verify --config backup-{{ vault_regions[0] }}.toml --backup-key backup.key
-          --out {{ restore_name }}/old-logs {{ backup_options | default('') }}
+          --out {{ restore_name }}/old-logs {{ verify_options }}
         chdir: "{{ organisation_folder }}"
       register: rehearsal
       changed_when: true
@@ -37,7 +37,17 @@
       failed_when: consent.user_input != 'yes'
 
     - name: Remember the confirmation
-      ansible.builtin.file:
-        path: "{{ organisation_folder }}/{{ restore_name }}/is-confirmed"
-        state: touch
+      vars:
+        choice:
+          files: "{{ rehearsal.stdout | regex_findall('[^/ ]+[.]bwsave') | sort }}"
+          backup_options: "{{ verify_options }}"
+          accept_faults: "{{ accepts_faults }}"
+      ansible.builtin.copy:
+        content: "{{ choice | to_nice_json }}"
+        dest: "{{ confirmation_file }}"
         mode: "0600"
+
+- name: Read the confirmation
+  ansible.builtin.command: cat {{ confirmation_file }}
+  register: confirmation
+  changed_when: false

@@ -22,10 +22,12 @@
           set -e
           umask 077
           trap 'rm -f /run/backup.key' EXIT
+          trap 'exit 1' HUP INT TERM
           base64 --decode >/run/backup.key
           rm -rf snapshots && mkdir snapshots
           bailiwick operator snapshot verify --config {{ service_config }} --backup-key /run/backup.key --out snapshots \
-            --output json {{ backup_options | default('') }} >snapshots.json
+            --output json {{ verify_options }} >snapshots.json ||
+            {{ 'test -s snapshots.json' if accepts_faults else 'exit' }}
         stdin: "{{ backup_key.content }}"
         chdir: "{{ vault_work }}"
       register: download
@@ -36,7 +38,7 @@
     - name: Check the download
       ansible.builtin.fail:
         msg: "{{ download.stderr }}"
-      when: download.rc != 0 and not accepts_faults
+      when: download.rc != 0
 
 - name: Read what the snapshots have
   ansible.builtin.command:
@@ -50,6 +52,25 @@
     that: groups.vault | map('extract', hostvars, ['snapshots', 'stdout']) | unique | length == 1
     fail_msg: The vaults have read different states from the backup. Make sure that no old vault still writes to it.
     quiet: true
+
+# An old vault may have written to the backup between its check and the vault's stop. The folder old-logs then lacks those leaves.
+- name: Refuse a state that was not confirmed
+  when: snapshots.stdout | from_json | map(attribute='file') | map('basename') | sort != confirmed.files
+  block:
+    - name: Withdraw the confirmation
+      ansible.builtin.file:
+        path: "{{ confirmation_file }}"
+        state: absent
+      delegate_to: "{{ administrator }}"
+      vars:
+        ansible_host: "{{ hostvars[administrator].ansible_host | default(administrator) }}"
+      run_once: true
+
+    - name: Stop before the restore
+      ansible.builtin.fail:
+        msg: >-
+          The backup has another state than the one that you confirmed. Run this playbook again, with all variables of the
+          first run. It will check the backup and ask you again.
 
 - name: Restore the snapshots
   when: not finished.stat.exists
@@ -71,12 +92,16 @@
         cmd: |
           set -e
           rm -f *.checkpoint
-          {% for code, note in checkpoints %}
-          echo {{ note }} | base64 --decode >{{ code }}-{{ loop.index }}.checkpoint
-          {% endfor %}
+          count=0
+          while read -r code note; do
+            count=$((count + 1))
+            echo "$note" | base64 --decode >"$code-$count.checkpoint"
+          done
           {{ restore_command }} --yes --output json >restored.part
           mv restored.part restored.json
           rm -r snapshots
+        # The checkpoints of many jurisdictions would not fit into a command line.
+        stdin: "{{ checkpoints | map('join', ' ') | join('\n') }}"
         chdir: "{{ vault_work }}"
       changed_when: true
 

@@ -1,27 +1,36 @@
-"""Installs, upgrades and restores the cluster of docs/install.md with deploy/ansible: playbooks.py PROGRAM FOLDER. Run it as root in new network,
-mount and process namespaces, with ansible-playbook on the PATH.
+"""Installs, upgrades and restores the cluster of docs/install.md with deploy/ansible: playbooks.py PROGRAM FOLDER [PART...]. Run it as root in
+new network, mount and process namespaces, with ansible-playbook on the PATH. The parts `repeat`, `upgrade` and `restore` follow the
+installation, by default all of them.
 
 The hosts are those of follow.py, on which the package is already installed. A stand-in for ssh enters them, and lets each organisation
 reach only its own.
 """
 
+import json
 import os
 import pty
 import re
 import shutil
 import subprocess
+import sys
 import threading
 import time
 
 import follow
 from follow import CODE, PROGRAM, REPOSITORY, WORK, Reader, read_guide, require
-from traffic import SLOW_RECORDS, Traffic, slow_link
+from traffic import SLOW_RECORDS, Traffic, metric, slow_link
 
 PLAYBOOKS = REPOSITORY / "deploy/ansible"
+PARTS = {"repeat", "upgrade", "restore"}
 # ssh's last two arguments are the host and the command.
 SSH = """#!/bin/bash
 host=${@: -2:1}
 exec sh "$(dirname "$0")/logins/${host%%.*}" "${@: -1}"
+"""
+# Every login is root's already. Only the hosts have this stand-in, so a task fails if it wants root on the administrator's own machine.
+SUDO = """#!/bin/sh
+while [ "$1" != /bin/sh ]; do shift; done
+exec "$@"
 """
 # This stand-in also knows the verbs of an upgrade and a restore. Another thread reads its lists at any time, so each appears in one step.
 OTHER_VERBS = follow.STAND_INS["systemctl"].replace(">>/run/units", ">/run/units.new && mv /run/units.new /run/units")
@@ -73,21 +82,23 @@ class Administrator:
         shutil.copy(PLAYBOOKS / f"inventories/{name}.yml", self.folder)
         (self.folder / "ssh").write_text(SSH)
         (self.folder / "ssh").chmod(0o755)
+        # By default, Ansible looks for results a thousand times a second, which takes processor time from the cluster.
+        (self.folder / "ansible.cfg").write_text("[defaults]\ninternal_poll_interval = 0.02\n")
         self.members = self.run("--list-hosts", "install.yml", is_counted=False).split()
         for host in (host for host in hosts.values() if host.name in self.members):
             variables = " ".join(f"{key}='{value}'" for key, value in host.environment().items())
             (self.folder / "logins" / host.name).write_text(f'exec {" ".join(host.enter)} env -i {variables} sh -c "cd; $1"')
 
-    def run(self, *arguments, is_counted=True):
+    def run(self, *arguments: str, is_counted: bool = True, must_fail: bool = False) -> str:
         """Runs a playbook, answers its questions with yes, and returns its output."""
         self.commands += is_counted
         *options, playbook = arguments
         settings = {
             "SSH_EXECUTABLE": self.folder / "ssh", "SSH_ARGS": "", "SSH_TRANSFER_METHOD": "piped", "SSH_USETTY": "false", "NOCOLOR": "1",
             "PYTHON_INTERPRETER": "/usr/bin/python3", "HOME": self.folder / ".ansible", "DISPLAY_SKIPPED_HOSTS": "false",
+            "BECOME_EXE": "/home/bin/sudo", "BECOME_ALLOW_SAME_USER": "true",
         }
-        # The hosts have no sudo, and every login is root's already.
-        variables = "bailiwick_package='' ansible_become=false"
+        variables = "bailiwick_package=''"
         command = ["ansible-playbook", "--inventory", f"{self.name}.yml", "--extra-vars", variables, *options, str(PLAYBOOKS / playbook)]
         process, terminal = pty.fork()
         if process == 0:
@@ -102,7 +113,8 @@ class Administrator:
                 time.sleep(3)
                 os.write(terminal, b"yes\r")
                 answered += 1
-        require(os.waitpid(process, 0)[1] == 0, f"{self.name}: {playbook} has failed")
+        has_failed = os.waitpid(process, 0)[1] != 0
+        require(has_failed == must_fail, f"{self.name}: {playbook} has {'failed' if has_failed else 'passed'}")
         self.digests += re.findall(f"have the digest ({CODE})", output)
         return output
 
@@ -176,6 +188,8 @@ def restore(provider: Administrator, counsel: Administrator, reader: Reader) -> 
     follow.ip(f"link set dev {follow.STORAGE} up")
 
     run = ("--extra-vars", "restore=test", "restore.yml")
+    require("Put the new roster" in counsel.run(*run, must_fail=True), "counsel is not told that it lacks the roster")
+    provider.commands = counsel.commands = 0
     with traffic.watch("the playbook restores all vaults", "vault-1"), slow_link("vault-1"):
         for sender, receiver, file in [
             (provider, counsel, "provider.roster"),
@@ -187,7 +201,13 @@ def restore(provider: Administrator, counsel: Administrator, reader: Reader) -> 
         counsel.run(*run)
         for step in [*read_guide("operators/restore.md"), *follow.order_steps(subject, "2027/3")]:
             reader.follow(step)
+    typed = provider.commands + counsel.commands + len(read_guide("operators/restore.md"))
+    print(f"== the restore took {typed} commands")
+    losses = json.loads((counsel.exchange / "in/restore-test.loss").read_text())
+    require([loss["jurisdiction"] for loss in losses] == ["FR"], f"the list of losses is {losses}")
+    require(list(hosts["provider"].path("/var/lib/bailiwick-org/restore-test/old-logs").glob("FR-*")), "the old log was not kept")
     for host in (hosts[name] for name in follow.VAULTS):
+        require(metric(host.name, "group_records", "FR") > traffic.loaded, f"{host.name} lacks records")
         require(host.path("/var/lib/bailiwick/restore-test/old/data/groups").exists(), f"{host.name} has lost its old data")
         require(not list(host.root.rglob("backup.key")), f"{host.name} has kept the backup's private key")
     changes = re.findall(r"vault-\d +: ok=\d+ +changed=(\d+)", provider.run(*run))
@@ -202,7 +222,20 @@ def replace_program(host):
     host.replace_key_holder()
 
 
+def upgrade(provider: Administrator, counsel: Administrator, reader: Reader, systemd: Systemd) -> None:
+    for host in systemd.hosts:
+        replace_program(host)
+    for administrator, limit in [(provider, ["--limit", "vault:approver"]), (counsel, []), (provider, [])]:
+        check_one_at_a_time(administrator.run(*limit, "upgrade.yml"))
+    order = [name for kind in ["vault", "workflow", "legal", "edge", "desk", "ops"] for name in follow.SERVERS if name.startswith(kind)]
+    require(systemd.restarted == order, f"the upgrade has restarted {systemd.restarted}")
+    check_unchanged(counsel.run("upgrade.yml"))
+    reader.follow(follow.Step("", ["olga"], "bailiwick status --check", []))
+
+
 def main(hosts):
+    parts = set(sys.argv[3:]) or PARTS
+    require(parts <= PARTS, f"the parts are {sorted(PARTS)}")
     check_refuses_two_roles()
     follow.create_hosts(hosts)
     shutil.copy(PROGRAM, WORK / "program")
@@ -210,6 +243,8 @@ def main(hosts):
     for host in machines:
         replace_program(host)
         host.path("/home/bin/systemctl").write_text(SYSTEMCTL)
+        host.path("/home/bin/sudo").write_text(SUDO)
+        host.path("/home/bin/sudo").chmod(0o755)
         with host.path("/etc/passwd").open("a") as users:
             users.write(f"{host.name}:x:0:0::{host.home}:/bin/sh\n")
     systemd, reader = Systemd(machines), Reader(hosts)
@@ -224,19 +259,14 @@ def main(hosts):
     reader.follow(follow.Step("", ["olga"], "bailiwick status --check", []))
     for step in (step for step in read_guide("install.md") if step.section == "Check the whole path"):
         reader.follow(step)
-    for administrator in [provider, counsel]:
-        check_unchanged(administrator.run("install.yml"))
-
-    for host in machines:
-        replace_program(host)
-    for administrator, limit in [(provider, ["--limit", "vault:approver"]), (counsel, []), (provider, [])]:
-        check_one_at_a_time(administrator.run(*limit, "upgrade.yml"))
-    order = [name for kind in ["vault", "workflow", "legal", "edge", "desk", "ops"] for name in follow.SERVERS if name.startswith(kind)]
-    require(systemd.restarted == order, f"the upgrade has restarted {systemd.restarted}")
-    check_unchanged(counsel.run("upgrade.yml"))
-    reader.follow(follow.Step("", ["olga"], "bailiwick status --check", []))
-    restore(provider, counsel, reader)
-    print("the playbooks have installed, upgraded and restored a cluster that answers an order")
+    if "repeat" in parts:
+        for administrator in [provider, counsel]:
+            check_unchanged(administrator.run("install.yml"))
+    if "upgrade" in parts:
+        upgrade(provider, counsel, reader, systemd)
+    if "restore" in parts:
+        restore(provider, counsel, reader)
+    print(f"the playbooks have installed a cluster that answers an order, and these parts have passed: {', '.join(sorted(parts))}")
 
 
 if __name__ == "__main__":
