@@ -57,6 +57,9 @@ def restore(cluster: Incidents, traffic: Traffic) -> None:
     lose_all_vaults(cluster)
     with traffic.watch("all vaults are restored", "vault-1"), slow_link("vault-1"):
         cluster.follow_steps(BY_HAND)
+    for name in VAULTS:
+        log = cluster.hosts[name].path(f"/run/{VAULT_UNIT}.log").read_text()
+        follow.require("does not verify" not in log, f"{name} has tried to back up a group without a log")
 
 
 def down(cluster: Incidents, traffic: Traffic) -> None:

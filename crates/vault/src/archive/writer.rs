@@ -15,6 +15,7 @@ use bailiwick_api::Refusal;
 use bailiwick_consensus::{Agreement, GroupStatus, LogEntries, SavedSnapshot, Space};
 use bailiwick_daemon::{clock, files};
 use bailiwick_service::config::BackupSection;
+use bailiwick_shard::query;
 use bailiwick_types::{GroupId, NodeId, Region};
 use tokio::task::{AbortHandle, JoinSet};
 
@@ -302,6 +303,13 @@ impl Vault {
         group: &GroupStatus,
         chain: u64,
     ) -> anyhow::Result<()> {
+        // A group that waits for a new origin has no log, and accepts no record. Its snapshot would
+        // not verify, and each failure would delay the first base further.
+        if let Some(home) = shard_of(group).filter(|shard| shard.partition == 0)
+            && self.query(home, |store| query::log_size(store)).await? == 0
+        {
+            return Err(Refusal::Unavailable.into());
+        }
         let permit = self.snapshots.permits.acquire().await?;
         let asked = self.leader_snapshot(shard_of(group));
         let abandon = self.stop.child_token();
