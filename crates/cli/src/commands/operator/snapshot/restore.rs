@@ -138,8 +138,9 @@ impl std::fmt::Display for NewOrigin {
             "{jurisdiction}: {says}.\n\
              Nothing happens there until a quorum of each committee has agreed. To agree, an \
              organisation puts these two lines under [{jurisdiction}] in its settings.toml, runs \
-             `bailiwick org renew`, hands out the bundle, and restarts its approvers. In a trust \
-             file that is written by hand, they replace the `origin` line of {jurisdiction}:\n\n\
+             `bailiwick org renew`, and hands out the bundle. In a trust file that is written by \
+             hand, they replace the `origin` line of {jurisdiction}, and its approver must \
+             restart:\n\n\
              {trust}"
         )
     }
