@@ -37,7 +37,7 @@ class Bucket:
         # The server puts sockets into /tmp, under names that are the same in every run.
         command = (
             f"mount -t tmpfs tmpfs /tmp && cd {host.home} && exec weed server -dir=/var/lib -ip=127.0.0.1 -master.telemetry=false"
-            " -master.peers=none -master.volumeSizeLimitMB=64 -volume.max=20 -volume.minFreeSpace=0 -s3 -s3.config=users.json"
+            " -master.peers=none -master.volumeSizeLimitMB=64 -volume.max=100 -volume.minFreeSpace=0 -s3 -s3.config=users.json"
             " -s3.ip.bind=0.0.0.0 -s3.port=443 -s3.port.iceberg=0 -s3.key.file=tls-key.pem -s3.cert.file=tls.pem"
         )
         with host.path("/run/weed.log").open("w") as log:
