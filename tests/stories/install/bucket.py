@@ -16,6 +16,8 @@ Increment = collections.namedtuple("Increment", "name time chain node")
 class Bucket:
     """The bucket of docs/install.md, whose credentials have only the rights that docs/backup.md lists."""
 
+    volumes = 20
+
     def __init__(self, host, docs):
         self.host = host
         guide = (docs / "install.md").read_text()
@@ -37,7 +39,7 @@ class Bucket:
         # The server puts sockets into /tmp, under names that are the same in every run.
         command = (
             f"mount -t tmpfs tmpfs /tmp && cd {host.home} && exec weed server -dir=/var/lib -ip=127.0.0.1 -master.telemetry=false"
-            " -master.peers=none -master.volumeSizeLimitMB=64 -volume.max=100 -volume.minFreeSpace=0 -s3 -s3.config=users.json"
+            f" -master.peers=none -master.volumeSizeLimitMB=64 -volume.max={self.volumes} -volume.minFreeSpace=0 -s3 -s3.config=users.json"
             " -s3.ip.bind=0.0.0.0 -s3.port=443 -s3.port.iceberg=0 -s3.key.file=tls-key.pem -s3.cert.file=tls.pem"
         )
         with host.path("/run/weed.log").open("w") as log:

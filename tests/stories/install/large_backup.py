@@ -142,6 +142,7 @@ def check_restore(cluster: Incidents, traffic: Traffic) -> None:
 def main(hosts: dict[str, Host]) -> None:
     records = int(sys.argv[3]) if sys.argv[3:] else 5_000_000
     follow.PATIENCE += OUTAGE_SECONDS + records // 2000
+    Bucket.volumes += records // 50_000
     bucket, reader = follow.create_hosts(hosts), Reader(hosts)
     relay = Relay(bucket)
     for file in (hosts[name].path("/etc/hosts") for name in VAULTS):
