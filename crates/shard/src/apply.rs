@@ -145,7 +145,7 @@ fn apply_command(
 ) -> Result<Vec<u8>, Stop> {
     // A survivor that has received nothing, or whose log is closed, has lost writes too.
     if let CommandBody::RecordLoss { from } = command.body {
-        losses::record(store, from)?;
+        losses::apply(store, from)?;
         return Ok(Outcome::Accepted.to_bytes());
     }
     let state = match (read::<ShardState>(store, STATE, &[])?, &command.body) {

@@ -7,6 +7,7 @@ use bailiwick_envelope::loss::Loss;
 use bailiwick_types::Timestamp;
 use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 
+use crate::administration::{consents, residency};
 use crate::compat::{Feature, has_feature};
 use crate::state::rows::{read, write};
 use crate::state::tables::LOSSES;
@@ -31,16 +32,27 @@ fn closed(store: &dyn ReadStore) -> Result<Vec<Loss>, StoreError> {
     Ok(read(store, LOSSES, CLOSED)?.unwrap_or_default())
 }
 
-/// Records that the writes after `from` may be lost. This works in every state of the shard, and
-/// repeating it changes nothing.
+/// Records in a restored store that the writes after `from` may be lost. This works in every state
+/// of the shard, and repeating it changes nothing.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn record(store: &mut dyn WriteStore, from: Timestamp) -> Result<(), StoreError> {
-    crate::administration::residency::forget_waiting(store)?;
+    consents::cancel(store)?;
+    begin(store, from)
+}
+
+/// Applies the command that records a loss. Unlike a restore, a command must have the same effect
+/// on a replica that runs an earlier release.
+pub(crate) fn apply(store: &mut dyn WriteStore, from: Timestamp) -> Result<(), StoreError> {
     if has_feature(&*store, Feature::LossCancelsConsents)? {
-        crate::administration::consents::cancel(store)?;
+        consents::cancel(store)?;
     }
+    begin(store, from)
+}
+
+fn begin(store: &mut dyn WriteStore, from: Timestamp) -> Result<(), StoreError> {
+    residency::forget_waiting(store)?;
     let open: Option<Timestamp> = read(store, LOSSES, OPEN)?;
     write(store, LOSSES, OPEN, &open.map_or(from, |it| it.min(from)))
 }

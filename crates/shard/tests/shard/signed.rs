@@ -511,9 +511,15 @@ fn a_deletion_takes_two_people_and_a_day_and_spares_holds_and_requests() {
     assert_eq!(obstacle(&world, 1), None);
     // A restore from this state has lost the end of the freeze.
     let mut restored = world.clone();
-    restored.adopt();
     bailiwick_shard::record_loss(&mut restored.store, START).unwrap();
     assert_eq!(obstacle(&restored, 1), Some(Why::Deletion { signed: 0 }));
+    // The command for a loss has that effect only once every replica would give it the same one.
+    let mut recovered = world.clone();
+    recovered.by("olga", CommandBody::RecordLoss { from: START });
+    assert_eq!(obstacle(&recovered, 1), None);
+    recovered.adopt();
+    recovered.by("olga", CommandBody::RecordLoss { from: START });
+    assert_eq!(obstacle(&recovered, 1), Some(Why::Deletion { signed: 0 }));
     world.by("olga", CommandBody::Unfreeze);
     freeze(&mut world);
     assert_eq!(obstacle(&world, 1), Some(Why::Deletion { signed: 0 }));
