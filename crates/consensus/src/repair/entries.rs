@@ -18,12 +18,13 @@ use bailiwick_types::{GroupId, NodeId};
 use bytes::Bytes;
 use futures::future::join_all;
 use serde::{Deserialize, Serialize};
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use crate::consistency::exchange::DigestCall;
 use crate::error::HostError;
 use crate::group::{GroupSpec, group_directory};
 use crate::host::Host;
+use crate::locks::lock;
 use crate::membership::member_id::{self, MemberId};
 use crate::network::wire::Target;
 use crate::options::HostOptions;
@@ -362,6 +363,18 @@ impl LogRepair<'_> {
         Box::pin(handover.run(&self.voters)).await
     }
 
+    /// Returns whether a voter is silent, or still has time to repair its own log. That time begins
+    /// once all voters answer, because a vault may start long after this one.
+    fn awaits_a_voter(&self, copies: &[EntryCopy]) -> bool {
+        let mut last_silence = lock(&self.host.disk_health().last_silence);
+        if copies.len() < self.voters.len() {
+            *last_silence = Instant::now();
+            return true;
+        }
+        last_silence.elapsed() < self.host.timings().inquiry_patience
+            && copies.iter().any(|copy| copy.is_starting)
+    }
+
     /// Asks for the record before `later`, until the voters agree or no better answer can be expected. In
     /// that case the entries from `later` on have been offered to the other voters.
     async fn fetch(
@@ -393,18 +406,15 @@ impl LogRepair<'_> {
             if let Some(record) = agreed_record(own, &copies, self.voters.len(), later) {
                 return Ok(Some(record));
             }
-            let factor = if copies.len() < self.voters.len() {
-                SILENCE_FACTOR
-            } else {
-                u32::from(copies.iter().any(|copy| copy.is_starting))
-            };
-            let is_late = |factor: u32| {
-                host.disk_health().opened_at.elapsed() >= host.timings().inquiry_patience * factor
-            };
-            if is_late(factor)
-                && (self.hand_over(later, &holders).await? || is_late(SILENCE_FACTOR))
-            {
-                return Ok(None);
+            let (health, patience) = (host.disk_health(), host.timings().inquiry_patience);
+            let is_late = |factor: u32| health.opened_at.elapsed() >= patience * factor;
+            let is_waiting = self.awaits_a_voter(&copies);
+            // The handover begins before the deadline, because it may need several attempts.
+            if !is_waiting || is_late(SILENCE_FACTOR - 1) {
+                let is_final = self.hand_over(later, &holders).await? && !is_waiting;
+                if is_final || is_late(SILENCE_FACTOR) {
+                    return Ok(None);
+                }
             }
             if host.is_closed() || self.target.group != GroupId::DIRECTORY {
                 return Err(io::ErrorKind::WouldBlock.into());

@@ -96,7 +96,11 @@ impl Host {
                 MemberCall::CannotLead => encode(&group.cannot_lead()),
                 MemberCall::Refuses(leader) => encode(&group.refusals.is_refused(leader)),
                 MemberCall::Regions(list) => encode(&self.accept_regions(from, group, list).await),
-                MemberCall::Reach => encode(&group.log_reach(from).await?),
+                MemberCall::Reach => {
+                    // Entries that a handover is still writing must not count, because the caller drops its own.
+                    let _one = group.repair.answering.lock().await;
+                    encode(&group.log_reach(from).await?)
+                }
                 MemberCall::Take(last, append) => {
                     encode(&self.take_entries(from, group, last, append).await?)
                 }

@@ -42,6 +42,9 @@ pub(crate) struct DiskHealth {
     /// Tells the scrub that a replica has been repaired.
     pub(super) repairs: Arc<Notify>,
     pub(super) opened_at: Instant,
+    /// When a voter last failed to answer the repair of a log. All groups share it, because none of
+    /// them asks while the directory waits.
+    pub(super) last_silence: Mutex<Instant>,
 }
 
 impl DiskHealth {
@@ -54,6 +57,7 @@ impl DiskHealth {
             last_damage_us: AtomicU64::new(last_damage.unwrap_or(0)),
             repairs: Arc::default(),
             opened_at: Instant::now(),
+            last_silence: Mutex::new(Instant::now()),
         }
     }
 }

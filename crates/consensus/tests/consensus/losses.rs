@@ -313,61 +313,101 @@ async fn a_dropped_entry_is_accounted_for_although_the_leader_has_purged_its_pla
     wait_for_rows(&cluster, &[PURGED, b"instead", LOSS]).await;
 }
 
-/// Two logs lose an entry that the third voter has only in its store. That voter lacks the later ones,
-/// which need several messages.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_entries_behind_a_gap_go_to_the_voter_whose_store_covers_it() {
+    let mut cluster = cluster_that_keeps_its_logs().await;
+    let forgotten = cluster.host(ABSENT).forget_applied(GROUP, u64::MAX);
+    forgotten.await.unwrap();
+    let rows = leave_entries_behind_a_gap(&mut cluster).await;
+    start_without_group(&mut cluster, ABSENT).await;
+    tokio::time::sleep(cluster.timings.inquiry_patience).await;
+    assert_holder_waits(&cluster).await;
+    open_all_with_rows(&cluster, &rows).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_voter_that_starts_late_with_the_same_gap_still_gets_the_entries_behind_it() {
+    let mut cluster = cluster_that_keeps_its_logs().await;
+    let rows = leave_entries_behind_a_gap(&mut cluster).await;
+    let damaged = copy_with_gap(&cluster, ABSENT);
+    cluster.disks.insert(ABSENT, damaged);
+    tokio::time::sleep(cluster.timings.inquiry_patience).await;
+    assert_holder_waits(&cluster).await;
+    start_without_group(&mut cluster, ABSENT).await;
+    // The holder needs a moment to connect again.
+    tokio::time::sleep(Duration::from_millis(500)).await;
+    assert_holder_waits(&cluster).await;
+    open_all_with_rows(&cluster, &rows).await;
+}
+
+/// Starts a group with two commands, whose stores become durable only when their nodes stop.
+async fn cluster_that_keeps_its_logs() -> Cluster {
     let timings = RaftTimings {
-        inquiry_patience: Duration::from_secs(3),
+        inquiry_patience: Duration::from_secs(5),
         keep_for_absent: Duration::ZERO,
         checkpoint_period: Duration::from_secs(3600),
         ..quick()
     };
     let mut cluster = Cluster::new(3, timings, false).await;
     cluster.machine = Arc::new(Chronicle::default());
-    for node in [HOLDER, FORGETFUL] {
+    for node in 1..=3 {
         cluster.disks.insert(node, SimulatedDisk::new(node));
     }
     cluster.start_voters().await;
-    let large = [1, 2].map(|byte| vec![byte; 600_000]);
-    let rows: [&[u8]; 5] = [PURGED, b"everywhere", &large[0], &large[1], b"last"];
-    for row in &rows[..2] {
-        cluster.propose(row).await;
-    }
-    wait_for_rows(&cluster, &rows[..2]).await;
-    let forgotten = cluster.host(ABSENT).forget_applied(GROUP, u64::MAX);
-    forgotten.await.unwrap();
+    cluster.propose(PURGED).await;
+    cluster.propose(b"everywhere").await;
+    wait_for_rows(&cluster, &[PURGED, b"everywhere"]).await;
+    cluster
+}
+
+/// Stops the absent voter, and adds commands that need several messages. The other two voters then crash,
+/// lose the first command, and start again without the group. Returns all commands.
+async fn leave_entries_behind_a_gap(cluster: &mut Cluster) -> Vec<Vec<u8>> {
     cluster.stop(ABSENT).await;
-    for row in &rows[2..] {
-        cluster.propose(row).await;
+    let mut rows = vec![PURGED.to_vec(), b"everywhere".to_vec()];
+    for row in [vec![1; 600_000], vec![2; 600_000], b"last".to_vec()] {
+        cluster.propose(&row).await;
+        rows.push(row);
     }
-    for (node, disk) in [HOLDER, FORGETFUL].map(|node| (node, cluster.disks[&node].durable_copy()))
-    {
-        let bytes = disk.content(SEGMENT).unwrap();
-        disk.flip_bit(SEGMENT, offset_of(&bytes, PURGED) as u64, 0);
+    for (node, disk) in [HOLDER, FORGETFUL].map(|node| (node, copy_with_gap(cluster, node))) {
         cluster.stop(node).await;
         cluster.disks.insert(node, disk);
     }
-
-    for node in 1..=3 {
-        cluster.start(node).await;
-        let members = cluster.spec().voters.into_iter().collect();
-        cluster.host(node).set_members([(GROUP, members)].into());
+    for node in [HOLDER, FORGETFUL] {
+        start_without_group(cluster, node).await;
     }
-    // The others wait for a voter that opens the group late.
-    tokio::time::sleep(cluster.timings.inquiry_patience).await;
-    let early = cluster.host(HOLDER).ensure_group(cluster.spec()).await;
+    rows
+}
+
+fn copy_with_gap(cluster: &Cluster, node: u64) -> SimulatedDisk {
+    let disk = cluster.disks[&node].durable_copy();
+    let bytes = disk.content(SEGMENT).unwrap();
+    disk.flip_bit(SEGMENT, offset_of(&bytes, PURGED) as u64, 0);
+    disk
+}
+
+async fn start_without_group(cluster: &mut Cluster, node: u64) {
+    cluster.start(node).await;
+    let members = cluster.spec().voters.into_iter().collect();
+    cluster.host(node).set_members([(GROUP, members)].into());
+}
+
+async fn assert_holder_waits(cluster: &Cluster) {
+    let opened = cluster.host(HOLDER).ensure_group(cluster.spec()).await;
     assert!(
-        matches!(early, Err(HostError::LacksEntries(_))),
-        "{early:?}"
+        matches!(opened, Err(HostError::LacksEntries(_))),
+        "{opened:?}"
     );
+}
+
+async fn open_all_with_rows(cluster: &Cluster, rows: &[Vec<u8>]) {
     for node in [ABSENT, HOLDER, FORGETFUL] {
-        open_with_gap(&cluster, node).await;
+        open_with_gap(cluster, node).await;
     }
     until("all voters to have all commands", || {
         let has_all = |node| {
             let view = cluster.host(node).read_local(GROUP);
-            view.is_ok_and(|view| crate::support::rows(&view).iter().take(5).eq(rows))
+            view.is_ok_and(|view| crate::support::rows(&view).starts_with(rows))
         };
         (1..=3).all(has_all).then_some(())
     })
@@ -413,9 +453,7 @@ async fn cluster_with_a_gap_in_the_only_copy() -> Cluster {
     let earlier = cluster.disks[&FORGETFUL].durable_copy();
     cluster.stop(ABSENT).await;
     cluster.propose(b"on two disks").await;
-    let damaged = cluster.disks[&HOLDER].durable_copy();
-    let bytes = damaged.content(SEGMENT).unwrap();
-    damaged.flip_bit(SEGMENT, offset_of(&bytes, PURGED) as u64, 0);
+    let damaged = copy_with_gap(&cluster, HOLDER);
 
     revert(&mut cluster, earlier).await;
     cluster.disks.insert(HOLDER, damaged);
