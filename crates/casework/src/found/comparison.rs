@@ -22,6 +22,7 @@ pub struct Comparison {
     /// The people of other jurisdictions whom the order can mean.
     pub people: Vec<FoundPerson>,
     /// How many people of other jurisdictions fit only by records that are late or may be forged.
+    /// It is zero if the order can mean nobody here, because they then put nothing here in doubt.
     pub rivals: usize,
 }
 
@@ -95,11 +96,12 @@ impl FoundFile {
             best.is_successive = people.len() > 1;
             best.is_settled = people.len() <= self.most_people as usize;
         }
+        let rivals = best.rivals.iter().filter(|rival| !is_own(rival)).count();
         best.comparison = Comparison {
             is_outranked: has_candidates && people.is_empty() && !elsewhere.is_empty(),
             is_shared: is_shared && !people.is_empty(),
             people: elsewhere,
-            rivals: best.rivals.iter().filter(|rival| !is_own(rival)).count(),
+            rivals: if people.is_empty() { 0 } else { rivals },
         };
         best.people = people;
         best.rivals.retain(is_own);
@@ -244,6 +246,28 @@ mod tests {
             result.choose_people(&chosen).expect("a choice").len()
         });
         assert_eq!(opened, [0, 1]);
+    }
+
+    #[test]
+    fn a_jurisdiction_that_found_nobody_does_not_repeat_the_rivals_of_another() {
+        let key = key();
+        for (target, records) in [
+            (ADDRESS, [(AT - 1, PORT, false), (AT, PORT, true)]),
+            (NUMBER, [(-90, None, false), (-1, None, true)]),
+        ] {
+            let (order, mut files) = compared(target, records);
+            let rival = files[1].searched[0].people.remove(0);
+            files[0].searched[0].people.push(rival);
+            files[0].elsewhere.clear();
+            let keys = files.iter().map(|file| (file.jurisdiction, &key)).collect();
+            compare(&mut files, &order, &keys);
+
+            let rivals = files.map(|file| {
+                let result = file.meant_by(&order, target, &key).expect("searched");
+                (result.rivals.len(), result.comparison.rivals)
+            });
+            assert_eq!(rivals, [(1, 0), (0, 0)], "{target}");
+        }
     }
 
     #[test]
