@@ -6,7 +6,7 @@
 //! [`history`] checks
 //! the main invariants. The simulation also checks that log ids are in order after every start,
 //! that nodes restart, that groups accept commands again, and that all replicas catch up within a
-//! minute. docs/explanation/reliability.md explains how to run it.
+//! minute. docs/explanation/reliability-tests.md explains how to run it.
 //!
 //! Every seed runs in its own process, because tokio seeds its randomness from a process-wide
 //! counter.
