@@ -17,7 +17,7 @@ use crate::pages::desk::packages;
 use crate::pages::desk::request::kept_order;
 use crate::pages::desk::sheet::{Form, Link, Part, Row, Sheet, SheetParts, link};
 use crate::visit::{CasePath, Fields, PathParameters, Visit};
-use crate::words::office::{order_case as w, search};
+use crate::words::office::{mail, order_case as w, search};
 use crate::words::{case_page, desk};
 
 /// The languages in which the letter can be downloaded, besides the authority's own.
@@ -50,6 +50,12 @@ impl Answer {
             return None;
         }
         let [mut summary, mut by_hand] = [(); 2].map(|()| Sheet::new(visit, case_page::ANSWER));
+        let is_mixed =
+            whole.is_some_and(|whole| order_case::mixes_orders(&whole.case, &whole.outline));
+        if is_mixed {
+            summary.note(visit.say(mail::SHARES_CASE));
+        }
+        let whole = whole.filter(|_| !is_mixed);
         let rows = whole.iter().flat_map(|whole| &whole.rows);
         let ready: Vec<RequestId> = (rows.filter(|row| row.is_ready))
             .map(|row| row.of.request)
@@ -163,6 +169,7 @@ pub(super) fn sending_form(visit: &Visit, of: &OfRequest, whole: &WholeCase) -> 
     if parts.any(|part| part.status == Status::Open && part.request != of.request)
         || others.any(|row| row.has_work)
         || has_outcome(&whole.outline, &Outcome::NotSearched)
+        || order_case::mixes_orders(&whole.case, &whole.outline)
     {
         return None;
     }

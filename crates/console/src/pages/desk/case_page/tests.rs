@@ -41,6 +41,15 @@ async fn changed_parts(
     second: Status,
     change: fn(&mut Outline),
 ) -> Digest {
+    changed_case(world, cookie, second, |_, outline| change(outline)).await
+}
+
+async fn changed_case(
+    world: &World,
+    cookie: &str,
+    second: Status,
+    change: impl FnOnce(&mut OrderCase, &mut Outline),
+) -> Digest {
     let (order, _) = dropped(world, &[signed(ORDER).as_bytes()], cookie).await;
     let id: Digest = order["/orders/".len()..].parse().expect("an id");
     let mut case = OrderCase::default();
@@ -75,7 +84,7 @@ async fn changed_parts(
         "targets": [{"name": "account-4711", "ports": []}],
     });
     let mut outline = serde_json::from_str(&outline.to_string()).expect("an outline");
-    change(&mut outline);
+    change(&mut case, &mut outline);
     case.outline = serde_json::to_string(&outline).expect("JSON");
     world
         .office
@@ -128,6 +137,26 @@ async fn every_address_of_a_case_shows_its_state_its_next_step_and_its_history()
             .text
             .contains(&format!("{}/answer\"", path(APPROVED)))
     );
+}
+
+#[tokio::test]
+async fn two_orders_of_one_arrival_get_no_common_letter() {
+    for (reference, has_letter) in [("1 JS 47-26", true), ("1 Js 48/26", false)] {
+        let world = World::at(&Arc::default());
+        let ada = world.cookie();
+        let id = changed_case(&world, &ada, Status::Refused(Vec::new()), |case, _| {
+            case.requests[0].reference = "1 Js 47/26".to_owned();
+            case.requests[1].reference = reference.to_owned();
+        })
+        .await;
+        let letter = format!("/orders/{id}/answer");
+        let page = world.get(&path(REFUSED), &ada).await.text;
+        assert_eq!(page.contains(&letter), has_letter, "{page}");
+        assert_eq!(page.contains("requests of another order"), !has_letter);
+        assert!(page.contains(&format!("{}/letter\"", path(REFUSED))));
+        let download = world.get(&letter, &ada).await;
+        assert_eq!(download.status.is_success(), has_letter);
+    }
 }
 
 #[tokio::test]

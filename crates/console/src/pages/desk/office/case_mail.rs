@@ -124,6 +124,9 @@ async fn files(
     outline: Outline,
     is_repeated: bool,
 ) -> Result<Result<Vec<(String, Vec<u8>)>, Text>, PageError> {
+    if order_case::mixes_orders(&case, &outline) {
+        return Ok(Err(w::SHARES_CASE));
+    }
     let mut forms = Vec::new();
     for detail in &case.requests {
         if !order_case::needs_annex_iii(&outline, detail) {

@@ -8,6 +8,7 @@ use bailiwick_answer::order::{Outline, Status, print};
 use bailiwick_api::cases::OrderCase;
 use bailiwick_api::desk::{Nothing, RequestDetail};
 use bailiwick_api::packages::{AskedAnswer, OrderAnswer};
+use bailiwick_policy::is_same_reference;
 use bailiwick_types::{Digest, RequestState};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::Deserialize;
@@ -29,6 +30,22 @@ pub(in crate::pages::desk) async fn read(
     let case: OrderCase = visit.get(&format!("/v1/arrivals/{id}/case{query}")).await?;
     let outline = serde_json::from_str(&case.outline).map_err(|_| PageError::Away)?;
     Ok((case, outline))
+}
+
+/// Returns whether the letter would answer several orders under the reference of one.
+pub(in crate::pages::desk) fn mixes_orders(case: &OrderCase, outline: &Outline) -> bool {
+    let is_answered = |detail: &&RequestDetail| {
+        detail.state != RequestState::Withdrawn
+            && detail.wrongly_entered != Some(true)
+            && outline.parts.iter().any(|part| part.request == detail.id)
+    };
+    let mut requests = case.requests.iter().filter(is_answered);
+    requests.next().is_some_and(|first| {
+        requests.any(|other| {
+            other.authority != first.authority
+                || !is_same_reference(&other.reference, &first.reference)
+        })
+    })
 }
 
 /// Returns whether the letter refuses a part of a European order, which takes the form of Annex III.
@@ -60,6 +77,9 @@ pub(super) async fn download(
     let language = Some(query.language.as_str()).filter(|code| !code.is_empty());
     let language = language.map(parse_field::<Language>).transpose()?;
     let (case, outline) = read(&visit, id, language).await?;
+    if mixes_orders(&case, &outline) {
+        return Err(PageError::NotFound);
+    }
     if outline.opened().next().is_some()
         && let Some(refusal) =
             mailbox::refuse_while_held_back(&visit, &case_mail::first_request(&case)?).await?
