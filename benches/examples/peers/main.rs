@@ -59,6 +59,9 @@ struct Options {
     /// The folder with PostgreSQL's programs, if they are not under /usr/lib/postgresql.
     #[arg(long, value_name = "FOLDER")]
     postgres: Option<PathBuf>,
+    /// The number of PostgreSQL's servers. A commit waits for two of them.
+    #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u8).range(2..=3))]
+    postgres_copies: u8,
     /// Run Bailiwick's servers from this `bailiwick` program, such as an installed one.
     #[arg(long, value_name = "PROGRAM")]
     servers: Option<PathBuf>,
@@ -135,9 +138,13 @@ async fn start_systems(
 ) -> anyhow::Result<Vec<Box<dyn System>>> {
     let mut systems: Vec<Box<dyn System>> = Vec::new();
     if !options.without.contains(&Peer::Postgres) {
-        let postgres = Postgres::start(folder, options.postgres.as_deref())
-            .await
-            .context("cannot start PostgreSQL (`--without postgres` leaves it out)")?;
+        let postgres = Postgres::start(
+            folder,
+            options.postgres.as_deref(),
+            options.postgres_copies.into(),
+        )
+        .await
+        .context("cannot start PostgreSQL (`--without postgres` leaves it out)")?;
         systems.push(Box::new(postgres));
     }
     if !options.without.contains(&Peer::Etcd) {

@@ -1,4 +1,4 @@
-//! PostgreSQL with a synchronous standby, TLS and pgcrypto, driven by `pgbench` with prepared
+//! PostgreSQL with one or two standbys, TLS and pgcrypto, driven by `pgbench` with prepared
 //! statements. `schema.sql`, `single.sql` and `batch.sql` define its work.
 
 use std::fs::{self, File, OpenOptions};
@@ -37,8 +37,13 @@ pub(crate) struct Postgres {
 }
 
 impl Postgres {
-    pub(crate) async fn start(parent: &Path, programs: Option<&Path>) -> anyhow::Result<Self> {
-        let [port, standby_port] = free_ports()?;
+    /// Starts two or three servers, one for each of the `copies`.
+    pub(crate) async fn start(
+        parent: &Path,
+        programs: Option<&Path>,
+        copies: usize,
+    ) -> anyhow::Result<Self> {
+        let [port, second_port, third_port] = free_ports()?;
         let mut postgres = Self {
             programs: match programs {
                 Some(folder) => folder.canonicalize().context("cannot find --postgres")?,
@@ -57,12 +62,15 @@ impl Postgres {
         postgres.version = retry_until_ok(async || postgres.query("SHOW server_version").await)
             .await
             .with_context(|| postgres.read_log("primary"))?;
-        let copy = "--pgdata=standby --write-recovery-conf --checkpoint=fast --no-sync";
-        run_for_output(postgres.command("pg_basebackup", copy)).await?;
-        postgres.serve("standby", standby_port)?;
-        retry_until_ok(async || postgres.check_standby().await)
-            .await
-            .with_context(|| postgres.read_log("standby"))?;
+        let standbys = [("standby", second_port), ("standby-2", third_port)];
+        for (role, port) in standbys.into_iter().take(copies - 1) {
+            let copy = format!("--pgdata={role} --write-recovery-conf --checkpoint=fast --no-sync");
+            run_for_output(postgres.command("pg_basebackup", &copy)).await?;
+            postgres.serve(role, port)?;
+            retry_until_ok(async || postgres.check_standbys().await)
+                .await
+                .with_context(|| postgres.read_log(role))?;
+        }
         postgres.query(include_str!("schema.sql")).await?;
         Ok(postgres)
     }
@@ -170,11 +178,14 @@ impl Postgres {
             .with_context(|| format!("`{sql}` gave `{answer}`"))
     }
 
-    async fn check_standby(&self) -> anyhow::Result<()> {
+    async fn check_standbys(&self) -> anyhow::Result<()> {
         let sql = "SELECT count(*) FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) \
-                   WHERE sync_state = 'sync' AND ssl";
+                   WHERE sync_state = 'quorum' AND ssl";
         let standbys = self.query_number(sql).await?;
-        ensure!(standbys == 1, "there is no synchronous standby with TLS");
+        ensure!(
+            standbys + 1 == self.servers.len() as u64,
+            "a standby is not synchronous, or does not use TLS"
+        );
         Ok(())
     }
 
