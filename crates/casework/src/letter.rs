@@ -74,7 +74,7 @@ pub fn write(
     if let Some(view) = view {
         order.check_is_of(view)?;
     }
-    let language = order.language(request.language, view);
+    let language = order.letter_language(profile, request.language, view)?;
     let reply = reply(request, view, language)?;
     let mut heading = order.heading(profile, view)?;
     if let Some(received) = request.received {

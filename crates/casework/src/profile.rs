@@ -243,13 +243,7 @@ impl Profile {
         let Ok(id) = named.parse::<Name>() else {
             return Ok(named);
         };
-        let title = match &self.register {
-            Some(file) => files::parse(file, Register::parse)?
-                .titles()
-                .get(&id)
-                .cloned(),
-            None => None,
-        };
+        let title = self.read_register()?.titles().get(&id).cloned();
         Ok(crate::display_name::display_name(&id, title.as_deref()))
     }
 
@@ -258,11 +252,15 @@ impl Profile {
     /// # Errors
     /// Returns a usage [`Failure`] if the profile's register cannot be read.
     pub fn encryption(&self, authority: &Name) -> Result<EncryptionForm, Failure> {
-        let register = match &self.register {
-            Some(file) => files::parse(file, Register::parse)?,
-            None => Register::default(),
-        };
-        Ok(register.encryption(authority))
+        Ok(self.read_register()?.encryption(authority))
+    }
+
+    /// Reads the profile's register, which is empty if the profile names none.
+    pub(crate) fn read_register(&self) -> Result<Register, Failure> {
+        match &self.register {
+            Some(file) => files::parse(file, Register::parse),
+            None => Ok(Register::default()),
+        }
     }
 
     /// Returns the profile's reviewer section, and reads the reviewer's key.

@@ -19,6 +19,7 @@ use bailiwick_casework::comparison::{NOT_COMPARED, awaits_comparison};
 use bailiwick_casework::confirmations::ConfirmationLookup;
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::correspondence::coverage::Coverage;
+use bailiwick_casework::correspondence::language::registered_language;
 use bailiwick_casework::display_name::display_name;
 use bailiwick_casework::holds::coverage::Preserved;
 use bailiwick_casework::last_address::{LastAddresses, Origin};
@@ -108,6 +109,21 @@ impl Desk {
         Ok(said)
     }
 
+    /// Returns the language with the `chosen` code, or else the authority's.
+    pub(super) fn letter_language(
+        &self,
+        chosen: Option<&str>,
+        order: &OrderSaid,
+        view: &RequestView,
+    ) -> Result<bailiwick_answer::Language, Problem> {
+        let Some(code) = chosen else {
+            let registered = registered_language(&self.register.get(), &view.request.authority);
+            return Ok(order.language(registered, Some(view)));
+        };
+        code.parse()
+            .map_err(|_| Problem::input("language", "unknown", "neither en, fr nor de"))
+    }
+
     /// Builds the heading of a letter about a request.
     pub(super) fn heading(&self, view: &RequestView) -> Heading {
         Heading {
@@ -177,12 +193,7 @@ async fn write_letter(
             NOT_READ,
         ));
     }
-    let language = match &part.language {
-        None => order.language(None, Some(&view)),
-        Some(code) => code
-            .parse()
-            .map_err(|_| Problem::input("language", "unknown", "neither en, fr nor de"))?,
-    };
+    let language = desk.letter_language(part.language.as_deref(), &order, &view)?;
     let reply = reply(&view, language).ok_or_else(|| {
         let reason = if is_wrongly_entered(&view) {
             "members refused how the request was entered, and not the order: enter it again"

@@ -166,12 +166,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfOrderCase) -> Result<OrderCa
         })
         .await?;
     let first = &requests[0].view;
-    let language = match &asked.language {
-        None => order.language(None, Some(first)),
-        Some(code) => code
-            .parse()
-            .map_err(|_| Problem::input("language", "unknown", "neither en, fr nor de"))?,
-    };
+    let language = desk.letter_language(asked.language.as_deref(), &order, first)?;
     let policies: Vec<&Policy> = desk.policies.values().map(|file| &file.policy).collect();
     let whole = WholeOrder {
         heading: desk.heading(first),

@@ -103,6 +103,7 @@ fn card(register: &Register, entry: &AuthorityEntry) -> AuthorityCard {
         .collect();
     card.seals = entry.seals.iter().copied().collect();
     card.title = register.titles().get(&entry.name).cloned();
+    card.language = register.language(&entry.name).map(|code| code.to_string());
     card
 }
 

@@ -10,7 +10,7 @@ use bailiwick_types::Timestamp;
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::court::FORUM;
-use super::people::{officer, title};
+use super::people::title;
 use super::stage::Window;
 
 /// The phone number and the IP address that the answer must give for each of the two accounts.
@@ -141,10 +141,9 @@ impl MailedOrder {
         };
         let text = format!(
             "{court}\n\nEuropean Production Order\nunder Regulation (EU) 2023/1543\n\nCase {reference}, issued on {to} UTC\n\n\
-             {demand}\n\nSigned: {officer}\n\n(This court and its order are invented.)\n",
+             {demand}\n\nSigned: the presiding judge\n\n(This court and its order are invented.)\n",
             court = title(self.sender.0),
             reference = self.reference,
-            officer = title(officer(self.sender.0).as_str()),
         );
         on_pages(&text, "European Production Order")
     }

@@ -28,7 +28,8 @@ pub const PROSECUTOR: &str = "staatsanwaltschaft-berlin";
 /// The prosecutor's e-mail address.
 pub const PROSECUTORS_ADDRESS: &str = "poststelle@sta.example.org";
 
-/// The id and the e-mail address of the court in the start page's story. It has no key.
+/// The id and the e-mail address of the court in the start page's story. It has no key, and gets
+/// its letters in English.
 pub const MAILING_COURT: (&str, &str) = (
     "amtsgericht-musterstadt",
     "poststelle@musterstadt.example.org",
@@ -122,6 +123,11 @@ valid_until = "2036-01-01T00:00:00Z"
             format!("{MAILING_COURTS_PHONE}, {}", MAILING_COURT.1),
         ),
     ] {
+        let language = if authority == MAILING_COURT.0 {
+            "language = \"en\"\n"
+        } else {
+            ""
+        };
         write!(
             text,
             r#"[[authorities]]
@@ -133,7 +139,7 @@ competences = [{competences}]
 status = "active"
 keys = []
 callback_contact = "{contact}"
-
+{language}
 "#,
             title(authority)
         )?;

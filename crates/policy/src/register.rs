@@ -16,8 +16,9 @@
 //! entry  = E(name, forum, kind, [competence], status, [key], contact, [officer]), and [seal] if there is one
 //! digest = H("authority", entry)
 //! ```
-//! A title is an authority's display name, and `encryption` is the form that its programs can
-//! decrypt. Both are local to the file, and not part of the entry or its digest.
+//! A title is an authority's display name, `encryption` is the form that its programs can decrypt,
+//! and `language` is that of its letters. They are local to the file, and not part of the entry or
+//! its digest.
 //!
 //! `bailiwick-shard` controls changes to the register, which take two people. Each verifier counts
 //! an officer's orders from the audit log.
@@ -33,7 +34,9 @@ use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp, account};
 use serde::Deserialize;
 
 use crate::policy::describe_toml_error;
-use crate::vocabulary::{AuthorityStatus, DataCategory, EncryptionForm, IssuerKind};
+use crate::vocabulary::{
+    AuthorityStatus, DataCategory, EncryptionForm, IssuerKind, LetterLanguage,
+};
 
 /// The maximum number of authorities in a register.
 pub const AUTHORITIES: usize = 65_536;
@@ -119,6 +122,7 @@ pub struct Register {
     authorities: BTreeMap<Name, AuthorityEntry>,
     titles: BTreeMap<Name, String>,
     encryption: BTreeMap<Name, EncryptionForm>,
+    languages: BTreeMap<Name, LetterLanguage>,
 }
 
 impl Register {
@@ -136,10 +140,15 @@ impl Register {
             .iter()
             .filter_map(|file| Some((file.name.clone(), file.encryption?)))
             .collect();
+        let languages = authorities
+            .iter()
+            .filter_map(|file| Some((file.name.clone(), file.language?)))
+            .collect();
         let entries: Result<Vec<_>, _> = authorities.into_iter().map(entry).collect();
         Ok(Self {
             titles,
             encryption,
+            languages,
             ..Self::new(entries?)?
         })
     }
@@ -194,6 +203,11 @@ impl Register {
     pub fn encryption(&self, name: &Name) -> EncryptionForm {
         let stated = self.encryption.get(name).copied();
         stated.unwrap_or(EncryptionForm::Oaep)
+    }
+
+    /// Returns the language of an authority's letters, if the file sets one.
+    pub fn language(&self, name: &Name) -> Option<LetterLanguage> {
+        self.languages.get(name).copied()
     }
 
     /// Returns all authorities, sorted by name.
@@ -363,6 +377,7 @@ struct AuthorityFile {
     seals: BTreeSet<Digest>,
     title: Option<String>,
     encryption: Option<EncryptionForm>,
+    language: Option<LetterLanguage>,
 }
 
 #[derive(Deserialize)]

@@ -82,6 +82,19 @@ words! {
     }
 }
 
+words! {
+    /// The language in which an authority is written to.
+    #[non_exhaustive]
+    LetterLanguage {
+        /// English.
+        English = "en",
+        /// French.
+        French = "fr",
+        /// German.
+        German = "de",
+    }
+}
+
 impl DataCategory {
     /// Returns the most intrusive category in a scope. A window of IP records longer than
     /// `identify_minutes` is traffic data regardless of the stated purpose. An empty scope also

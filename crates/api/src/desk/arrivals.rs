@@ -251,6 +251,9 @@ shapes! {
         /// The authority's display name.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub title: Option<String>,
+        /// The language of its letters, if the register sets one: `en`, `fr` or `de`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub language: Option<String>,
         /// For the `authority` of a search: the jurisdictions that would admit it from their register,
         /// where its entry has not taken effect.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -328,6 +331,7 @@ impl AuthorityCard {
             officers: Vec::new(),
             seals: Vec::new(),
             title: None,
+            language: None,
             awaited_in: Vec::new(),
         }
     }

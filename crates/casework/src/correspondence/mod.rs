@@ -4,6 +4,7 @@
 pub mod accounts;
 pub mod coverage;
 pub mod found;
+pub mod language;
 pub(crate) mod scope_words;
 
 use std::path::Path;
@@ -244,6 +245,27 @@ impl OrderSaid {
             .or(self.language)
             .or(forum)
             .unwrap_or(Language::English)
+    }
+
+    /// Works like [`Self::language`], but prefers the language in the profile's register to the
+    /// order's own.
+    ///
+    /// # Errors
+    /// Returns a usage [`Failure`] if the profile's register of authorities cannot be read.
+    pub fn letter_language(
+        &self,
+        profile: &Profile,
+        chosen: Option<Language>,
+        view: Option<&RequestView>,
+    ) -> Result<Language, Failure> {
+        let authority = view
+            .map(|view| view.request.authority.clone())
+            .or_else(|| self.authority.as_ref()?.parse().ok());
+        let registered = match authority {
+            Some(id) => language::registered_language(&profile.read_register()?, &id),
+            None => None,
+        };
+        Ok(self.language(chosen.or(registered), view))
     }
 
     /// Builds the heading of a letter. Fields that are in neither the order nor the request are

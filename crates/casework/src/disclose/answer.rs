@@ -334,7 +334,7 @@ impl Answer {
             confirmations: note.confirmations,
             has_note,
             is_found,
-            language: order.language(options.language, Some(view)),
+            language: order.letter_language(profile, options.language, Some(view))?,
             heading,
         })
     }

@@ -132,7 +132,7 @@ pub(super) async fn run(
     let policies: Vec<&Policy> = policies.iter().collect();
     let whole = WholeOrder {
         heading,
-        language: said.language(options.language, Some(view)),
+        language: said.letter_language(profile, options.language, Some(view))?,
         order: &said,
         requests: &requests,
         searches: &searches,

@@ -9,9 +9,9 @@
 use std::time::Instant;
 
 use axum::http::StatusCode;
-use bailiwick_answer::Language;
 use bailiwick_api::cases::CaseSearch;
 use bailiwick_api::desk::{Nothing, OfArrival, OfRequest};
+use bailiwick_casework::correspondence::language::mail_language;
 use bailiwick_casework::mail::messages::OrderChange;
 use bailiwick_casework::mail::{
     CaseMail, Delivery, MAILED_FILE_BYTES, MailKind, Mailbox, NewMail, SentMail, Sorting, addresses,
@@ -211,7 +211,7 @@ pub(crate) async fn send(
         .filter(|letter| !letter.is_control())
         .take(MAX_REFERENCE_CHARS)
         .collect();
-    let language = Language::of_state(authority.forum);
+    let language = mail_language(&register, authority);
     let sentence = language.of(match new.kind {
         MailKind::AnswerForCertificate => match register.encryption(&authority.name) {
             EncryptionForm::Oaep => text::FOR_CERTIFICATE,

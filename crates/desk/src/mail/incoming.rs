@@ -5,6 +5,7 @@ use std::io;
 use std::time::Duration;
 
 use bailiwick_answer::Language;
+use bailiwick_casework::correspondence::language::mail_language;
 use bailiwick_casework::mail::messages::{FilingAction, OrderChange, SenderCheck};
 use bailiwick_casework::mail::service::{Incoming, thread_id};
 use bailiwick_casework::mail::{Delivery, ItemKind, MailItem, MailKind, SentMail, addresses};
@@ -109,7 +110,7 @@ impl Mailroom {
             && state.may_acknowledge(address, is_registered, now);
         let language = entries
             .first()
-            .map_or(Language::English, |entry| Language::of_state(entry.forum));
+            .map_or(Language::English, |entry| mail_language(register, entry));
         let record = MailRecord {
             fingerprint: Some(mail.fingerprint),
             is_aside: !is_registered || !cases.is_empty(),

@@ -10,6 +10,7 @@
 use axum::http::StatusCode;
 use bailiwick_answer::Language;
 use bailiwick_api::desk::{Nothing, OfArrivalLetter};
+use bailiwick_casework::correspondence::language::mail_language;
 use bailiwick_casework::mail::{
     Delivery, MAILED_FILE_BYTES, MailKind, NewMail, SentMail, Stationery, addresses,
 };
@@ -37,7 +38,7 @@ fn addressee<'a>(register: &'a Register, authority: &Name) -> Option<(&'a str, L
     let entry =
         (register.authority(authority)).filter(|it| it.status == AuthorityStatus::Active)?;
     let address = addresses(&entry.callback_contact).next()?;
-    Some((address, Language::of_state(entry.forum)))
+    Some((address, mail_language(register, entry)))
 }
 
 /// Returns whether two people have logged an entry, and no jurisdiction has another. No order says

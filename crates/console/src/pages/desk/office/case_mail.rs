@@ -7,7 +7,6 @@
 
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
-use bailiwick_answer::Language;
 use bailiwick_answer::order::{Outline, print};
 use bailiwick_answer::pdf::print_letter;
 use bailiwick_api::cases::OrderCase;
@@ -200,8 +199,7 @@ pub(in crate::pages::desk) async fn send(
     let encryption = mail.encryption.unwrap_or(EncryptionForm::Oaep);
     let certificate = certificate(certificate_file(&visit, &case).as_deref())
         .map(|certificate| certificate.in_form(encryption));
-    let forum = case.requests.first().map(|first| first.forum);
-    let language = forum.map_or(Language::English, Language::of_state);
+    let language = outline.language;
     let files = match files(&visit, case, outline, form.lines(PART).is_empty()).await? {
         Ok(files) => files,
         Err(why) => return refuse(why),

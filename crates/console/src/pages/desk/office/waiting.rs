@@ -147,7 +147,12 @@ pub(super) fn letter(
     body: impl FnOnce(Language) -> Vec<String>,
 ) -> Editor {
     let stand = draft.stand();
-    let language = stand.forum().map_or(Language::English, Language::of_state);
+    let language = draft
+        .lists
+        .authority(stand.authority())
+        .and_then(|card| Language::spoken(card.language.as_deref()?))
+        .or(stand.forum().map(Language::of_state))
+        .unwrap_or(Language::English);
     let named = stand.authority().filter(|_| !stand.is_unregistered());
     let addressee = match named.and_then(|name| name.parse().ok()) {
         Some(name) => visit.console.addressee(&name),
