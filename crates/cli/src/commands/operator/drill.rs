@@ -81,7 +81,7 @@ pub struct DrillPlan {
     pub backend: PathBuf,
     /// Profile of an intake service, which enters the order.
     pub intake: PathBuf,
-    /// Profile of a recipient, whose card is next to its private key.
+    /// Profile of a recipient, whose card is next to its private key or in its bundle.
     pub recipient: PathBuf,
     /// Profiles of reviewers whose approvals are automatic. Without any, people decide, as for any
     /// order.
@@ -181,14 +181,12 @@ struct DrillData {
 impl DrillData {
     fn draw() -> Result<Self, Failure> {
         let drawn = draw()?;
-        let [a, b, c, d, ..] = drawn;
+        let [a, b, ..] = drawn;
         let now = bailiwick_client::now().seconds();
         Ok(Self {
             account: format!("drill-{}", hex::encode(&drawn[16..])),
-            number: format!(
-                "+491512{:07}",
-                u32::from_be_bytes([a, b, c, d]) % 10_000_000
-            ),
+            // These numbers are reserved for films, so no search for a real one finds a drill.
+            number: format!("+493023125{:03}", u16::from_be_bytes([a, b]) % 1000),
             from: Timestamp::from_seconds(now - WINDOW.as_secs()),
             to: Timestamp::from_seconds(now),
         })
@@ -444,13 +442,17 @@ fn check(policy: &Policy) -> Result<(), Failure> {
 }
 
 /// Returns the path of the recipient's card, the file with the public half of the profile's
-/// recipient key.
+/// recipient key. A recipient that has joined an organisation has it in its unpacked bundle.
 fn card(recipient: &Profile) -> Result<PathBuf, Failure> {
     let key = recipient
         .recipient_key
         .as_ref()
         .ok_or_else(|| bailiwick_casework::profile::missing("recipient_key", "a recipient"))?;
-    Ok(RecipientCard::beside(key))
+    let beside = RecipientCard::beside(key);
+    let bundled = (recipient.trust.as_ref())
+        .map(|trust| trust.with_file_name(format!("keys/{}.card.toml", recipient.name)))
+        .filter(|bundled| bundled.exists() && !beside.exists());
+    Ok(bundled.unwrap_or(beside))
 }
 
 async fn approve(profile: &Profile, view: &RequestView) -> Result<(), Failure> {
@@ -535,6 +537,28 @@ fn metrics(jurisdiction: Jurisdiction, took: Option<Duration>, known: &str) -> S
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
     use super::*;
+
+    #[test]
+    fn a_joined_recipients_card_is_found_in_its_bundle() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = |name: &str| folder.path().join(name);
+        let text = "name = 'answers'\ntrust_domain = 'example.org'\n\
+                    tls = { certificate = 'a', key = 'b', authorities = 'c' }";
+        let mut profile: Profile = toml::from_str(text).unwrap();
+        profile.trust = Some(path("bundle/trust.toml"));
+        profile.recipient_key = Some(path("own.key"));
+        std::fs::create_dir_all(path("bundle/keys")).unwrap();
+        for name in ["bundle/keys/answers.card.toml", "own.card.toml"] {
+            std::fs::write(path(name), "").unwrap();
+            assert_eq!(card(&profile).unwrap(), path(name));
+        }
+    }
+
+    #[test]
+    fn a_drills_number_belongs_to_nobody() {
+        let number = DrillData::draw().unwrap().number;
+        assert_eq!(number.strip_prefix("+493023125").map(str::len), Some(3));
+    }
 
     #[test]
     fn failed_drill_keeps_the_last_success_timestamp() {
