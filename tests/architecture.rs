@@ -273,6 +273,12 @@ fn the_modules_of_a_case_do_not_import_each_other_in_a_cycle() {
     assert_no_import_cycle("answer", ["package", "order"]);
 }
 
+#[test]
+fn the_modules_of_the_desk_keep_their_layers() {
+    assert_no_import_cycle("desk", ["inbox", "case"]);
+    assert_layers("desk");
+}
+
 /// A group's cosigners depend on its seats and on its leader, and both of those ask who the cosigners are.
 #[test]
 fn only_a_vaults_cosigning_is_part_of_an_import_cycle() {
@@ -298,6 +304,46 @@ fn assert_no_import_cycle(package: &str, known: [&str; 2]) {
     for module in arrows.keys() {
         let is_in_cycle = reachable(&arrows, module).contains(module.as_str());
         assert!(!is_in_cycle, "{module} is part of a cycle: {arrows:#?}");
+    }
+}
+
+/// Reads the table of layers in a crate's `lib.rs`, and returns each module's depth below the top.
+/// A line starts with the name of a layer, or is indented to continue one.
+fn layers(package: &str) -> BTreeMap<String, usize> {
+    let path = root().join("crates").join(package).join("src/lib.rs");
+    let text = std::fs::read_to_string(path).unwrap();
+    let (_, section) = text.split_once("//! # Layers\n").unwrap();
+    let table = section.split("//! ```").nth(1).unwrap();
+    let mut depths = BTreeMap::new();
+    let mut depth = 0;
+    for line in table.lines().filter_map(|line| line.strip_prefix("//! ")) {
+        let (layer, modules) = line.split_once(' ').unwrap();
+        depth += usize::from(!layer.is_empty());
+        for module in modules.split_whitespace() {
+            let earlier = depths.insert(module.to_owned(), depth);
+            assert_eq!(earlier, None, "{module} is listed twice");
+        }
+    }
+    depths
+}
+
+/// Checks that every top-level module of a crate has a layer, and imports from no higher one.
+fn assert_layers(package: &str) {
+    let depths = layers(package);
+    let mut arrows = module_imports(package);
+    arrows.retain(|module, _| module != "lib" && !module.ends_with("_tests"));
+    assert_eq!(
+        Vec::from_iter(depths.keys()),
+        Vec::from_iter(arrows.keys()),
+        "the layers in the lib.rs of {package} have every module, and no other"
+    );
+    for (module, imports) in &arrows {
+        for used in imports {
+            assert!(
+                depths[used] >= depths[module],
+                "{module} must not import {used}, which is in a higher layer"
+            );
+        }
     }
 }
 

@@ -218,15 +218,6 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_route_of_the_desk_has_a_rule() {
-        let routed = crate::routes::routes()
-            .into_iter()
-            .map(|route| route.action());
-        let differences = table::DESK.differences(routed);
-        assert!(differences.is_empty(), "{differences:#?}");
-    }
-
-    #[test]
     fn a_suspended_key_does_not_pass_for_its_officer() {
         use bailiwick_envelope::SigningKey;
         use bailiwick_envelope::ticket::TicketPriority;

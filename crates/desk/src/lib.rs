@@ -6,6 +6,23 @@
 //! This crate is internal. Other programs should use `bailiwick-client`.
 //!
 //! The `routes` module has the table of all calls, and docs/reference/desk-api.md describes them.
+//!
+//! # Layers
+//! A module imports only from its own layer and from those below it, and never in a cycle.
+//! `tests/architecture.rs` checks the imports against this table. The calls and tasks also share
+//! the running `Desk` and its methods. A case and its store do not know the `Desk`.
+//!
+//! ```text
+//! service   reload routes
+//! tasks     announcements backup order_book reminders
+//! calls     accounts arrivals assignments authorities call_backs cases erasures found holds mail
+//!           objections office order_case orders pending preservations reports requests signers
+//!           todo user_notice yearly_report
+//! shared    access entry_reply inbox_keys last_views others_requests own_register
+//! store     inbox
+//! case      case part
+//! base      compat config texts
+//! ```
 
 mod access;
 mod accounts;

@@ -11,15 +11,16 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bailiwick_api::desk::EnteredRequest;
+use bailiwick_api::queue::Urgency;
 use bailiwick_api::request::RequestList;
 use bailiwick_client::intake::{list_requests, read_request};
 use bailiwick_daemon::clock;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Jurisdiction, RequestId, RequestState, Timestamp};
 
 use super::Desk;
 use super::inbox::Inbox;
-use super::todo::by_request::approved_line;
 
 /// The number of requests fetched at a time while scanning all requests of a jurisdiction.
 const PAGE: u32 = 500;
@@ -181,6 +182,27 @@ async fn scan_next_page(desk: &Desk, jurisdiction: Jurisdiction) {
     seen.entry(jurisdiction)
         .or_default()
         .advance(&page, read, now);
+}
+
+/// Converts a request that has left the review queue to a line of the desk's list of requests.
+pub(crate) fn approved_line(view: &RequestView) -> EnteredRequest {
+    let request = &view.request;
+    let case = view.case.as_ref();
+    let due = case.and_then(|case| case.decide_by);
+    EnteredRequest {
+        jurisdiction: request.jurisdiction,
+        request: view.id,
+        authority: request.authority.clone(),
+        reference: request.reference.clone(),
+        state: view.state,
+        lapses: request.not_after.into(),
+        purpose: Some(request.purpose),
+        due: Some(
+            due.map_or(request.not_after, |due| due.min(request.not_after))
+                .into(),
+        ),
+        emergency: Some(case.is_some_and(|case| case.ticket.priority == Urgency::Emergency)),
+    }
 }
 
 #[cfg(test)]

@@ -491,3 +491,17 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
         ),
     ]
 }
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_service::access::table;
+
+    use super::*;
+
+    #[test]
+    fn every_route_of_the_desk_has_a_rule() {
+        let routed = routes().into_iter().map(|route| route.action());
+        let differences = table::DESK.differences(routed);
+        assert!(differences.is_empty(), "{differences:#?}");
+    }
+}

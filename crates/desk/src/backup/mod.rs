@@ -42,8 +42,6 @@ const STATE: &str = "state";
 /// The start of the name of a state that a desk with damage has written.
 const PARTIAL_STATE: &str = "state-";
 const OWNER: &str = "owner";
-/// The name of the data folder's copy of [`OWNER`].
-pub(crate) const OWN_ID: &str = "backup-owner";
 
 /// Everything that a desk knows, except for the originals.
 #[derive(Serialize, Deserialize)]

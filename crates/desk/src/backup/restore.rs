@@ -9,9 +9,9 @@ use bailiwick_daemon::{files, service};
 use bailiwick_service::backup_key::BackupKey;
 use bailiwick_types::{Digest, Timestamp};
 
-use super::{OWN_ID, OWNER, STATE, State, VERSION, day_of, days, original_name, place, states};
-use crate::inbox::Inbox;
+use super::{OWNER, STATE, State, VERSION, day_of, days, original_name, place, states};
 use crate::inbox::compat::OldLists;
+use crate::inbox::{Inbox, OWN_ID};
 use crate::{DeskConfig, custodies, inbox};
 
 /// One day's copy in a desk's backup.

@@ -11,11 +11,11 @@ use bailiwick_service::backup_key::WriterKey;
 use bailiwick_types::{Digest, Timestamp};
 
 use super::{
-    OWN_ID, OWNER, PARTIAL_STATE, STATE, State, VERSION, day_of, days, newest_sound_day,
-    original_name, place,
+    OWNER, PARTIAL_STATE, STATE, State, VERSION, day_of, days, newest_sound_day, original_name,
+    place,
 };
 use crate::config::DeskBackupSection;
-use crate::inbox::Inbox;
+use crate::inbox::{Inbox, OWN_ID};
 
 const DAY: Duration = Duration::from_secs(86_400);
 /// How long one update may take. The first of a day copies the whole inbox.

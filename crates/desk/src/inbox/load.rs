@@ -13,8 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::contents::Contents;
 use super::parts::PARTS;
-use super::{CASE, Inbox, UNREAD, UNWANTED, checked, compat};
-use crate::backup;
+use super::{CASE, Inbox, OWN_ID, UNREAD, UNWANTED, checked, compat};
 use crate::case::{Case, RequestKey};
 use crate::part::Part;
 
@@ -107,9 +106,8 @@ impl Inbox {
         if is_partly_lost {
             checked::report_damage(data, "inbox", now.to_string().as_bytes())?;
         }
-        let had_header = stored.is_some()
-            || inbox.lock().parts().next().is_some()
-            || data.join(backup::OWN_ID).exists();
+        let had_header =
+            stored.is_some() || inbox.lock().parts().next().is_some() || data.join(OWN_ID).exists();
         if header.is_none() && had_header {
             checked::report_damage(data, HEADER, &stored.unwrap_or_default())?;
         }

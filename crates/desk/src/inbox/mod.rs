@@ -42,9 +42,11 @@ use bailiwick_types::limits::ORDER_BYTES;
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 
 use super::case::{Case, EnteredOrder};
-use super::mail::MailRecord;
+use crate::case::correspondence::MailRecord;
 use contents::Contents;
 
+/// The file in the data folder with the id by which the desk recognises its backup folder.
+pub(crate) const OWN_ID: &str = "backup-owner";
 const CASE: &str = "case";
 /// The mark without which the desk never deletes the files of an arrival that lacks its `case`.
 const UNWANTED: &str = "unwanted";

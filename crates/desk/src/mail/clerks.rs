@@ -26,12 +26,12 @@ use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Jurisdiction, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
-use super::Dispatch;
 use super::logged_entry::{LoggedEntry, not_logged};
 use super::messages::check_reach;
 use super::outgoing::{NotPosted, subject};
 use crate::Desk;
 use crate::case::Case;
+use crate::case::correspondence::Dispatch;
 use crate::office::Completion;
 use crate::order_case::covers;
 use crate::texts::cover as text;

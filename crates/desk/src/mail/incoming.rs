@@ -14,11 +14,12 @@ use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_policy::{AuthorityEntry, Register};
 use bailiwick_types::{Digest, Name, Timestamp};
 
-use super::filing::{CaseLink, FilingError};
-use super::later::Comparison;
 use super::messages::Decision;
-use super::{Dispatch, MailRecord, Mailroom, State, lock};
+use super::{Mailroom, State, lock};
 use crate::case::Case;
+use crate::case::comparison::Comparison;
+use crate::case::correspondence::{Dispatch, MailRecord};
+use crate::case::filing::{CaseLink, FilingError};
 use crate::compat::UNVERIFIED;
 use crate::texts::arrival as text;
 

@@ -21,12 +21,12 @@ use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Name};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
-use super::Dispatch;
 use super::clerks::{LETTER, MAX_DISPATCHES, check_connected};
 use super::logged_entry::{LoggedEntry, not_logged};
 use super::outgoing::subject;
 use crate::Desk;
 use crate::case::Case;
+use crate::case::correspondence::Dispatch;
 use crate::preservations::own_case;
 
 fn conflict(field: &str, code: &'static str, reason: &str) -> Problem {

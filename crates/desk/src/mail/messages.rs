@@ -17,11 +17,12 @@ use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Timestamp};
 
-use super::filing::FilingError;
-use super::{MailRecord, Mailroom, lock};
+use super::{Mailroom, lock};
 use crate::Desk;
 use crate::arrivals::no_such_arrival;
 use crate::case::Case;
+use crate::case::correspondence::MailRecord;
+use crate::case::filing::FilingError;
 use crate::inbox::Inbox;
 use crate::order_case::covers;
 

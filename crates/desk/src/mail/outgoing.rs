@@ -12,10 +12,11 @@ use bailiwick_service::http::Problem;
 use bailiwick_types::{Digest, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
-use super::{Dispatch, MailRecord, Mailroom, lock};
+use super::{Mailroom, lock};
+use crate::case::correspondence::{Dispatch, MailRecord};
+use crate::case::notice::unchecked;
 use crate::part::Part;
 use crate::texts::outgoing as text;
-use crate::user_notice::restored::unchecked;
 
 /// How long a clerk's e-mail may wait. A request can be recalled at any time, and that is checked
 /// only when the clerk sends the answer.

@@ -10,9 +10,9 @@ use bailiwick_casework::mail::service::words;
 use bailiwick_types::{Digest, Name, Timestamp};
 use serde::Deserialize;
 
-use super::filing::CaseLink;
 use super::{Mailroom, lock};
 use crate::case::Case;
+use crate::case::filing::CaseLink;
 
 /// A reference with fewer letters and digits would occur in many e-mails by chance.
 const MIN_REFERENCE_CHARS: usize = 4;

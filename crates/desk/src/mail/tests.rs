@@ -4,9 +4,9 @@ mod conversation;
 
 use std::io;
 
-use bailiwick_casework::mail::ItemKind;
 use bailiwick_casework::mail::messages::OrderChange;
 use bailiwick_casework::mail::service::{Incoming, Outcome, Report, thread_id};
+use bailiwick_casework::mail::{Delivery, ItemKind, MailKind, SentMail};
 use bailiwick_envelope::sha256;
 use bailiwick_policy::Register;
 use bailiwick_threshold::DecapsulationKey;
@@ -16,7 +16,8 @@ use tempfile::TempDir;
 use super::incoming::STRANGERS_ACKNOWLEDGEMENTS;
 use super::outgoing::{CLERKS_PATIENCE, RETRY_AFTER};
 use super::*;
-use crate::case::EnteredOrder;
+use crate::case::correspondence::Dispatch;
+use crate::case::{Case, EnteredOrder, RequestKey};
 
 const MONDAY: Timestamp = Timestamp(1_800_000_000_000_000);
 const COURT: &str = "greffe@tribunal.example";

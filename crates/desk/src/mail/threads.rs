@@ -8,7 +8,8 @@ use bailiwick_casework::mail::service::Incoming;
 use bailiwick_casework::mail::{Delivery, MailKind};
 use bailiwick_types::{Digest, Timestamp};
 
-use super::{Dispatch, Mailroom};
+use super::Mailroom;
+use crate::case::correspondence::Dispatch;
 
 impl Dispatch {
     pub(super) fn has_records(&self) -> bool {

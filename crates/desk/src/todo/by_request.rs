@@ -5,12 +5,12 @@ use bailiwick_api::moment::Moment;
 use bailiwick_api::queue::{QueueEntry, Urgency};
 use bailiwick_casework::tasks::{CaseTask, Duty, request_tasks};
 use bailiwick_daemon::clock;
-use bailiwick_envelope::case::RequestView;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{RequestState, Timestamp};
 
 use super::OpenRequest;
 use crate::Desk;
+use crate::others_requests::approved_line;
 
 /// The maximum number of requests in progress that are listed.
 const MAX_LISTED_REQUESTS: usize = 100;
@@ -59,27 +59,6 @@ fn queued_line(entry: &QueueEntry) -> EnteredRequest {
         purpose: Some(entry.purpose),
         due: Some(entry.due),
         emergency: Some(entry.priority == Some(Urgency::Emergency)),
-    }
-}
-
-/// Converts a request that has left the review queue to a line of the desk's list of requests.
-pub(crate) fn approved_line(view: &RequestView) -> EnteredRequest {
-    let request = &view.request;
-    let case = view.case.as_ref();
-    let due = case.and_then(|case| case.decide_by);
-    EnteredRequest {
-        jurisdiction: request.jurisdiction,
-        request: view.id,
-        authority: request.authority.clone(),
-        reference: request.reference.clone(),
-        state: view.state,
-        lapses: request.not_after.into(),
-        purpose: Some(request.purpose),
-        due: Some(
-            due.map_or(request.not_after, |due| due.min(request.not_after))
-                .into(),
-        ),
-        emergency: Some(case.is_some_and(|case| case.ticket.priority == Urgency::Emergency)),
     }
 }
 
@@ -150,7 +129,7 @@ fn shorten(entered: &mut Vec<EnteredRequest>, now: Timestamp) -> bool {
 mod tests {
     use std::time::Duration;
 
-    use bailiwick_envelope::case::Awaited;
+    use bailiwick_envelope::case::{Awaited, RequestView};
     use bailiwick_envelope::request::DisclosureRequest;
     use bailiwick_policy::next_step::progress;
     use bailiwick_shard::office_queue::due_at_office;

@@ -1,10 +1,7 @@
 //! The desk's HTTP handlers for telling users that their records were disclosed. Clerks extend an
 //! order's secrecy and confirm its notice. The provider's backend fetches confirmed notices, and
-//! reports their delivery. The rules are in `record`.
+//! reports their delivery. The rules are in `case::notice`.
 
-mod findings;
-mod lost;
-mod record;
 pub(super) mod restored;
 mod same_case;
 #[cfg(test)]
@@ -39,12 +36,10 @@ use super::arrivals::no_such_arrival;
 use super::case::Case;
 use super::office::title;
 use super::order_case::{covers, no_case};
-use findings::{CasePart, Disclosure, Findings, Users};
-use lost::DisclosureCopy;
-use record::{conflict, secret};
+use crate::case::findings::{CasePart, Disclosure, Findings, Users};
+use crate::case::lost::DisclosureCopy;
+use crate::case::notice::{self, conflict, secret};
 use same_case::NOTICES_AT_ONCE;
-
-pub(super) use record::NoticeRecord;
 
 fn count(number: usize) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
@@ -391,7 +386,7 @@ pub(super) async fn confirm(
     // Before this check, the list would reveal the accounts of a case that is still secret.
     desk.own_case(&desk.caller, id)?.confirmable(clock::now())?;
     if desk.inbox.unchecked_since(id).is_some() {
-        return Err(restored::unchecked());
+        return Err(notice::unchecked());
     }
     if desk.inbox.has_unread_reply(id) {
         let reason = "an e-mail about this case is unread, and may extend its secrecy";

@@ -7,16 +7,9 @@ use bailiwick_daemon::clock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Name, Timestamp};
 
-use super::record::conflict;
 use crate::Desk;
 use crate::case::Case;
 use crate::texts::restore as text;
-
-/// Returns the refusal to send anything about a case that no clerk has checked.
-pub(crate) fn unchecked() -> Problem {
-    let reason = "the case was restored from a backup: a clerk must check it on the case's page";
-    conflict("arrival", "restored", reason)
-}
 
 impl Case {
     /// Marks an arrival from the backup of `taken_at`, and stops its undelivered notices.
@@ -89,8 +82,8 @@ mod tests {
     use bailiwick_testkit::parties::name;
     use bailiwick_types::Category;
 
-    use super::super::findings::{Disclosure, Findings, Users};
     use super::*;
+    use crate::case::findings::{Disclosure, Findings, Users};
     use crate::inbox::testing::{MONDAY, enter, open};
 
     #[test]

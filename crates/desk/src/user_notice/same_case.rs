@@ -7,8 +7,8 @@ use bailiwick_policy::is_same_reference;
 use bailiwick_types::{Digest, Timestamp};
 use serde::Deserialize;
 
-use super::record::Confirmation;
 use crate::case::Case;
+use crate::case::notice::Confirmation;
 use crate::inbox::Inbox;
 
 /// The maximum number of notices that the backend gets at once.

@@ -16,8 +16,8 @@ use bailiwick_threshold::{DecapsulationKey, PseudonymKey, pseudonym};
 use bailiwick_types::{Category, Digest, RequestId, RequestState, Role, Timestamp};
 use serde_json::json;
 
-use super::findings::{CasePart, Findings, Users};
-use super::lost::DisclosureCopy;
+use crate::case::findings::{CasePart, Findings, Users};
+use crate::case::lost::DisclosureCopy;
 use crate::case::{Case, EnteredOrder};
 use crate::inbox::Inbox;
 

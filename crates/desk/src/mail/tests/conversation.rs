@@ -5,12 +5,13 @@ use bailiwick_casework::mail::messages::FilingAction::{
     self, Correct, Discard, Dismiss, FurtherOrder, Move, NewOrder, Read, Restore, Withdraw,
 };
 use bailiwick_casework::mail::messages::MessageState::{self, Suggested, Unread, Unsorted};
+use bailiwick_casework::mail::messages::SenderCheck;
 use bailiwick_casework::mail::service::words;
 use bailiwick_intake::superseded;
 
 use super::*;
 use crate::access::Reach;
-use crate::mail::filing::FilingError;
+use crate::case::filing::FilingError;
 use crate::mail::messages::Decision;
 
 const STRANGER: &str = "stranger@example.org";

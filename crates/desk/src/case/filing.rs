@@ -1,5 +1,5 @@
 //! The rules for filing a message: where it stands, who has sent it, and what a clerk's decision does to
-//! it. They read no clock and no disk. The module `messages` stores their results.
+//! it. They read no clock and no disk. The module `mail::messages` stores their results.
 //!
 //! Every message is stored as a [`Case`] with its own id and files. It has a case of its own only while
 //! it is an order.
@@ -8,19 +8,19 @@ use bailiwick_casework::mail::messages::{FilingAction, Message, MessageState, Se
 use bailiwick_types::{Digest, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use super::Case;
 use super::versions::Versions;
-use crate::case::Case;
 use crate::compat::{is_marked_unverified, subject_of_title};
 
 /// A further case that a message names. Each case needs its own decision.
 #[derive(Clone, Serialize, Deserialize)]
-pub(super) struct CaseLink {
-    pub(super) case: Digest,
-    pub(super) is_read: bool,
+pub(crate) struct CaseLink {
+    pub(crate) case: Digest,
+    pub(crate) is_read: bool,
 }
 
 impl CaseLink {
-    pub(super) fn unread(case: Digest) -> Self {
+    pub(crate) fn unread(case: Digest) -> Self {
         Self {
             case,
             is_read: false,
@@ -30,7 +30,7 @@ impl CaseLink {
 
 /// The reason that a message cannot be filed as a clerk has asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum FilingError {
+pub(crate) enum FilingError {
     /// The target is missing, or is itself a message.
     NoCase,
     /// The message is not in the case.
@@ -60,12 +60,12 @@ impl Case {
     }
 
     /// Returns whether `number` is that of this case, whose id is `id`, or of one of its requests.
-    pub(super) fn has_number(&self, id: Digest, number: &str) -> bool {
+    pub(crate) fn has_number(&self, id: Digest, number: &str) -> bool {
         let requests = self.entries.iter().map(|entry| Digest(entry.request.0));
         requests.chain([id]).any(|id| id.short() == number)
     }
 
-    pub(super) fn is_in(&self, case: Digest) -> bool {
+    pub(crate) fn is_in(&self, case: Digest) -> bool {
         self.cases().any(|own| own == case)
     }
 
@@ -81,7 +81,7 @@ impl Case {
             .collect()
     }
 
-    pub(super) fn is_unread_in(&self, case: Digest) -> bool {
+    pub(crate) fn is_unread_in(&self, case: Digest) -> bool {
         let mut others = self.mail.other_cases.iter();
         (self.mail.reply_to == Some(case) && self.is_unsorted())
             || others.any(|link| link.case == case && !link.is_read)
@@ -92,12 +92,12 @@ impl Case {
         self.mail.is_aside && self.entries.is_empty() && self.closed_at.is_none()
     }
 
-    pub(super) fn is_discarded(&self) -> bool {
+    pub(crate) fn is_discarded(&self) -> bool {
         self.mail.is_aside && self.mail.reply_to.is_none() && self.closed_at.is_some()
     }
 
     /// Returns the authority of the present order, as it was entered or typed.
-    pub(super) fn authority(&self) -> Option<Name> {
+    pub(crate) fn authority(&self) -> Option<Name> {
         let entered = self.current_entries().next_back();
         entered
             .and_then(|entry| serde_json::from_str::<Issuer>(&entry.order).ok())
@@ -113,12 +113,12 @@ impl Case {
     }
 
     /// Iterates over the registered authorities that have the sender's address.
-    pub(super) fn senders(&self) -> impl Iterator<Item = &Name> {
+    pub(crate) fn senders(&self) -> impl Iterator<Item = &Name> {
         self.mail.sender.iter().chain(&self.mail.authorities)
     }
 
     /// Returns whether this case's order names one of `authorities`, or came in the name of one.
-    pub(super) fn is_of(&self, authorities: &[Name]) -> bool {
+    pub(crate) fn is_of(&self, authorities: &[Name]) -> bool {
         self.senders().any(|sender| authorities.contains(sender))
             || self
                 .authority()
@@ -126,7 +126,7 @@ impl Case {
     }
 
     /// Returns what is known about the sender of this message, which is about `case`.
-    pub(super) fn sender_check(&self, case: &Self) -> SenderCheck {
+    pub(crate) fn sender_check(&self, case: &Self) -> SenderCheck {
         let is_other = |own: Name| self.senders().all(|sender| *sender != own);
         match self.mail.check {
             _ if !self.is_mailed() => SenderCheck::Uploaded,
@@ -141,7 +141,7 @@ impl Case {
     }
 
     /// Returns the title without the number that the desk has put before that of an e-mail.
-    pub(super) fn subject(&self) -> &str {
+    pub(crate) fn subject(&self) -> &str {
         if self.is_mailed() {
             subject_of_title(&self.title)
         } else {
@@ -150,13 +150,13 @@ impl Case {
     }
 
     /// Returns whether the authority of `case` has verifiably sent this message.
-    pub(super) fn is_from_authority_of(&self, case: &Self) -> bool {
+    pub(crate) fn is_from_authority_of(&self, case: &Self) -> bool {
         let senders: Vec<Name> = self.senders().cloned().collect();
         self.mail.sender.is_some() && case.is_of(&senders)
     }
 
     /// Returns where this message stands in `case`, whose id is `id`.
-    pub(super) fn state_in(&self, id: Digest, case: &Self) -> MessageState {
+    pub(crate) fn state_in(&self, id: Digest, case: &Self) -> MessageState {
         let is_moved = self.mail.is_moved && self.mail.reply_to == Some(id);
         if !self.is_unread_in(id) {
             MessageState::Read
@@ -172,7 +172,7 @@ impl Case {
     }
 
     /// Describes this message, whose id is `id`, as part of a case or on its own.
-    pub(super) fn describe(&self, id: Digest, case: Option<(Digest, &Self)>) -> Message {
+    pub(crate) fn describe(&self, id: Digest, case: Option<(Digest, &Self)>) -> Message {
         // A preservation is closed once its holds are placed.
         let is_closed = self.closed_at.is_some()
             && self.entries.is_empty()
@@ -200,7 +200,7 @@ impl Case {
     }
 
     /// Changes this message as a clerk has decided for `case`.
-    pub(super) fn apply(&mut self, action: FilingAction, case: Digest, now: Timestamp) {
+    pub(crate) fn apply(&mut self, action: FilingAction, case: Digest, now: Timestamp) {
         match action {
             FilingAction::Read | FilingAction::Correct | FilingAction::Withdraw => {
                 self.mark_read(case, now);
@@ -236,7 +236,7 @@ impl Case {
     }
 
     /// Takes this message out of `case`. It is then unsorted, because it may be an order of its own.
-    pub(super) fn take_out(&mut self, case: Digest) {
+    pub(crate) fn take_out(&mut self, case: Digest) {
         self.mail.dismissed_from.insert(case);
         self.mail.other_cases.retain(|link| link.case != case);
         if self.mail.is_aside && self.mail.reply_to == Some(case) {
@@ -260,7 +260,7 @@ impl Case {
 
     /// Puts this message into `case`. It is unread there, unless a clerk has already said what it means
     /// for that order.
-    pub(super) fn move_into(&mut self, case: Digest, now: Timestamp) {
+    pub(crate) fn move_into(&mut self, case: Digest, now: Timestamp) {
         let is_read = self.is_in(case) && !self.is_unread_in(case);
         // A correction or a withdrawal in its former case may rest on the message.
         if let Some(first) = self.mail.reply_to
@@ -283,7 +283,7 @@ impl Case {
     }
 
     /// Makes this message follow the one that it is about, which has moved from `old` into `new`.
-    pub(super) fn follow(&mut self, old: Digest, new: Digest) {
+    pub(crate) fn follow(&mut self, old: Digest, new: Digest) {
         if self.mail.is_aside && self.mail.reply_to == Some(old) {
             let is_unread = self.is_unread_in(new);
             self.mail.other_cases.retain(|link| link.case != new);
@@ -305,7 +305,7 @@ impl Case {
     }
 
     /// Gives this message a case of its own. Its deadline counts from its arrival.
-    pub(super) fn make_order(&mut self) {
+    pub(crate) fn make_order(&mut self) {
         if self.mail.is_aside {
             self.leave_case();
             self.mail.is_aside = false;
@@ -314,7 +314,7 @@ impl Case {
         }
     }
 
-    pub(super) fn discard(&mut self, now: Timestamp) {
+    pub(crate) fn discard(&mut self, now: Timestamp) {
         self.leave_case();
         self.mail.is_aside = true;
         self.mail.versions = Versions::default();
@@ -322,7 +322,7 @@ impl Case {
     }
 
     /// Undoes a discard, or the closing of an order without a request.
-    pub(super) fn restore(&mut self) {
+    pub(crate) fn restore(&mut self) {
         if self.entries.is_empty() && !self.mail.versions.is_withdrawn() {
             self.closed_at = None;
         }

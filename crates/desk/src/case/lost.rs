@@ -7,13 +7,13 @@ use bailiwick_service::http::Problem;
 use bailiwick_types::{RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use super::Case;
 use super::findings::CasePart;
-use super::record::{NoticeRecord, conflict, secret};
-use crate::case::Case;
+use super::notice::{NoticeRecord, conflict, secret};
 
 /// A disclosure, as the vaults last showed it.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct DisclosureCopy {
+pub(crate) struct DisclosureCopy {
     view: RequestView,
     is_settled: bool,
     is_lost: bool,
@@ -26,7 +26,7 @@ impl DisclosureCopy {
     }
 
     /// Copies the disclosures among a case's parts.
-    pub(super) fn of_parts(parts: &[CasePart<'_>]) -> Vec<Self> {
+    pub(crate) fn of_parts(parts: &[CasePart<'_>]) -> Vec<Self> {
         let copy = |part: &CasePart<'_>| {
             Some(Self {
                 view: part.disclosure()?.clone(),
@@ -40,7 +40,7 @@ impl DisclosureCopy {
 
 impl NoticeRecord {
     /// Stores the copies, and returns whether any of them is new or has changed.
-    pub(super) fn keep_copies(&mut self, copies: Vec<DisclosureCopy>) -> bool {
+    pub(crate) fn keep_copies(&mut self, copies: Vec<DisclosureCopy>) -> bool {
         let before = self.copies.clone();
         for mut copy in copies {
             match self.copies.iter_mut().find(|known| known.is_of(&copy.view)) {
@@ -56,7 +56,7 @@ impl NoticeRecord {
 
     /// Returns the disclosures under an id that the vaults no longer have. `current` is what they
     /// have under that id now.
-    pub(super) fn lost_parts<'a>(
+    pub(crate) fn lost_parts<'a>(
         &self,
         id: RequestId,
         current: &CasePart<'a>,
@@ -90,7 +90,7 @@ impl NoticeRecord {
 
 impl Case {
     /// Records that the users of the lost disclosures have been told, in place of `notice-settled`.
-    pub(super) fn settle_lost(&mut self, now: Timestamp) -> Result<(), Problem> {
+    pub(crate) fn settle_lost(&mut self, now: Timestamp) -> Result<(), Problem> {
         let findings = self.findings().filter(|it| !it.lost.is_empty()).cloned();
         match (self.notice_stage(now), findings) {
             (NoticeStage::Secret, _) => Err(secret()),

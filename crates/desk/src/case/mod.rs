@@ -1,4 +1,22 @@
 //! A case, which has everything that the desk knows about one order. The module `inbox` stores it.
+//!
+//! ```text
+//! correspondence  the facts about its e-mails
+//! filing          where a message stands, and what a clerk's decision does to it
+//! comparison      the later e-mails that a clerk must compare with it
+//! versions        the corrections and the withdrawal of its order
+//! findings        whether its users have to be told, and who they are
+//! notice          the state of the notice to those users
+//! lost            the copies of its disclosures, which outlive a restore of the vaults
+//! ```
+
+pub(crate) mod comparison;
+pub(crate) mod correspondence;
+pub(crate) mod filing;
+pub(crate) mod findings;
+pub(crate) mod lost;
+pub(crate) mod notice;
+pub(crate) mod versions;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -9,9 +27,9 @@ use bailiwick_casework::whole_order::SearchSummary;
 use bailiwick_types::{Digest, Jurisdiction, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::mail::MailRecord;
 use super::part::Part;
-use super::user_notice::NoticeRecord;
+use correspondence::MailRecord;
+use notice::NoticeRecord;
 
 /// A request's id with its custody jurisdiction.
 pub(super) type RequestKey = (Jurisdiction, RequestId);

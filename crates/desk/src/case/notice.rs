@@ -17,10 +17,9 @@ use bailiwick_types::limits::{NOTICE_AWAITED, TEXT_BYTES};
 use bailiwick_types::{Category, Digest, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use super::Case;
 use super::findings::{Disclosure, Findings, Users};
 use super::lost::DisclosureCopy;
-use super::restored::unchecked;
-use crate::case::Case;
 
 /// The maximum number of extensions of one order: one a month for twenty years.
 const MAX_EXTENSIONS: usize = 240;
@@ -30,52 +29,52 @@ const MAX_EXTENSIONS: usize = 240;
 #[serde(default)]
 pub(crate) struct NoticeRecord {
     findings: Option<Findings>,
-    pub(super) copies: Vec<DisclosureCopy>,
-    pub(super) extensions: Vec<SecrecyExtension>,
-    pub(super) confirmation: Option<Confirmation>,
+    pub(crate) copies: Vec<DisclosureCopy>,
+    pub(crate) extensions: Vec<SecrecyExtension>,
+    pub(crate) confirmation: Option<Confirmation>,
     /// Every notice that was ever confirmed, with the backend's report on whether it was delivered.
-    pub(super) reports: BTreeMap<Digest, Option<bool>>,
+    pub(crate) reports: BTreeMap<Digest, Option<bool>>,
 }
 
 /// A clerk's decision that the users are told now.
 #[derive(Clone, Serialize, Deserialize)]
-pub(super) struct Confirmation {
-    pub(super) by: Name,
-    pub(super) at: Timestamp,
-    pub(super) order: Disclosure,
+pub(crate) struct Confirmation {
+    pub(crate) by: Name,
+    pub(crate) at: Timestamp,
+    pub(crate) order: Disclosure,
     /// The notices without a report. The desk forgets an account once the backend has reported.
-    pub(super) waiting: Vec<Addressee>,
+    pub(crate) waiting: Vec<Addressee>,
     /// The number of users whose accounts are unknown.
-    pub(super) skipped: usize,
+    pub(crate) skipped: usize,
 }
 
 /// The user to whom one notice goes.
 #[derive(Clone, Serialize, Deserialize)]
-pub(super) struct Addressee {
-    pub(super) notice: Digest,
-    pub(super) account: String,
-    pub(super) kinds: Vec<Category>,
+pub(crate) struct Addressee {
+    pub(crate) notice: Digest,
+    pub(crate) account: String,
+    pub(crate) kinds: Vec<Category>,
 }
 
-pub(super) fn conflict(field: &str, code: &str, reason: &str) -> Problem {
+pub(crate) fn conflict(field: &str, code: &str, reason: &str) -> Problem {
     Problem::new(StatusCode::CONFLICT, field, code, reason)
 }
 
-pub(super) fn secret() -> Problem {
+pub(crate) fn secret() -> Problem {
     let reason = "the order is still secret: nobody may tell its users";
     conflict("notice", "secret", reason)
 }
 
 impl NoticeRecord {
     /// Returns the end of the latest extension that has not been cancelled.
-    pub(super) fn extended_until(&self) -> Option<Timestamp> {
+    pub(crate) fn extended_until(&self) -> Option<Timestamp> {
         (self.extensions.iter())
             .filter(|extension| extension.cancelled_by.is_none())
             .map(|extension| extension.until.0)
             .max()
     }
 
-    pub(super) fn waiting(&self) -> &[Addressee] {
+    pub(crate) fn waiting(&self) -> &[Addressee] {
         self.confirmation.as_ref().map_or(&[], |it| &it.waiting)
     }
 
@@ -87,11 +86,11 @@ impl NoticeRecord {
 }
 
 impl Case {
-    pub(super) fn findings(&self) -> Option<&Findings> {
+    pub(crate) fn findings(&self) -> Option<&Findings> {
         (self.notice.findings.as_ref()).filter(|it| it.entries == self.entries.len())
     }
 
-    pub(super) fn secret_until(&self) -> Option<Timestamp> {
+    pub(crate) fn secret_until(&self) -> Option<Timestamp> {
         let ordered = self.findings().and_then(|it| it.secret_until);
         ordered.max(self.notice.extended_until())
     }
@@ -143,7 +142,7 @@ impl Case {
     }
 
     /// Returns whether the vaults may have news that affects the case's notice or its files.
-    pub(super) fn needs_findings(&self, now: Timestamp) -> bool {
+    pub(crate) fn needs_findings(&self, now: Timestamp) -> bool {
         let is_asleep = self.notice_stage(now) == NoticeStage::Secret
             && self.secret_until().is_some_and(|until| now < until);
         let is_closed = self.closed_at.is_some() && self.is_notice_over(now);
@@ -152,7 +151,7 @@ impl Case {
 
     /// Stores new findings, and closes the case if nothing remains to be done. Findings are
     /// ignored if a clerk has entered another request in the meantime.
-    pub(super) fn note_findings(&mut self, findings: Findings, now: Timestamp) {
+    pub(crate) fn note_findings(&mut self, findings: Findings, now: Timestamp) {
         if findings.entries == self.entries.len() {
             self.notice.findings = Some(findings);
             self.closed_at = (self.is_notice_over(now)).then(|| self.closed_at.unwrap_or(now));
@@ -161,7 +160,7 @@ impl Case {
 
     /// Records an extension of the secrecy, and stops the notices that have not been delivered.
     /// Repeating the call has no further effect.
-    pub(super) fn extend_secrecy(
+    pub(crate) fn extend_secrecy(
         &mut self,
         asked: ExtendSecrecy,
         by: Name,
@@ -192,7 +191,7 @@ impl Case {
     }
 
     /// Cancels an extension. This shortens the secrecy, so it takes a second person.
-    pub(super) fn cancel_extension(&mut self, place: usize, by: Name) -> Result<(), Problem> {
+    pub(crate) fn cancel_extension(&mut self, place: usize, by: Name) -> Result<(), Problem> {
         let extension = (self.notice.extensions.get_mut(place))
             .ok_or_else(|| Problem::missing("extension", "the case does not have it"))?;
         if extension.by == by {
@@ -205,7 +204,7 @@ impl Case {
 
     /// Returns the order of which the users would be told, if a clerk may confirm that now.
     /// `notice-settled` can also mean that users may be told, so it does not rule this out.
-    pub(super) fn confirmable(&self, now: Timestamp) -> Result<&Disclosure, Problem> {
+    pub(crate) fn confirmable(&self, now: Timestamp) -> Result<&Disclosure, Problem> {
         let disclosed = self.findings().and_then(|it| it.disclosed.as_ref());
         match (self.notice_stage(now), disclosed) {
             (NoticeStage::Secret, _) => Err(secret()),
@@ -229,7 +228,7 @@ impl Case {
 
     /// Confirms the notice for the arrival `id`. A user who has already had the same notice does
     /// not get it again.
-    pub(super) fn confirm_notice(
+    pub(crate) fn confirm_notice(
         &mut self,
         id: Digest,
         users: Users,
@@ -261,14 +260,14 @@ impl Case {
     }
 
     /// Returns the notices that the backend may see now.
-    pub(super) fn offered(&self, now: Timestamp) -> Option<&Confirmation> {
+    pub(crate) fn offered(&self, now: Timestamp) -> Option<&Confirmation> {
         (self.notice.confirmation.as_ref())
             .filter(|_| self.notice_stage(now) == NoticeStage::Confirmed)
     }
 
     /// Records the backend's report on a notice, even on one that has been stopped since the
     /// backend fetched it. A delivery cannot be taken back.
-    pub(super) fn note_delivery(&mut self, notice: Digest, is_delivered: bool) {
+    pub(crate) fn note_delivery(&mut self, notice: Digest, is_delivered: bool) {
         if let Some(report) = self.notice.reports.get_mut(&notice) {
             *report = (*report).max(Some(is_delivered));
         }
@@ -276,4 +275,10 @@ impl Case {
             confirmation.waiting.retain(|it| it.notice != notice);
         }
     }
+}
+
+/// Returns the refusal to send anything about a case that no clerk has checked.
+pub(crate) fn unchecked() -> Problem {
+    let reason = "the case was restored from a backup: a clerk must check it on the case's page";
+    conflict("arrival", "restored", reason)
 }

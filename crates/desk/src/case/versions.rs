@@ -1,5 +1,5 @@
 //! The versions of a case's order: its corrections, and its withdrawal. These rules read no clock and no
-//! disk. The module `vaults` stops the requests that they leave without an order.
+//! disk. The module `mail::vaults` stops the requests that they leave without an order.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use bailiwick_envelope::order::ATTACHMENTS;
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::case::{Case, EnteredOrder, RequestKey};
+use super::{Case, EnteredOrder, RequestKey};
 
 /// The typed fields that a clerk must read from a corrected order again. The others keep their values.
 const RETYPED: [&str; 5] = [
@@ -26,22 +26,22 @@ const RETYPED: [&str; 5] = [
 #[serde(default)]
 pub(crate) struct Versions {
     /// The versions after the first, oldest first.
-    pub(super) corrections: Vec<Correction>,
-    pub(super) withdrawal: Option<OrderChange>,
+    pub(crate) corrections: Vec<Correction>,
+    pub(crate) withdrawal: Option<OrderChange>,
     /// The SHA-256 of each file of the earlier versions, and that of its wrapped form.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     superseded: Vec<(Digest, Digest)>,
     /// The requests for earlier versions. They stay among the case's entries, because the yearly sheet
     /// and the notices to users need them.
-    pub(super) replaced: BTreeSet<RequestId>,
+    pub(crate) replaced: BTreeSet<RequestId>,
     /// Those of them that a clerk has replaced, by entering the order with other fields.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
-    pub(super) retyped: BTreeSet<RequestId>,
+    pub(crate) retyped: BTreeSet<RequestId>,
     /// The requests whose order an officer has signed.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) signed: BTreeSet<RequestId>,
     /// The requests that the vaults have yet to stop, each with the clerk's decision.
-    pub(super) to_stop: Vec<(RequestKey, OrderChange)>,
+    pub(crate) to_stop: Vec<(RequestKey, OrderChange)>,
     /// Whether a replaced request was already answered, and was therefore not stopped.
     pub(crate) has_answered_request: bool,
     /// Whether the latest correction has yet to be entered.
@@ -54,8 +54,8 @@ pub(crate) struct Versions {
 
 /// A later version of an order. Its files stay with its message.
 #[derive(Clone, Serialize, Deserialize)]
-pub(super) struct Correction {
-    pub(super) change: OrderChange,
+pub(crate) struct Correction {
+    pub(crate) change: OrderChange,
     files: Vec<Digest>,
     received_at: Timestamp,
     /// The deadline of the version before, unless that had been answered.
@@ -105,7 +105,7 @@ impl Versions {
     }
 
     /// Records files that a correction supersedes, each with the SHA-256 of its wrapped form.
-    pub(super) fn supersede(&mut self, files: Vec<(Digest, Digest)>) {
+    pub(crate) fn supersede(&mut self, files: Vec<(Digest, Digest)>) {
         for file in files {
             if !self.superseded.contains(&file) {
                 self.superseded.push(file);
@@ -150,7 +150,7 @@ impl Case {
     }
 
     /// Iterates over the present version's requests that still need their reply.
-    pub(super) fn due_requests(&self) -> impl Iterator<Item = RequestKey> {
+    pub(crate) fn due_requests(&self) -> impl Iterator<Item = RequestKey> {
         self.current_entries()
             .filter(|entry| {
                 self.parts
@@ -208,7 +208,7 @@ impl Case {
 
     /// Makes `message` the order of this case, whose id is `id`. `earlier_due` is the case's deadline,
     /// unless it has been answered. Repeating the call has no further effect.
-    pub(super) fn correct(
+    pub(crate) fn correct(
         &mut self,
         id: Digest,
         message: &Self,
@@ -242,7 +242,7 @@ impl Case {
     }
 
     /// Records that the authority has withdrawn the order. Repeating the call has no further effect.
-    pub(super) fn withdraw(&mut self, change: OrderChange) {
+    pub(crate) fn withdraw(&mut self, change: OrderChange) {
         if self.mail.versions.is_withdrawn() {
             return;
         }

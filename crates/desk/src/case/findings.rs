@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 /// The fields of an entered order that concern its notice. They are read without the checks of
 /// `Order::parse`, which an order from an earlier release may no longer pass.
 #[derive(Clone, Deserialize)]
-pub(super) struct OrderTerms {
+pub(crate) struct OrderTerms {
     instrument: Name,
     gag_until: Option<Moment>,
     scope: OrderSubjects,
@@ -31,60 +31,60 @@ struct OrderSubjects {
 }
 
 /// One request of a case.
-pub(super) struct CasePart<'a> {
-    pub(super) order: OrderTerms,
+pub(crate) struct CasePart<'a> {
+    pub(crate) order: OrderTerms,
     /// The request, or `None` if the vaults have deleted it.
-    pub(super) view: Option<RequestView>,
+    pub(crate) view: Option<RequestView>,
     /// The law of the issuing state, if the desk's policy describes it.
-    pub(super) law: Option<&'a Law>,
+    pub(crate) law: Option<&'a Law>,
     /// Whether the request's history has `notice-settled`. The view shows no statements about a
     /// request without a ticket.
-    pub(super) is_settled_in_history: bool,
+    pub(crate) is_settled_in_history: bool,
     /// Whether `view` is the desk's copy of a disclosure that a restore has lost. Such a part is in
     /// addition to the one for its entry, because the same request may have been entered again.
-    pub(super) is_lost: bool,
+    pub(crate) is_lost: bool,
 }
 
 /// What the desk has last learned about a case's requests.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Findings {
+pub(crate) struct Findings {
     /// The number of requests that the case had. The findings do not cover later ones.
-    pub(super) entries: usize,
+    pub(crate) entries: usize,
     /// Whether none of the requests can disclose anything more.
-    pub(super) is_over: bool,
+    pub(crate) is_over: bool,
     /// The latest end of secrecy that the orders, the vaults or the case's other arrivals name.
-    pub(super) secret_until: Option<Timestamp>,
+    pub(crate) secret_until: Option<Timestamp>,
     /// Whether the order was still secret by the vaults' clock.
-    pub(super) is_secret_in_log: bool,
+    pub(crate) is_secret_in_log: bool,
     /// Whether the issuing authority tells the users of any disclosure.
-    pub(super) authority_informs: bool,
+    pub(crate) authority_informs: bool,
     /// The order of the latest disclosure, if there was one.
-    pub(super) disclosed: Option<Disclosure>,
+    pub(crate) disclosed: Option<Disclosure>,
     /// Whether different orders have disclosed records, so that one text would be false for some users.
-    pub(super) is_mixed: bool,
+    pub(crate) is_mixed: bool,
     /// The disclosures for which `notice-settled` has not been stated.
-    pub(super) unsettled: Vec<OfRequest>,
+    pub(crate) unsettled: Vec<OfRequest>,
     /// The unsettled disclosures that the vaults have lost. They are not in `unsettled`.
     #[serde(default)]
-    pub(super) lost: Vec<OfRequest>,
+    pub(crate) lost: Vec<OfRequest>,
 }
 
 /// The order behind a disclosure.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Disclosure {
-    pub(super) forum: Jurisdiction,
-    pub(super) authority: Name,
-    pub(super) reference: String,
-    pub(super) legal_basis: String,
-    pub(super) approved_at: Timestamp,
+pub(crate) struct Disclosure {
+    pub(crate) forum: Jurisdiction,
+    pub(crate) authority: Name,
+    pub(crate) reference: String,
+    pub(crate) legal_basis: String,
+    pub(crate) approved_at: Timestamp,
 }
 
 /// The users of a case, each with the kinds of record that were disclosed.
 #[derive(Default)]
-pub(super) struct Users {
-    pub(super) named: BTreeMap<String, BTreeSet<Category>>,
+pub(crate) struct Users {
+    pub(crate) named: BTreeMap<String, BTreeSet<Category>>,
     /// The users whom a search has found. The desk knows only their pseudonyms.
-    pub(super) unnamed: BTreeMap<(Jurisdiction, SubjectPseudonym), BTreeSet<Category>>,
+    pub(crate) unnamed: BTreeMap<(Jurisdiction, SubjectPseudonym), BTreeSet<Category>>,
 }
 
 impl CasePart<'_> {
@@ -98,7 +98,7 @@ impl CasePart<'_> {
 
     /// Returns the request if it has released records to an authority. Searches, drills and users'
     /// requests for their own data do not.
-    pub(super) fn disclosure(&self) -> Option<&RequestView> {
+    pub(crate) fn disclosure(&self) -> Option<&RequestView> {
         self.view.as_ref().filter(|view| {
             let request = &view.request;
             let is_own = request.purpose == Purpose::Search
@@ -110,7 +110,7 @@ impl CasePart<'_> {
         })
     }
 
-    pub(super) fn is_settled(&self) -> bool {
+    pub(crate) fn is_settled(&self) -> bool {
         self.is_settled_in_history || self.view.as_ref().is_some_and(is_settled)
     }
 
@@ -134,7 +134,7 @@ fn is_settled(view: &RequestView) -> bool {
 }
 
 impl Findings {
-    pub(super) fn new(parts: &[CasePart<'_>], now: Timestamp) -> Self {
+    pub(crate) fn new(parts: &[CasePart<'_>], now: Timestamp) -> Self {
         let mut findings = Self {
             entries: parts.iter().filter(|part| !part.is_lost).count(),
             is_over: parts.iter().all(|part| part.is_over(now)),
@@ -184,7 +184,7 @@ impl Findings {
 impl Users {
     /// Lists the subjects of the disclosures. An account that the order names is left out if no
     /// approved request covers it.
-    pub(super) fn new<'a>(
+    pub(crate) fn new<'a>(
         parts: &[CasePart<'_>],
         key: impl Fn(Jurisdiction) -> Option<&'a PseudonymKey>,
     ) -> Self {
@@ -209,7 +209,7 @@ impl Users {
     }
 
     /// Gives the users of a jurisdiction the accounts that a list has for their pseudonyms.
-    pub(super) fn name(
+    pub(crate) fn name(
         &mut self,
         place: Jurisdiction,
         accounts: BTreeMap<SubjectPseudonym, String>,
