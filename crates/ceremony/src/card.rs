@@ -176,7 +176,8 @@ pub struct Card {
     /// Whether a backend may only store records, and cannot end numbers or delete accounts.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub store_only: bool,
-    /// The key that signs this card, and everything else that its owner signs.
+    /// The key that signs this card, and everything else that its owner signs. For a reviewer who
+    /// [has only passkeys](Card::has_only_passkeys), it is the identity of one of them.
     pub identity: IdentityKey,
     /// The key to which shared keys or released records are encrypted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -187,6 +188,17 @@ pub struct Card {
 }
 
 impl Card {
+    /// Returns whether this is a reviewer without a key file, who gets no certificate and no bundle.
+    /// Such a card has no signing request, and exists only in a roster.
+    pub fn has_only_passkeys(&self) -> bool {
+        self.kind == Kind::Reviewer && self.request.is_empty()
+    }
+
+    /// Returns the public key of the owner's key file, if the owner has one.
+    pub(crate) fn file_key(&self) -> Option<IdentityKey> {
+        (!self.has_only_passkeys()).then_some(self.identity)
+    }
+
     /// Returns whether this member gets the jurisdictions' pseudonym keys. A recipient of searches
     /// needs them to look up the accounts that were found, because only it learns their ids.
     pub fn has_pseudonym_keys(&self) -> bool {
@@ -258,6 +270,12 @@ impl Card {
     /// # Errors
     /// Names the field that is missing, superfluous or invalid.
     pub fn check(&self) -> Result<(), CeremonyError> {
+        self.check_fields()?;
+        check_request(&self.request)
+    }
+
+    /// Checks everything but the signing request.
+    pub(crate) fn check_fields(&self) -> Result<(), CeremonyError> {
         let Self { kind, name, .. } = self;
         let is_kind = |other: Kind| *kind == other;
         for (field, present, needed) in [
@@ -293,7 +311,7 @@ impl Card {
             check_recipient(&key.0)
                 .map_err(|_| invalid_input_error(format!("{name} has an invalid key")))?;
         }
-        check_request(&self.request)
+        Ok(())
     }
 }
 

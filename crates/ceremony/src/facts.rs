@@ -127,6 +127,10 @@ impl Roster {
             ..member.card.clone()
         };
         let values = (&card, member.node, member.slot, member.certificate);
+        if member.card.has_only_passkeys() {
+            let text = format!("{card}, with passkeys only");
+            return new_fact("passkey reviewer", text, &values);
+        }
         new_fact("member", card.to_string(), &values)
     }
 

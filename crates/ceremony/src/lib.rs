@@ -39,6 +39,8 @@ mod membership;
 mod organisation;
 mod other_organisation;
 mod own_files;
+#[cfg(feature = "full")]
+mod passkey_reviewers;
 mod publishing;
 mod recovery_wait;
 #[cfg(feature = "full")]

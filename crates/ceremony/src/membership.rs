@@ -101,6 +101,9 @@ impl Organisation {
                 person: old.person,
             })
             .collect();
+        for old in &replaced {
+            roster.replace_passkey_on_card(old.key, key);
+        }
         if let Some(member) = roster.member(&new.person).cloned() {
             roster.retire_reviewer_keys(&member, replaced);
         }
@@ -322,7 +325,7 @@ impl Roster {
     /// Returns a person's key file and passkeys, as trust files list them.
     fn reviewer_keys(&self, member: &Member) -> Vec<TrustedReviewer> {
         let person = &member.card.name;
-        std::iter::once(member.card.identity)
+        (member.card.file_key().into_iter())
             .chain(
                 self.passkeys_of(person)
                     .map(|passkey| passkey.passkey.identity()),

@@ -296,6 +296,7 @@ impl Organisation {
         consent::check_policies(&roster, &policies)?;
         let mut details = consent::policy_changes(&roster, &policies);
         details.extend(consent::recipient_codes(&roster, self.peer()));
+        details.extend(roster.passkey_only_warning(self.peer()));
         details
             .extend((self.peer().into_iter()).flat_map(|peer| roster.describe_successions(peer)));
         Ok(Proposal {
@@ -539,15 +540,15 @@ impl Organisation {
             .collect()
     }
 
-    /// Issues a certificate, and returns its digest. With an own issuer, nothing is issued and the
-    /// digest is that of the signing request.
+    /// Issues a certificate, and returns its digest. With an own issuer, or for a reviewer who has only
+    /// passkeys, nothing is issued and the digest is that of the signing request.
     pub(crate) fn issue_certificate(
         &mut self,
         card: &Card,
         now: Timestamp,
         rng: &mut impl CryptoRng,
     ) -> Result<Digest, CeremonyError> {
-        let Some(authority) = &self.keys.authority else {
+        let Some(authority) = (self.keys.authority.as_ref()).filter(|_| !card.has_only_passkeys()) else {
             return Ok(sha256(card.request.as_bytes()));
         };
         // TOML has only signed integers.

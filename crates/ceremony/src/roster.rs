@@ -378,7 +378,7 @@ impl Roster {
         let mut places = BTreeSet::new();
         for member in &self.members {
             let Card { kind, name, .. } = &member.card;
-            member.card.check()?;
+            self.check_card(&member.card)?;
             require!(
                 keys.insert(member.card.identity),
                 "{name} has the key of another member"
@@ -401,6 +401,30 @@ impl Roster {
                 "the key of {name} was removed earlier, and cannot be admitted again"
             );
         }
+        self.check_passkeys()
+    }
+
+    fn check_card(&self, card: &Card) -> Result<(), CeremonyError> {
+        if !card.has_only_passkeys() {
+            return card.check();
+        }
+        let name = &card.name;
+        require!(
+            (self.passkeys_of(name)).any(|own| own.passkey.identity() == card.identity),
+            "{name} has neither a key file nor the passkey that the card names"
+        );
+        require!(
+            !card.caseworker,
+            "{name} has no key file, and so cannot be a caseworker"
+        );
+        card.check_fields()
+    }
+
+    fn check_passkeys(&self) -> Result<(), CeremonyError> {
+        let mut keys: BTreeSet<IdentityKey> = (self.members.iter())
+            .filter_map(|member| member.card.file_key())
+            .chain([self.key])
+            .collect();
         for Passkey { person, passkey } in &self.passkeys {
             let signs = self.member(person).is_some_and(|member| {
                 matches!(member.card.kind, Kind::Reviewer | Kind::Clerk | Kind::Panel)

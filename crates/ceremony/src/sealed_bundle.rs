@@ -214,7 +214,8 @@ impl Roster {
         self.members
             .iter()
             .map(|member| &member.card)
-            .filter(|card| card.kind.fetches_bundles() && card.bundle_key().is_none())
+            .filter(|card| card.kind.fetches_bundles() && !card.has_only_passkeys())
+.filter(|card| card.bundle_key().is_none())
     }
 
     /// Returns whether bundles are published without encryption, because a vault could not fetch them

@@ -4,6 +4,7 @@
 mod couriers;
 mod foreign_policies;
 mod later_pseudonym_keys;
+mod passkey_reviewers;
 mod publishing;
 mod stolen_keys;
 mod successions;

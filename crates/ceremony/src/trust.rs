@@ -323,10 +323,11 @@ fn committee_section(roster: &Roster) -> Value {
     json!({"needed": roster.quorum().0, "members": members})
 }
 
-/// Returns one entry for a person's key file, and one for each passkey.
+/// Returns one entry for a person's key file, if there is one, and one for each passkey.
 fn person_entries(roster: &Roster, member: &Member) -> Vec<Value> {
     let person = &member.card.name;
-    std::iter::once(json!({"person": person, "key": member.card.identity}))
+    (member.card.file_key().into_iter())
+.map(|key| json!({"person": person, "key": key}))
         .chain(roster.passkeys_of(person).map(|passkey| json!(passkey)))
         .collect()
 }
