@@ -11,13 +11,22 @@ use bailiwick_tests::pages::repository;
 
 #[test]
 fn two_organisations_set_up_and_change_a_cluster_by_the_guide() -> anyhow::Result<()> {
+    run_script("incidents.py")
+}
+
+#[test]
+fn reviewers_with_only_passkeys_enrol_before_the_first_bundle_and_approve() -> anyhow::Result<()> {
+    run_script("passkeys.py")
+}
+
+fn run_script(name: &str) -> anyhow::Result<()> {
     if !is_isolated() {
         return run_isolated();
     }
     let folder = tempfile::tempdir()?;
     let status = Command::new("python3")
         .arg("-B")
-        .arg(repository().join("tests/stories/install/incidents.py"))
+        .arg(repository().join("tests/stories/install").join(name))
         .arg(env!("CARGO_BIN_EXE_bailiwick-process"))
         .arg(folder.path())
         .status()

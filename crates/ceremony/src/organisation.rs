@@ -548,7 +548,8 @@ impl Organisation {
         now: Timestamp,
         rng: &mut impl CryptoRng,
     ) -> Result<Digest, CeremonyError> {
-        let Some(authority) = (self.keys.authority.as_ref()).filter(|_| !card.has_only_passkeys()) else {
+        let Some(authority) = (self.keys.authority.as_ref()).filter(|_| !card.has_only_passkeys())
+        else {
             return Ok(sha256(card.request.as_bytes()));
         };
         // TOML has only signed integers.

@@ -215,7 +215,7 @@ impl Roster {
             .iter()
             .map(|member| &member.card)
             .filter(|card| card.kind.fetches_bundles() && !card.has_only_passkeys())
-.filter(|card| card.bundle_key().is_none())
+            .filter(|card| card.bundle_key().is_none())
     }
 
     /// Returns whether bundles are published without encryption, because a vault could not fetch them

@@ -327,7 +327,7 @@ fn committee_section(roster: &Roster) -> Value {
 fn person_entries(roster: &Roster, member: &Member) -> Vec<Value> {
     let person = &member.card.name;
     (member.card.file_key().into_iter())
-.map(|key| json!({"person": person, "key": key}))
+        .map(|key| json!({"person": person, "key": key}))
         .chain(roster.passkeys_of(person).map(|passkey| json!(passkey)))
         .collect()
 }

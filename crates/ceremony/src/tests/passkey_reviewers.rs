@@ -67,7 +67,10 @@ fn admission_needs_the_choice_a_passkey_and_a_free_name() {
     let (_, mut counsel) = set_up_with_dora();
     (counsel.organisation.admit_passkey(passkey("emil", "token"))).unwrap();
     let refused = counsel.publish().unwrap_err().to_string();
-    assert!(refused.contains("emil has a passkey, but is not"), "{refused}");
+    assert!(
+        refused.contains("emil has a passkey, but is not"),
+        "{refused}"
+    );
     for (person, approver, reason) in [
         ("fay", "legal-2", "fay has no passkey"),
         ("emil", "workflow-1", "no such approver"),

@@ -17,8 +17,8 @@ use bailiwick_types::{Name, Region};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 
-use super::personal_folder;
 use super::system::{self, CONFIGURATION, STATE};
+use super::{console, personal_folder};
 use crate::org::folder::{refusal, write_public};
 use crate::output::{Output, print};
 
@@ -61,6 +61,12 @@ pub struct InitOptions {
     /// For a backend: only store records, and never end a number or delete an account.
     #[arg(long, conflicts_with = "calls_desk")]
     pub store_only: bool,
+    /// For an approver or a desk: set up its console at this address now, to enrol passkeys before the first bundle.
+    #[arg(long, value_name = "URL")]
+    pub console: Option<String>,
+    /// A copy of your organisation's settings.toml, which says how that console listens.
+    #[arg(long, value_name = "FILE", requires = "console")]
+    pub settings: Option<PathBuf>,
     /// The folder for the keys; /etc/bailiwick for services and ~/.config/bailiwick for others.
     #[arg(long, value_name = "FOLDER")]
     pub dir: Option<PathBuf>,
@@ -76,6 +82,7 @@ fn kinds() -> impl TypedValueParser<Value = Kind> {
 
 pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> {
     let InitOptions { kind, name, .. } = options;
+    console::check_role(*kind, options.console.as_deref(), WHAT)?;
     let folder = match &options.dir {
         Some(dir) => std::path::absolute(dir).for_file(dir)?,
         None if kind.is_service() => PathBuf::from(CONFIGURATION),
@@ -137,17 +144,22 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
     };
     let node = toml::to_string(&node).for_file(&folder)?;
     write_public(&folder.join(NODE_FILE), &node)?;
+    let console = (options.console.as_deref())
+        .map(|origin| console::add_before_bundle(&folder, origin, options.settings.as_deref()))
+        .transpose()?;
     let out = (options.out.clone()).unwrap_or_else(|| format!("{name}.card").into());
     if out == Path::new("-") {
         print(text.trim_end());
         return Ok(());
     }
     write_public(&out, &text)?;
-    output.fields(&[
+    let mut fields = vec![
         ("keys", folder.display().to_string()),
         ("card", out.display().to_string()),
         ("code", card.code().to_string()),
-    ]);
+    ];
+    fields.extend(console.map(|path| ("console", path.display().to_string())));
+    output.fields(&fields);
     Ok(())
 }
 

@@ -4,23 +4,20 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_ceremony::{Bundle, CeremonyError, ConsoleSettings, Kind};
-use bailiwick_console::ConsoleConfig;
+use bailiwick_ceremony::{Bundle, CeremonyError, Kind};
 use bailiwick_daemon::accepted_bundle;
 use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_daemon::joined::{BUNDLE_FILE, MemberFolder, NODE_FILE};
 use bailiwick_daemon::terminal::note;
 use clap::Args;
 
+use super::console::{self, add_console, apply_console_settings};
 use super::personal_folder;
 use super::system::{self, CONFIGURATION};
 use crate::confirmation::ensure_yes;
 use crate::org::folder::{refusal, write_public};
 use crate::org::read;
 use crate::output::Output;
-
-/// The address on which a console listens by default, for a proxy with TLS on the same machine.
-const CONSOLE_LISTEN: &str = "127.0.0.1:7443";
 
 /// `bailiwick node join`.
 #[derive(Clone, Debug, Args)]
@@ -57,10 +54,7 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
     let what = format!("{} was not accepted", source.display());
     let kind = joined.node.kind;
     let is_system = joined.folder == Path::new(CONFIGURATION);
-    if options.console.is_some() && !matches!(kind, Kind::Approver | Kind::Desk) {
-        let why = "only an approver or a desk has a console";
-        return Err(Failure::usage(what, why, "leave --console out"));
-    }
+    console::check_role(kind, options.console.as_deref(), &what)?;
     if options.start && !(is_system && (kind.is_service() || kind == Kind::Operator)) {
         let why = format!("only a service or an operator in {CONFIGURATION} has systemd units");
         return Err(Failure::usage(what, why, "leave --start out"));
@@ -150,7 +144,7 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
     }
     let mut units = system::units(kind, committee);
     if let Some(origin) = &options.console {
-        let path = add_console(&joined, &config, origin, is_system)?;
+        let path = add_console(&joined, &config, origin)?;
         if let Some(settings) = &bundle.services.console {
             apply_console_settings(&path, settings)?;
         }
@@ -255,65 +249,5 @@ fn check_encloses_roster(
         return Err(Failure::refused(what, why, remedy));
     }
     note(&format!("warning: {why}"));
-    Ok(())
-}
-
-/// Writes the console's configuration, and adds its socket to the service's configuration. Existing
-/// settings are kept. Returns the path of the console's configuration.
-fn add_console(
-    joined: &MemberFolder,
-    config: &Path,
-    origin: &str,
-    is_system: bool,
-) -> Result<PathBuf, Failure> {
-    let kind = joined.node.kind;
-    let place = if is_system {
-        system::prepare_console(kind)?
-    } else {
-        system::Console {
-            config: joined.folder.join("console.toml"),
-            data: "console".to_owned(),
-            socket: "console.sock".to_owned(),
-            user: None,
-        }
-    };
-    if !place.config.exists() {
-        let name = format!("console-{}", joined.node.name);
-        let settings: toml::Table = [
-            ("name", name.as_str()),
-            ("serves", kind.as_str()),
-            ("socket", place.socket.as_str()),
-            ("data", place.data.as_str()),
-            ("origin", origin.trim_end_matches('/')),
-            ("listen", CONSOLE_LISTEN),
-        ]
-        .into_iter()
-        .map(|(key, value)| (key.to_owned(), value.into()))
-        .collect();
-        write_public(&place.config, &settings.to_string())?;
-        if let Err(error) = ConsoleConfig::load(&place.config) {
-            std::fs::remove_file(&place.config).for_file(&place.config)?;
-            return Err(error).or_usage("no console was set up", "correct --console");
-        }
-    }
-    let mut text = read(config)?;
-    if !(text.parse::<toml::Table>().for_file(config)?).contains_key("console") {
-        text += &format!("\n[console]\nsocket = \"{}\"\n", place.socket);
-        text.extend(place.user.map(|user| format!("user = {user}\n")));
-        write_public(config, &text)?;
-    }
-    Ok(place.config)
-}
-
-/// Puts the organisation's `listen` and `tls` into a console's configuration, and keeps its other
-/// keys. The console cannot take them from the bundle, because its user may not read that folder.
-fn apply_console_settings(path: &Path, settings: &ConsoleSettings) -> Result<(), Failure> {
-    let before: toml::Table = read(path)?.parse().for_file(path)?;
-    let mut config = before.clone();
-    config.remove("tls");
-    config.extend(toml::Table::try_from(settings).for_file(path)?);
-    if config != before {
-        write_public(path, &config.to_string())?;
-    }
     Ok(())
 }

@@ -2,6 +2,7 @@
 //! machine's own folder, which `bailiwick_service::joined` describes, and need no cluster.
 
 mod consent;
+mod console;
 mod init;
 mod join;
 mod renew;

@@ -34,6 +34,9 @@ pub struct AdmitOptions {
     /// A clerk who uses only a desk's console, and so has no card; may be repeated.
     #[arg(long = "clerk", value_name = "NAME")]
     pub clerks: Vec<Name>,
+    /// A reviewer who has no key file, and so no card and no second look; may be repeated. Give the person's passkey too.
+    #[arg(long, value_name = "NAME=APPROVER", value_parser = person_and_approver)]
+    pub passkey_only: Vec<(Name, Name)>,
     /// A member that leaves in the same step. A new approver takes over its slot.
     #[arg(long, value_name = "NAME")]
     pub replaces: Option<Name>,
@@ -76,6 +79,13 @@ pub struct AdmitOptions {
     pub confirm: ConfirmOptions,
 }
 
+fn person_and_approver(text: &str) -> Result<(Name, Name), String> {
+    let (person, approver) =
+        (text.split_once('=')).ok_or("expected a person and an approver, as in dora=legal-1")?;
+    let name = |part: &str| part.parse::<Name>().map_err(|error| error.to_string());
+    Ok((name(person)?, name(approver)?))
+}
+
 /// A new card or passkey, whose code must be compared with its owner.
 struct Newcomer {
     code: String,
@@ -110,6 +120,9 @@ pub(super) fn run(
     }
     for newcomer in &newcomers {
         note(&format!("{}  {}", newcomer.code, newcomer.description));
+    }
+    if let Some(warning) = roster.passkey_only_warning(Some(&before)) {
+        note(&format!("warning: {warning}"));
     }
     let consequences = Consequences::between(&folder, &before, roster)?;
     consequences.show();
@@ -187,6 +200,11 @@ fn change(
         }
     }
     (organisation.admit(cards, now, &mut bailiwick_random::rng())).map_err(refusal(WHAT))?;
+    for (person, approver) in &options.passkey_only {
+        organisation
+            .admit_passkey_reviewer(person, approver, now, &mut bailiwick_random::rng())
+            .map_err(refusal(WHAT))?;
+    }
     if let Some(needed) = options.needed {
         organisation.set_quorum(needed);
     }

@@ -110,7 +110,7 @@ fn publish(
         card.kind.fetches_bundles() && sealed.is_offered_to(role) && can_read
     };
     let by_hand: Vec<_> = (bundle.own.members.iter())
-        .filter(|member| !is_fetched_by(&member.card))
+        .filter(|member| !is_fetched_by(&member.card) && !member.card.has_only_passkeys())
         .map(|member| &member.card.name)
         .collect();
     let keyless: Vec<_> = bundle

@@ -54,7 +54,7 @@ impl BundleRow {
 
     fn new(roster: &Roster, published: BundleVersion, holders: &[BundleHolder]) -> Self {
         let behind = (roster.members.iter().map(|member| &member.card))
-            .filter(|card| card.kind != Kind::Backend)
+            .filter(|card| card.kind != Kind::Backend && !card.has_only_passkeys())
             .filter_map(|card| {
                 let role = card.kind.peer_role(roster.committee);
                 let reported = (holders.iter())

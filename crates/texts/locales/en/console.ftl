@@ -379,7 +379,7 @@ case-correction = If the order must be corrected or asks for too much, choose on
 # The text that precedes the time from which an approval counts.
 case-counts-from = Your approval counts from
 
-case-counts-sooner = In an emergency, confirm it with your key file (“bailiwick review confirm”): it then counts at once.
+case-counts-sooner = In an emergency, confirm it with your key file (“bailiwick review confirm”): it then counts at once. Without a key file, you cannot shorten the wait.
 case-look-again = Look again on another device that has your key file: its Bailiwick icon, or “bailiwick review look”, opens a page with what was signed in your name. If you did not decide something, take it back there. If you have no such device, ask whoever runs your organisation's server to look for you.
 case-take-back = Take my decision back
 case-answers = Your answers

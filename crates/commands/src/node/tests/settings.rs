@@ -120,3 +120,37 @@ fn only_a_new_provider_stores_foreign_numbers() {
     renew_with(root, "p", "").unwrap();
     assert!(!signed_bundle(root, "p").services.store_foreign_numbers);
 }
+
+#[test]
+fn a_console_can_be_set_up_before_the_first_bundle() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    let init = |kind: &str, origin: &str, settings: &str| {
+        std::fs::write(root.join("settings.toml"), settings).unwrap();
+        let options =
+            format!("--dir @c1 --out @c1.card --console {origin} --settings @settings.toml");
+        command(root, &format!("node init {kind} c1 {options}"))
+    };
+    let origin = "https://c1.example.org";
+    let plain = "[budget]\n[console]\nlisten = '0.0.0.0:443'\n";
+    let with_tls = format!("{plain}tls = {{ certificate = 'c.pem', key = 'c.key' }}");
+    for (kind, origin, settings, reason) in [
+        ("operator", origin, "", "only an approver or a desk"),
+        ("approver", "c1.example.org", "", "write the address"),
+        ("approver", origin, plain, "without [tls]"),
+        (
+            "approver",
+            "https://c2.example.org",
+            with_tls.as_str(),
+            "work only at",
+        ),
+    ] {
+        let refused = format!("{:?}", init(kind, origin, settings).unwrap_err());
+        assert!(refused.contains(reason), "{refused}");
+    }
+    init("approver", origin, &with_tls).unwrap();
+    let config = ConsoleConfig::load(&root.join("c1/console.toml")).unwrap();
+    assert_eq!(config.origin, origin);
+    assert_eq!(config.listen, "0.0.0.0:443");
+    assert_eq!(config.tls.unwrap().key, root.join("c1/c.key"));
+}
