@@ -541,6 +541,8 @@ impl FieldErrorCode {
     pub const OVER_BUDGET: &'static str = "over_budget";
     /// The backend has been declared stolen in the record's jurisdiction.
     pub const STOLEN: &'static str = "stolen";
+    /// The vaults do not confirm the edge's clock, so the event must be sent again.
+    pub const CLOCK: &'static str = "clock";
 }
 
 shapes! {

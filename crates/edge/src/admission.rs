@@ -18,6 +18,7 @@ use bailiwick_types::{Category, Jurisdiction, Name, RecordId, Timestamp};
 use super::Edge;
 use super::api::compute;
 use super::silence::Patience;
+use super::time_checks::{Dated, defer_future};
 
 /// A record whose values are valid.
 pub(super) struct ValidRecord {
@@ -35,6 +36,20 @@ pub(super) struct ValidRecord {
 }
 
 impl ValidRecord {
+    fn dated(&self, terms: &BTreeMap<Jurisdiction, RetentionTerms>) -> Dated {
+        let (custody, plaintext) = (self.record.custody, &self.record.plaintext);
+        let (category, at) = (plaintext.category(), plaintext.observed_at());
+        Dated {
+            custody,
+            field: match category {
+                Category::Phone => "phone.confirmed_at",
+                Category::Ip => "ip.seen_at",
+            },
+            at,
+            due_at: (terms.get(&custody)).map(|terms| terms.due_at(category, at.minute())),
+        }
+    }
+
     /// Takes over a derived content tag, and the derived id unless the record has its own. A concealed
     /// address takes neither.
     pub(super) fn set_identity(&mut self, (id, content): (RecordId, ContentTag)) {
@@ -132,14 +147,15 @@ impl Edge {
         })
     }
 
-    /// Checks one record's values, and converts them to their canonical form.
+    /// Checks one record's values, and converts them to their canonical form. A time in the future
+    /// is left to [`Edge::admit`].
     pub(super) fn validate(
         &self,
         backend: &Name,
         text: &RecordText<'_>,
         now: Timestamp,
     ) -> Admission {
-        let (id, mut record) = self.under_rules(|rules| text.validate(rules, now))?;
+        let (id, mut record) = defer_future(now, |now| self.under_rules(|rules| text.validate(rules, now)))?;
         let is_concealed =
             self.config.conceal_addresses && record.plaintext.category() == Category::Ip;
         let id_without_content = id.or_else(|| is_concealed.then(random_record_id));
@@ -181,8 +197,8 @@ impl Edge {
         }
     }
 
-    /// Identifies valid records, and refuses those of a stolen backend and those that are already past
-    /// their retention. That is not checked in a jurisdiction that the call gives up.
+    /// Identifies valid records, and refuses those of a stolen backend, those in the future, and those
+    /// past their retention. Retention is not checked in a jurisdiction that the call gives up.
     pub(super) async fn admit(
         self: &Arc<Self>,
         backend: &Name,
@@ -198,7 +214,7 @@ impl Edge {
             }
         }
         let edge = self.clone();
-        let records = compute(records.len(), move || {
+        let mut records = compute(records.len(), move || {
             edge.identify(&mut records);
             records
         })
@@ -218,6 +234,7 @@ impl Edge {
             .into_iter()
             .flatten()
             .collect();
+        self.check_times(&mut records, now, |valid| valid.dated(&terms)).await;
         Ok(Admissions::new(records, &terms, now))
     }
 }

@@ -14,7 +14,7 @@ use bailiwick_api::account::{
     DeleteAccount, DeleteAccountAt, DeletionInput, DeletionReply, DeletionResult,
 };
 use bailiwick_api::edge::{ErrorBody, FieldError, FieldErrorCode};
-use bailiwick_client::normalise::{NormalisedDeletion, parse_deletion};
+use bailiwick_client::normalise::{NormalisedDeletion, check_not_future, parse_deletion};
 use bailiwick_client::{SendError, calls};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::authorisation::Action;
@@ -27,10 +27,12 @@ use futures::future::{join_all, try_join_all};
 
 use super::Edge;
 use super::metrics::AccountChange;
+use super::time_checks::{check_agreement, check_future, defer_future};
 
 /// The `Retry-After` value, in seconds, when a jurisdiction is down or frozen.
 const RETRY_SECONDS: u64 = 10;
 const DAY_SECONDS: u64 = 24 * 3600;
+const TIME_FIELD: &str = "deleted_at";
 
 pub(super) fn route() -> Route<Arc<Edge>> {
     Route::raw::<DeletionInput, DeletionReply>(
@@ -47,12 +49,14 @@ async fn delete(
     Extension(caller): Extension<Arc<Identity>>,
     body: Bytes,
 ) -> Response {
-    let deletion = match parse_deletion(&body, clock::now()) {
-        Ok(deletion) => deletion,
-        Err(error) => return (StatusCode::BAD_REQUEST, Json(ErrorBody { error })).into_response(),
+    let results = match defer_future(clock::now(), |now| parse_deletion(&body, now)) {
+        Ok(deletion) => edge.delete_account(&caller.id, &deletion).await,
+        Err(error) => Err(error),
     };
-    let results = edge.delete_everywhere(&caller.id, &deletion).await;
-    respond(results, clock::now())
+    match results {
+        Ok(results) => respond(results, clock::now()),
+        Err(error) => (StatusCode::BAD_REQUEST, Json(ErrorBody { error })).into_response(),
+    }
 }
 
 /// Builds the response. Its status is 200 only if every jurisdiction has recorded the deletion, so
@@ -96,8 +100,47 @@ fn is_over_budget(code: &FieldErrorCode) -> bool {
 }
 
 impl Edge {
+    /// Records a deletion in every jurisdiction. Fails if it is in the future by all clocks.
+    pub(super) async fn delete_account(
+        &self,
+        backend: &Name,
+        deletion: &NormalisedDeletion,
+    ) -> Result<Vec<DeletionResult>, FieldError> {
+        let check = |now| check_not_future(TIME_FIELD, deletion.at, now);
+        if deletion.is_stated && let Err(refusal) = check(clock::now()) {
+            let times = self.served_vault_times().await;
+            let confirming = times.into_values().filter(|time| check(*time).is_err());
+if confirming.count() == self.custodies.len() {
+                return Err(refusal);
+            }
+        }
+        Ok(self.delete_everywhere(backend, deletion).await)
+    }
+
+    /// Checks a deletion's time against a jurisdiction's clocks. An unstated time is the edge's own. If
+    /// it were ahead, the vaults would refuse the records of the account's next owner.
+    async fn check_deletion_time(
+        &self,
+        jurisdiction: Jurisdiction,
+        deletion: &NormalisedDeletion,
+    ) -> Result<(), FieldError> {
+        let now = clock::now();
+        if deletion.is_stated && check_not_future(TIME_FIELD, deletion.at, now).is_ok() {
+            return Ok(());
+        }
+        let vaults = self.vault_time(jurisdiction).await;
+        if vaults.is_none() {
+            let message = "too few vaults have answered with the same time";
+            Err(FieldError::new("account", FieldErrorCode::NOT_REACHED, message))
+        } else if deletion.is_stated {
+            check_future(TIME_FIELD, deletion.at, now, vaults)
+        } else {
+            check_agreement(TIME_FIELD, deletion.at, vaults)
+        }
+    }
+
     /// Returns one result for each jurisdiction that this edge serves or the cluster has.
-    pub(super) async fn delete_everywhere(
+    async fn delete_everywhere(
         &self,
         backend: &Name,
         deletion: &NormalisedDeletion,
@@ -148,6 +191,7 @@ impl Edge {
                 message,
             ));
         };
+        self.check_deletion_time(jurisdiction, deletion).await?;
         self.checked_schedule(jurisdiction, deletion.at, true)
             .await
             .map_err(|error| {

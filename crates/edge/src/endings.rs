@@ -28,6 +28,7 @@ use super::key_choice::Event;
 use super::metrics::AccountChange;
 use super::propagation::PlaceUpdate;
 use super::silence::Patience;
+use super::time_checks::{Dated, defer_future, status_after};
 use super::timed_event::TimedEvent;
 
 /// An ending with its jurisdiction and the backend that it comes from.
@@ -58,10 +59,15 @@ impl Edge {
         over_budget: OverBudget,
     ) -> Vec<RecordResult> {
         let now = clock::now();
-        let endings = inputs
-            .into_iter()
-            .map(|input| input.and_then(|input| self.validate_ending(&input, now)))
-            .collect();
+        let validate = |input: NamedEndingInput| defer_future(now, |now| self.validate_ending(&input, now));
+        let mut endings: Vec<_> = inputs.into_iter().map(|input| validate(input?)).collect();
+        let dated = |ending: &NormalisedEnding| Dated {
+            custody: ending.custody,
+            field: "ended_at",
+            at: ending.at,
+            due_at: None,
+        };
+        self.check_times(&mut endings, now, dated).await;
         let patience = Patience::new(self, BTreeSet::new());
         self.store_endings(backend, endings, over_budget, patience)
             .await
@@ -134,7 +140,7 @@ impl Edge {
                 error: None,
             };
             match ending {
-                Err(error) => (result.status, result.error) = (RecordStatus::Refused, Some(error)),
+                Err(error) => (result.status, result.error) = (status_after(&error), Some(error)),
                 Ok(ending) => {
                     self.metrics.account_change(AccountChange::Ending);
                     (result.custody, result.basis) = (Some(ending.custody), Some(ending.basis));

@@ -28,11 +28,13 @@ mod refusals;
 mod reload;
 mod silence;
 mod thefts;
+mod time_checks;
 mod timed_event;
+mod vault_clocks;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
@@ -98,6 +100,7 @@ struct Edge {
     lookups: NumberLookups,
     stolen: Arc<StolenBackends>,
     schedules: Arc<key_choice::Schedules>,
+    vault_clocks: Arc<Mutex<vault_clocks::VaultClocks>>,
     cluster: Cluster,
     metrics: Arc<EdgeMetrics>,
     outbox: Arc<Outbox>,
@@ -130,6 +133,7 @@ pub fn run(config: EdgeConfig, stop: CancellationToken) -> BoxFuture<'static, an
             stop.clone()
                 .run_until_cancelled_owned(deferred::run(edge.clone())),
         );
+        tokio::spawn(stop.clone().run_until_cancelled_owned(vault_clocks::follow(edge.clone())));
         let routes = http::Switch::new(api::router(edge.get()));
         let router = routes.router();
         tokio::spawn(
@@ -203,6 +207,7 @@ impl Edge {
             lookups: NumberLookups::default(),
             stolen: Arc::default(),
             schedules: Arc::default(),
+vault_clocks: Arc::default(),
             cluster,
             custodies,
             awaited: Custodies::new(),
@@ -374,7 +379,7 @@ impl Health for Edge {
         self.source
             .fault()
             .into_iter()
-            .chain(awaited)
+            .chain(self.clock_faults()).chain(awaited)
             .chain(without_numbers)
             .chain(self.cluster.tls().expiring_backends())
             .chain(self.trust_comparison.faults())

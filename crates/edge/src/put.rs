@@ -28,6 +28,7 @@ use super::key_choice::{Event, KeyChoice};
 use super::metrics::AccountChange;
 use super::propagation::Confirmation;
 use super::silence::Patience;
+use super::time_checks::status_after;
 use super::{Custody, Edge};
 
 /// The `Retry-After` value, in seconds, when the edge is overloaded.
@@ -231,7 +232,7 @@ impl Edge {
                         self.metrics.unplanned(RecordStatus::Refused);
                     }
                     call.results
-                        .push(bare_result(RecordStatus::Refused, Some(error)));
+                        .push(bare_result(status_after(&error), Some(error)));
                     continue;
                 }
             };

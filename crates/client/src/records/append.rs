@@ -48,6 +48,7 @@ impl AppendFailure {
                     RejectionCode::UpgradeFirst
                     | RejectionCode::NotInitialised
                     | RejectionCode::BlockNotEnrolled
+                    | RejectionCode::BlockFutureMinute
                     | RejectionCode::ContinuationClosed,
                 ) => Self::Passing(reason),
                 Some(
@@ -77,5 +78,11 @@ mod tests {
         assert!(matches!(unread, AppendFailure::Unknown));
         let not_allowed = AppendFailure::from_failure(CallFailure::NotAuthorised(operation));
         assert!(matches!(not_allowed, AppendFailure::Passing(_)));
+        // The leader's clock may be behind, and the block has other callers' records too.
+        let early = AppendFailure::from_failure(CallFailure::Refused(Refusal::Rejected {
+            code: RejectionCode::BlockFutureMinute,
+            message: String::new(),
+        }));
+        assert!(matches!(early, AppendFailure::Passing(_)));
     }
 }

@@ -41,7 +41,7 @@ pub use content::{ContentTag, RecordKey};
 pub use custody::{Rules, Unplanned, Unserved};
 pub use deletion::{NormalisedDeletion, parse_deletion};
 pub use ending::{NormalisedEnding, former_ending, normalise_ending, normalise_named_ending};
-pub use instant::parse_instant;
+pub use instant::{check_not_future, parse_instant};
 pub use json::{
     RECORD_BYTES, parse_backend_batch, parse_backend_record, parse_batch, parse_ending,
     parse_endings, parse_named_endings, parse_record,

@@ -20,6 +20,7 @@ use serde::de::IgnoredAny;
 use super::outcomes::Outcomes;
 use super::split::{Piece, TooMany, split};
 use crate::api::USUAL_RECORD_BYTES;
+use crate::time_checks::defer_future;
 
 /// Parsed events of one kind, each with its place in the call.
 type Placed<T> = Vec<(usize, T)>;
@@ -77,7 +78,7 @@ impl<Record> Events<Record> {
                 endings.push((place, parse_ending(text)?));
             } else if times.deleted_at.is_some() {
                 check_removal("deleted_at", text)?;
-                deletions.push((place, parse_deletion(text, now)?));
+                deletions.push((place, defer_future(now, |now| parse_deletion(text, now))?));
             } else {
                 return Err(error);
             }

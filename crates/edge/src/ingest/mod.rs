@@ -114,10 +114,11 @@ async fn ingest(
     for (places, deletions) in batches(events.deletions, CONCURRENT_DELETIONS) {
         let calls: Vec<_> = deletions
             .iter()
-            .map(|deletion| edge.delete_everywhere(&caller.id, deletion))
+            .map(|deletion| edge.delete_account(&caller.id, deletion))
             .collect();
         let results = join_all(calls).await;
-        let results = results.into_iter().map(deletion_result).collect();
+        let refused = |error| bare_result(RecordStatus::Refused, Some(error));
+        let results = results.into_iter().map(|result| result.map_or_else(refused, deletion_result)).collect();
         outcomes.add(places, results).map_err(send_again)?;
     }
     // Count refusals only now, or a repeated call would count them again.

@@ -68,6 +68,15 @@ pub(super) fn parse_past(field: &str, text: &str, now: Timestamp) -> Result<Time
         let message = "this time is before 1990: check whether seconds were read as milliseconds";
         return Err(fault(field, Code::OutOfRange, message));
     }
+    check_not_future(field, instant, now)?;
+    Ok(instant)
+}
+
+/// Checks that the time in a field is at most five minutes ahead of `now`.
+///
+/// # Errors
+/// [`FieldError`] with the code `future`.
+pub fn check_not_future(field: &str, instant: Timestamp, now: Timestamp) -> Result<(), FieldError> {
     if instant > now.plus(MAX_CLOCK_LEAD) {
         return Err(fault(
             field,
@@ -75,7 +84,7 @@ pub(super) fn parse_past(field: &str, text: &str, now: Timestamp) -> Result<Time
             "this time is more than 5 minutes ahead of the edge's clock",
         ));
     }
-    Ok(instant)
+    Ok(())
 }
 
 /// Parses a timestamp in one of the further formats that file imports accept. Returns `None` if the
