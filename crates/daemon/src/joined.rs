@@ -13,6 +13,7 @@
 //! turned [publishing](crate::publishing) on.
 
 pub mod recoveries;
+pub(crate) mod restart;
 mod usability;
 
 use std::fs::File;
@@ -143,6 +144,18 @@ impl MemberFolder {
     /// Returns the stamps of the two files that [`MemberFolder::refresh`] compares.
     pub(crate) fn stamps(&self) -> [Option<Stamp>; 2] {
         [&self.offered, &self.accepted_path()].map(|path| Some(stamp(&path.metadata().ok()?)))
+    }
+
+    /// Returns the configuration that a bundle gives this member, with its file's own keys applied.
+    fn configuration(&self, bundle: &Bundle, own_keys: toml::Table) -> anyhow::Result<toml::Table> {
+        let generator = Generator {
+            bundle,
+            member: bundle.member(&self.node.name, self.node.identity)?,
+            paths: &self.paths(),
+        };
+        let mut generated = generator.configuration()?;
+        overlay(&mut generated, own_keys);
+        Ok(generated)
     }
 
     fn verify(&self, text: &str) -> anyhow::Result<Bundle> {
@@ -328,14 +341,7 @@ pub fn complete(text: &str, base: &Path) -> anyhow::Result<String> {
     let _lock = File::open(joined.paths().unpacked)
         .and_then(|folder| folder.lock_shared().map(|()| folder));
     let bundle = (joined.accepted()).map_err(|error| refused.unwrap_or(error))?;
-    let generator = Generator {
-        bundle: &bundle,
-        member: bundle.member(&joined.node.name, joined.node.identity)?,
-        paths: &joined.paths(),
-    };
-    let mut generated = generator.configuration()?;
-    overlay(&mut generated, own_keys);
-    Ok(toml::to_string(&generated)?)
+    Ok(toml::to_string(&joined.configuration(&bundle, own_keys)?)?)
 }
 
 /// Reads a card, a roster, a bundle or another text of the set-up.

@@ -45,6 +45,7 @@ pub fn run_service(
 ) -> Result<(), Failure> {
     if let Some(member) = MemberFolder::from_config(config)? {
         watcher::set_member(member);
+        crate::joined::restart::note_start(config)?;
     }
     block_on(supervise(Some(config.to_owned()), service))
 }

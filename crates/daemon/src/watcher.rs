@@ -226,6 +226,7 @@ impl BundleWatch {
             let digest = bundle.rosters().digest();
             tracing::info!(version = bundle.version(), %digest, "bundle accepted");
         }
+        joined::restart::compare(&self.member, &bundle);
         self.accepted.send_replace(Some(Arc::new(bundle)));
         self.lists = None;
         true

@@ -129,6 +129,9 @@ pub fn report_of(service: &dyn Health, tls: &TlsIdentity) -> ServiceReport {
     report.version = env!("CARGO_PKG_VERSION").to_owned();
     report.missing = service.missing();
     report.degraded = all_degradations(service);
+    if let Some(line) = crate::joined::restart::warning() {
+        report.degraded.push(format!("{WARNING}{line}"));
+    }
     report.certificate_expires = tls.not_after();
     report.revocations_expire = tls.revocation_lists().iter().map(|list| list.ends).min();
     report
