@@ -16,6 +16,10 @@ use crate::queue::QueueEntry;
 
 /// The start of a line in a service's report that is no fault of that service.
 pub const WARNING: &str = "warning: ";
+/// The warning of a desk that makes no backup.
+pub const NO_DESK_BACKUP: &str = "its cases have no backup";
+/// The warning of an approver that knows no authority. It follows a jurisdiction's code and a colon.
+pub const EMPTY_REGISTER: &str = "its register has no active authority";
 
 /// Returns the value of a message's field `waits_for` for these steps.
 pub fn waits_for(steps: &[PendingStep]) -> Vec<String> {

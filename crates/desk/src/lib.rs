@@ -72,6 +72,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use arc_swap::ArcSwap;
+use bailiwick_api::compat::NO_DESK_BACKUP;
 use bailiwick_api::services::JurisdictionReport;
 use bailiwick_client::leaders::LeaderWatch;
 use bailiwick_client::{Cluster, ClusterOptions, TrustFile};
@@ -375,6 +376,11 @@ impl Reporting for Desk {
             );
         }
         reports
+    }
+
+    fn warnings(&self) -> Vec<String> {
+        let lacks_backup = self.config.backup.is_none();
+        Vec::from_iter(lacks_backup.then(|| NO_DESK_BACKUP.to_owned()))
     }
 
     fn trust_comparison(&self) -> &TrustComparison {

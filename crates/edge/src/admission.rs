@@ -155,7 +155,9 @@ impl Edge {
         text: &RecordText<'_>,
         now: Timestamp,
     ) -> Admission {
-        let (id, mut record) = defer_future(now, |now| self.under_rules(|rules| text.validate(rules, now)))?;
+        let (id, mut record) = defer_future(now, |now| {
+            self.under_rules(|rules| text.validate(rules, now))
+        })?;
         let is_concealed =
             self.config.conceal_addresses && record.plaintext.category() == Category::Ip;
         let id_without_content = id.or_else(|| is_concealed.then(random_record_id));
@@ -234,7 +236,8 @@ impl Edge {
             .into_iter()
             .flatten()
             .collect();
-        self.check_times(&mut records, now, |valid| valid.dated(&terms)).await;
+        self.check_times(&mut records, now, |valid| valid.dated(&terms))
+            .await;
         Ok(Admissions::new(records, &terms, now))
     }
 }

@@ -107,10 +107,12 @@ impl Edge {
         deletion: &NormalisedDeletion,
     ) -> Result<Vec<DeletionResult>, FieldError> {
         let check = |now| check_not_future(TIME_FIELD, deletion.at, now);
-        if deletion.is_stated && let Err(refusal) = check(clock::now()) {
+        if deletion.is_stated
+            && let Err(refusal) = check(clock::now())
+        {
             let times = self.served_vault_times().await;
             let confirming = times.into_values().filter(|time| check(*time).is_err());
-if confirming.count() == self.custodies.len() {
+            if confirming.count() == self.custodies.len() {
                 return Err(refusal);
             }
         }
@@ -131,7 +133,11 @@ if confirming.count() == self.custodies.len() {
         let vaults = self.vault_time(jurisdiction).await;
         if vaults.is_none() {
             let message = "too few vaults have answered with the same time";
-            Err(FieldError::new("account", FieldErrorCode::NOT_REACHED, message))
+            Err(FieldError::new(
+                "account",
+                FieldErrorCode::NOT_REACHED,
+                message,
+            ))
         } else if deletion.is_stated {
             check_future(TIME_FIELD, deletion.at, now, vaults)
         } else {

@@ -59,7 +59,8 @@ impl Edge {
         over_budget: OverBudget,
     ) -> Vec<RecordResult> {
         let now = clock::now();
-        let validate = |input: NamedEndingInput| defer_future(now, |now| self.validate_ending(&input, now));
+        let validate =
+            |input: NamedEndingInput| defer_future(now, |now| self.validate_ending(&input, now));
         let mut endings: Vec<_> = inputs.into_iter().map(|input| validate(input?)).collect();
         let dated = |ending: &NormalisedEnding| Dated {
             custody: ending.custody,

@@ -34,8 +34,8 @@ mod vault_clocks;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use std::sync::{Arc, Mutex};
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use bailiwick_api::services::JurisdictionReport;
@@ -133,7 +133,10 @@ pub fn run(config: EdgeConfig, stop: CancellationToken) -> BoxFuture<'static, an
             stop.clone()
                 .run_until_cancelled_owned(deferred::run(edge.clone())),
         );
-        tokio::spawn(stop.clone().run_until_cancelled_owned(vault_clocks::follow(edge.clone())));
+        tokio::spawn(
+            stop.clone()
+                .run_until_cancelled_owned(vault_clocks::follow(edge.clone())),
+        );
         let routes = http::Switch::new(api::router(edge.get()));
         let router = routes.router();
         tokio::spawn(
@@ -207,7 +210,7 @@ impl Edge {
             lookups: NumberLookups::default(),
             stolen: Arc::default(),
             schedules: Arc::default(),
-vault_clocks: Arc::default(),
+            vault_clocks: Arc::default(),
             cluster,
             custodies,
             awaited: Custodies::new(),
@@ -379,7 +382,8 @@ impl Health for Edge {
         self.source
             .fault()
             .into_iter()
-            .chain(self.clock_faults()).chain(awaited)
+            .chain(self.clock_faults())
+            .chain(awaited)
             .chain(without_numbers)
             .chain(self.cluster.tls().expiring_backends())
             .chain(self.trust_comparison.faults())

@@ -173,7 +173,7 @@ impl Edge {
             identity,
             record_key: self.record_key.clone(),
             lookups: self.lookups.clone(),
-vault_clocks: self.vault_clocks.clone(),
+            vault_clocks: self.vault_clocks.clone(),
             silence: self.silence.clone(),
             guesses: self.guesses.clone(),
             stolen: self.stolen.clone(),

@@ -4,12 +4,14 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use bailiwick_api::compat::EMPTY_REGISTER;
 use bailiwick_api::services::JurisdictionReport;
 use bailiwick_daemon::publishing::confirmation;
 use bailiwick_daemon::reporting::{Reporting, TrustComparison, trust_digest};
+use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_types::{Jurisdiction, RequestId};
 
-use crate::Approver;
+use crate::{Approver, read_register};
 
 /// The maximum number of waiting requests in a report, across all jurisdictions. They take about
 /// 100 KiB.
@@ -100,6 +102,18 @@ impl Reporting for Approver {
             reports.push(report);
         }
         reports
+    }
+
+    fn warnings(&self) -> Vec<String> {
+        (self.config.jurisdictions.iter())
+            .filter_map(|jurisdiction| self.jurisdiction_trust(*jurisdiction).ok())
+            .filter(|trust| {
+                let register = read_register(&self.config, trust).unwrap_or_default();
+                let mut entries = register.authorities();
+                entries.all(|entry| entry.status != AuthorityStatus::Active)
+            })
+            .map(|trust| format!("{}: {EMPTY_REGISTER}", trust.jurisdiction()))
+            .collect()
     }
 
     fn trust_comparison(&self) -> &TrustComparison {

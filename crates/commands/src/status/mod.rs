@@ -2,6 +2,7 @@
 //! the state of the other services. The exit code is 1 if a group does not work, or with `--check`
 //! if there is any problem that needs an operator.
 
+mod authorities;
 mod backups;
 mod bundles;
 mod faults;
@@ -409,11 +410,14 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
         };
         if let Some(bundle) = &bundle {
             document.bundles = BundleRow::read_all(&caller.cluster, bundle).await;
+            authorities::judge(&mut document, &caller.cluster, bundle).await;
+            document.answers_orders = document.ability_to_answer().to_bool();
+            let mut missing = MissingPart::list(&bundle.services, &document.backups);
+            missing.extend(document.system.iter().flat_map(MissingPart::reported));
+            document.missing_for_production = Some(missing);
         }
         (document.problems).extend(document.bundles.iter().flat_map(BundleRow::problems));
         (document.problems).extend(refused_bundle.map(|error| format!("this profile: {error:#}")));
-        document.missing_for_production =
-            (bundle.as_ref()).map(|bundle| MissingPart::list(&bundle.services, &document.backups));
         if caller.output.is_json() {
             caller.output.document(&document, String::new);
         } else {

@@ -1,10 +1,11 @@
 //! Lists what a cluster still lacks for production. None of it is a problem for `--check`, because
-//! the cluster works without it.
+//! nothing has failed.
 
 use bailiwick_ceremony::ServiceSettings;
 use serde::Serialize;
 
 use super::backups::BackupRow;
+use super::services::Overview;
 
 /// A part of the installation guide that has not been set up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -14,6 +15,8 @@ pub(super) enum MissingPart {
     Metrics,
     ConsoleTls,
     PublicLog,
+    Register,
+    DeskBackup,
 }
 
 impl MissingPart {
@@ -31,6 +34,13 @@ impl MissingPart {
         .collect()
     }
 
+    /// Finds the missing parts on which approvers and desks report.
+    pub(super) fn reported(system: &Overview) -> Vec<Self> {
+        let register = system.lacks_register.then_some(Self::Register);
+        let backup = system.lacks_desk_backup.then_some(Self::DeskBackup);
+        register.into_iter().chain(backup).collect()
+    }
+
     /// Returns the part's line in the output.
     pub(super) fn describe(self) -> String {
         let (part, remedy) = match self {
@@ -38,6 +48,8 @@ impl MissingPart {
             Self::Metrics => ("reachable metrics", "settings.toml has no [metrics]"),
             Self::ConsoleTls => ("TLS for consoles", "settings.toml has no [console]"),
             Self::PublicLog => ("the public log", "settings.toml has no [public]"),
+            Self::Register => ("authorities", "a register has none that may ask"),
+            Self::DeskBackup => ("the backup of cases", "a desk has no [backup]"),
         };
         format!("missing for production: {part} ({remedy})")
     }

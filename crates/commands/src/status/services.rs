@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bailiwick_api::compat::WARNING;
+use bailiwick_api::compat::{EMPTY_REGISTER, NO_DESK_BACKUP, WARNING};
 use bailiwick_api::services::{ConnectedService, JurisdictionNeeds, Services};
 use bailiwick_client::TrustFile;
 use bailiwick_types::{Digest, Jurisdiction, Name, PeerRole, Role, Timestamp};
@@ -31,7 +31,13 @@ pub(super) struct Overview {
     /// Whether older records would open, which takes further calls to find out.
     pub(super) older_records: OlderRecords,
     /// The services' warnings, which `--check` ignores.
-    warnings: Vec<String>,
+    pub(super) warnings: Vec<String>,
+    /// Whether an approver knows no authority that may ask.
+    #[serde(skip)]
+    pub(super) lacks_register: bool,
+    /// Whether a desk reports that it makes no backup.
+    #[serde(skip)]
+    pub(super) lacks_desk_backup: bool,
     /// The problems that need an operator, one line each.
     #[serde(skip)]
     pub(super) problems: Vec<String>,
@@ -48,6 +54,9 @@ pub(super) struct JurisdictionRow {
     key_days_left: u64,
     #[serde(skip)]
     pub(super) ready_approvers: BTreeSet<Name>,
+    /// Whether each committee has enough ready approvers that know an active authority.
+    #[serde(skip)]
+    pub(super) has_quorums_with_register: bool,
 }
 
 /// The number of services of one kind that are ready, that exist, and that are needed.
@@ -184,6 +193,12 @@ impl Overview {
                 });
             count.ready >= count.needed + without.count()
         };
+        let unregistered = self.find_empty_registers(jurisdiction, connected);
+        let has_register = |role, count: &Headcount| {
+            let without =
+                (unregistered.iter()).filter(|member| member.role == PeerRole::approver(role));
+            count.ready >= count.needed + without.count()
+        };
         let works = !needs.frozen && workflow.is_enough() && legal_review.is_enough();
         self.jurisdictions.push(JurisdictionRow {
             jurisdiction,
@@ -193,6 +208,8 @@ impl Overview {
             answers_orders: works
                 && has_budget(Role::Workflow, &workflow)
                 && has_budget(Role::LegalReview, &legal_review),
+            has_quorums_with_register: has_register(Role::Workflow, &workflow)
+                && has_register(Role::LegalReview, &legal_review),
             workflow,
             legal_review,
             edges,
@@ -204,6 +221,29 @@ impl Overview {
                 .map(|member| member.name.clone())
                 .collect(),
         });
+    }
+
+    /// Returns the ready approvers that know no active authority, and names them in one warning.
+    fn find_empty_registers<'a>(
+        &mut self,
+        jurisdiction: Jurisdiction,
+        connected: &'a [ConnectedService],
+    ) -> Vec<&'a ConnectedService> {
+        let line = format!("{WARNING}{jurisdiction}: {EMPTY_REGISTER}");
+        let found: Vec<&ConnectedService> = connected
+            .iter()
+            .filter(|member| is_ready(member, jurisdiction))
+            .filter(|member| (member.report.iter()).any(|report| report.degraded.contains(&line)))
+            .collect();
+        if !found.is_empty() {
+            let names: Vec<&str> = found.iter().map(|member| member.name.as_str()).collect();
+            self.lacks_register = true;
+            self.warnings.push(format!(
+                "{jurisdiction}: no active authority is in the register of {}",
+                names.join(", ")
+            ));
+        }
+        found
     }
 
     fn count_committee(
@@ -341,6 +381,8 @@ impl Overview {
             });
         for line in lines {
             match line.strip_prefix(WARNING) {
+                Some(NO_DESK_BACKUP) => self.lacks_desk_backup = true,
+                Some(warning) if warning.ends_with(EMPTY_REGISTER) => {}
                 Some(warning) => self.warnings.push(format!("{name}: {warning}")),
                 None => self.problems.push(format!("{name}: {line}")),
             }
@@ -468,6 +510,7 @@ mod tests {
     use bailiwick_api::services::{JurisdictionReport, ServiceReport};
 
     use super::*;
+    use crate::status::production::MissingPart;
 
     const POLICY: Digest = Digest([9; 32]);
 
@@ -534,6 +577,37 @@ mod tests {
         let overview = judge(|services| report(services, 6).degraded = lines);
         assert_eq!(overview.warnings, ["edge-1: refused"]);
         assert_eq!(overview.problems, ["edge-1: broken"]);
+    }
+
+    #[test]
+    fn empty_registers_count_against_their_own_committee() {
+        for (members, names, has_quorums) in [
+            ([0, 3], "workflow-1, legal-1", true),
+            ([3, 4], "legal-1, legal-2", false),
+        ] {
+            let overview = judge(|services| {
+                for index in members {
+                    report(services, index).degraded =
+                        vec![format!("{WARNING}FR: {EMPTY_REGISTER}")];
+                }
+            });
+            let line = format!("FR: no active authority is in the register of {names}");
+            assert_eq!(overview.warnings, [line]);
+            assert!(overview.lacks_register && overview.problems.is_empty());
+            assert_eq!(
+                overview.jurisdictions[0].has_quorums_with_register,
+                has_quorums
+            );
+        }
+    }
+
+    #[test]
+    fn a_desk_without_a_backup_is_missing_for_production() {
+        assert!(MissingPart::reported(&judge(|_| {})).is_empty());
+        let lines = vec![format!("{WARNING}{NO_DESK_BACKUP}")];
+        let overview = judge(|services| report(services, 6).degraded = lines);
+        assert_eq!(MissingPart::reported(&overview), [MissingPart::DeskBackup]);
+        assert!(overview.problems.is_empty());
     }
 
     #[test]

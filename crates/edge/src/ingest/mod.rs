@@ -118,7 +118,10 @@ async fn ingest(
             .collect();
         let results = join_all(calls).await;
         let refused = |error| bare_result(RecordStatus::Refused, Some(error));
-        let results = results.into_iter().map(|result| result.map_or_else(refused, deletion_result)).collect();
+        let results = results
+            .into_iter()
+            .map(|result| result.map_or_else(refused, deletion_result))
+            .collect();
         outcomes.add(places, results).map_err(send_again)?;
     }
     // Count refusals only now, or a repeated call would count them again.
