@@ -4,8 +4,12 @@
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::Arc;
+use std::time::Duration;
 
 use anyhow::{Context, ensure};
+use bailiwick_client::operator::Operator;
+use bailiwick_client::{Cluster, ClusterOptions};
+use bailiwick_devcluster::layout::OPERATOR;
 use bailiwick_consensus::{GroupKind, command_of_record};
 use bailiwick_devcluster::stage::home;
 use bailiwick_shard::ownership::{CommandOwner, owner_of_command};
@@ -85,6 +89,22 @@ fn plant_block(from: &Path, to: &Path) -> anyhow::Result<SessionId> {
     Ok(sid)
 }
 
+/// Freezes DE with one listed voter at a time. At least one of the German vaults is a follower. For the
+/// caller that lists the American vault, the real leader is a stranger whose word does not count.
+async fn only_a_listed_voter_confirms_a_freeze(cluster: &Running) -> anyhow::Result<()> {
+    for (voter, confirms) in [("vault-1", true), ("vault-2", true), ("vault-4", false)] {
+        let operator = Operator::new(Cluster::new(ClusterOptions {
+            seeds: cluster.vaults(),
+            tls: cluster.tls(OPERATOR)?,
+            deadline: if confirms { PATIENCE } else { Duration::from_secs(5) },
+        }));
+        let voters = [voter.parse()?].into();
+        let frozen = operator.freeze_and_confirm("DE".parse()?, "a drill", &voters);
+        ensure!(frozen.await? == confirms, "{voter}");
+    }
+    Ok(())
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn disallowed_placement_is_refused_and_planted_files_are_reported() -> anyhow::Result<()> {
     let mut cluster = cluster(binary(), &[]).await?;
@@ -141,6 +161,8 @@ async fn disallowed_placement_is_refused_and_planted_files_are_reported() -> any
         let code = send_group(&cluster, from, 4).await?;
         ensure!(code == MISPLACED, "{from}: {code}");
     }
+
+    only_a_listed_voter_confirms_a_freeze(&cluster).await?;
 
     // Each replica's placement has an explanation, and no data is anywhere else.
     let explain = ["operator", "placement", "explain", "--jurisdiction", "FR"];

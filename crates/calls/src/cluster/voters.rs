@@ -77,6 +77,32 @@ impl Cluster {
             .map_err(|failure| SendError::new(call, failure))
     }
 
+    /// Makes a call to every vault, and returns whether one whose certificate has one of these names gives
+    /// a reply that `is_wanted` accepts.
+    #[cfg(feature = "full")]
+    #[doc(hidden)]
+    pub async fn any_voter_replies<Reply: DeserializeOwned>(
+        &self,
+        voters: &BTreeSet<Name>,
+        call: Call<(), Reply>,
+        is_wanted: impl Fn(Reply) -> bool,
+    ) -> bool {
+        let (addresses, procedure) = (self.addresses(), call.procedure());
+        let mut asked = FuturesUnordered::new();
+        for address in &addresses {
+            asked.push(self.call_once(None, address, procedure, bytes::Bytes::new(), CONNECT));
+        }
+        while let Some(answer) = asked.next().await {
+            if let Ok((vault, reply)) = answer
+                && voters.contains(&vault)
+                && decode_reply(procedure, &reply).is_ok_and(&is_wanted)
+            {
+                return true;
+            }
+        }
+        false
+    }
+
     /// Returns whether a vault may get a jurisdiction's calls. If it is not listed, this connects to the
     /// other vaults to see their certificates.
     pub(super) async fn may_serve(

@@ -1,6 +1,9 @@
 //! The calls with which an operator initialises a cluster, creates jurisdictions, enrols services,
 //! calls for keys, freezes a jurisdiction and reads the cluster's status.
 
+use std::collections::BTreeSet;
+use std::time::Duration;
+
 use bailiwick_api::cluster::{
     ChangePolicy, CreateJurisdiction, Enrol, EnrolmentKind, Initialise, NodeStatus, Revoke,
 };
@@ -23,6 +26,10 @@ use super::fresh_key;
 use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
 use crate::compat::list_certificates;
+
+/// How often the voters are asked about a freeze, and the pause before each time. A follower applies it a
+/// moment after its leader.
+const FREEZE_CHECKS: (u32, Duration) = (4, Duration::from_millis(500));
 
 /// A list of nodes, each with its status or the reason that it did not answer.
 pub type NodeStatuses = Vec<(VaultNode, Result<NodeStatus, CallFailure>)>;
@@ -303,6 +310,48 @@ impl Operator {
             self.cluster
                 .change_signed(shard, calls::FREEZE, message, Action::Unfreeze)
         }
+    }
+
+    /// Freezes a jurisdiction, and returns whether one of its `voters` has confirmed that.
+    ///
+    /// Any vault can pose as the leader. If an unlisted one answers, this client and its clones keep to the
+    /// voters' regions from then on, and the freeze is sent again.
+    ///
+    /// # Errors
+    /// [`CallFailure`] if no vault has accepted the freeze.
+    pub async fn freeze_and_confirm(
+        &self,
+        jurisdiction: Jurisdiction,
+        reason: &str,
+        voters: &BTreeSet<Name>,
+    ) -> Result<bool, CallFailure> {
+        let (cluster, shard) = (&self.cluster, ShardId::home(jurisdiction));
+        let message = Freeze {
+            key: fresh_key(),
+            shard,
+            frozen: true,
+            reason: reason.to_owned(),
+        };
+        let send = || cluster.ask_with_name(shard, calls::FREEZE.unsigned(), &message, Duration::ZERO);
+        if voters.contains(&send().await?.0) {
+            return Ok(true);
+        }
+        cluster.set_voters(jurisdiction, voters.clone());
+        if send().await.is_ok_and(|(leader, _)| voters.contains(&leader)) {
+            return Ok(true);
+        }
+        // The leader may be a replacement that the trust file does not list yet.
+        let is_frozen = |status: NodeStatus| {
+            status.groups.iter().any(|group| group.shard == Some(shard) && group.frozen)
+        };
+        let (checks, pause) = FREEZE_CHECKS;
+        for _ in 0..checks {
+            tokio::time::sleep(pause).await;
+            if cluster.any_voter_replies(voters, calls::STATUS, is_frozen).await {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Returns every node's status, or the reason that the node did not answer.
