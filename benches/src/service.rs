@@ -25,6 +25,7 @@ pub fn serve_if_asked() -> Option<ExitCode> {
 /// # Errors
 /// Fails if a file cannot be read or written.
 pub fn configure(root: &Path) -> anyhow::Result<()> {
+    bailiwick_tests::set_roster_regions(root, "US", &["eu"])?;
     for path in files(root)? {
         if path.extension().is_some_and(|suffix| suffix == "toml") {
             rewrite(&path, |config| {

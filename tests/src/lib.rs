@@ -794,6 +794,21 @@ pub fn rewrite(
     Ok(())
 }
 
+/// Gives a jurisdiction these regions in every vault's file of regions, as a new roster would.
+///
+/// # Errors
+/// Fails if a file cannot be rewritten.
+pub fn set_roster_regions(root: &Path, code: &str, regions: &[&str]) -> anyhow::Result<()> {
+    for (number, _) in bailiwick_devcluster::layout::VAULTS {
+        let path = root.join(format!("vault-{number}/vault-{number}.regions"));
+        rewrite(&path, |table| {
+            table.insert(code.to_owned(), regions.to_vec().into());
+            Ok(())
+        })?;
+    }
+    Ok(())
+}
+
 #[cfg(test)]
 mod tests {
     use super::offsets_of;

@@ -162,6 +162,7 @@ fn is_of_a_month(certificate: &VerifiedCertificate) -> bool {
 
 /// Configures every jurisdiction as a copy of the layout's French one, with its own log and policy.
 fn prepare(root: &Path, codes: &[Jurisdiction]) -> anyhow::Result<()> {
+    crate::set_roster_regions(root, "US", &[REGION])?;
     let french = std::fs::read_to_string(root.join("policies/FR.toml"))?;
     for path in files(root)? {
         if path.ends_with("policies/FR.toml") {

@@ -388,6 +388,7 @@ impl Host {
                 }
                 Some(group) => group,
                 None => {
+                    self.check_jurisdiction(&spec).await?;
                     Box::pin(self.restore_entries(&spec)).await?;
                     if is_late {
                         Box::pin(self.join_late(spec.id)).await?;
@@ -403,6 +404,7 @@ impl Host {
                         &spec,
                     );
                     let group = Arc::new(group.await?);
+                    self.bind_jurisdiction(&group).await?;
                     self.refresh_regions(&group).await;
                     write(&self.groups).insert(spec.id, group.clone());
                     group

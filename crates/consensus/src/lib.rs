@@ -45,6 +45,7 @@ pub use host::Host;
 pub use measure::{GroupMeasures, LATENCY_BOUNDS_US, Latencies};
 pub use membership::report::{GroupReport, MemberReport};
 pub use membership::steps::{Judge, Step, Wanted, next_step};
+pub use network::ceiling::JURISDICTION_PREFIX;
 pub use network::regions::REGIONS_FILE;
 pub use options::{Clock, Fatal, HostOptions, Incarnations, Placement, RaftTimings, SystemClock};
 pub use raft::command_of_record;

@@ -84,7 +84,7 @@ use snapshots::Snapshots;
 pub use bailiwick_service::config::vault::NOTE_KEY;
 pub(crate) use cluster::disk_file::DISK_FILE;
 pub(crate) use publication::published::{DAMAGED_PUBLISHED, PUBLISHED};
-pub use start::{VaultOptions, run};
+pub use start::{VaultOptions, run, run_with_regions};
 
 /// The regions that each jurisdiction allows, according to this vault's replica of the directory.
 type AllowedRegions = Arc<ArcSwap<BTreeMap<Jurisdiction, Vec<Region>>>>;
@@ -106,6 +106,7 @@ pub struct Vault {
     /// The groups that run on this vault, by shard. Only [`Self::follow_directory`] changes them.
     groups: ArcSwap<BTreeMap<ShardId, GroupId>>,
     allowed_regions: AllowedRegions,
+    roster_regions: Arc<placement::roster_regions::RosterRegions>,
     /// The vaults that this vault learned of from others while the directory had no leader.
     learned_peers: Mutex<Vec<VaultNode>>,
     /// The retired jurisdictions, which accept no new records or requests.

@@ -1,6 +1,6 @@
 //! Starts a vault from its configuration, and shuts it down cleanly.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -29,6 +29,7 @@ use super::cluster::versions::Versions;
 use super::cosigning::witnesses::OutsideWitness;
 use super::metrics::Scrape;
 use super::metrics::counters::VaultMetrics;
+use super::placement::roster_regions::RosterRegions;
 use super::publication::published::PublishedLogs;
 use super::requests::spool::Spool;
 use super::snapshots::Snapshots;
@@ -72,6 +73,20 @@ pub fn run(
     options: VaultOptions,
     stop: CancellationToken,
 ) -> BoxFuture<'static, anyhow::Result<()>> {
+    run_with_regions(config, None, options, stop)
+}
+
+/// Works like [`run`]. A vault without a bundle takes each jurisdiction's regions from `regions_file`, if
+/// that exists.
+///
+/// # Errors
+/// Fails like [`run`], or if the file is invalid.
+pub fn run_with_regions(
+    config: VaultConfig,
+    regions_file: Option<PathBuf>,
+    options: VaultOptions,
+    stop: CancellationToken,
+) -> BoxFuture<'static, anyhow::Result<()>> {
     Box::pin(async move {
         service::begin(&config.log)?;
         let tls = service::read_identity(&config.tls, &config.trust_domain, &config.data)?;
@@ -94,6 +109,9 @@ pub fn run(
         host.severed = abandoned_nodes(&config.data)
             .context("cannot read which nodes were given up for lost")?;
         let host = Host::start(host).context("cannot open the stores")?;
+        let roster_regions = RosterRegions::load(accepted.clone(), regions_file, &host)?;
+        let follow = roster_regions.clone().follow(host.clone());
+        tokio::spawn(stop.clone().run_until_cancelled_owned(follow));
         let mut registry = prometheus_client::registry::Registry::default();
         let vault = Arc::new(Vault {
             note_key: note_key(&config.data)?,
@@ -130,6 +148,7 @@ pub fn run(
             }),
             host,
             allowed_regions: allowed,
+            roster_regions,
             learned_peers: Mutex::default(),
             retired: ArcSwap::default(),
             disk,

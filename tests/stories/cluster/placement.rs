@@ -9,8 +9,8 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use bailiwick_client::operator::Operator;
 use bailiwick_client::{Cluster, ClusterOptions};
-use bailiwick_devcluster::layout::OPERATOR;
 use bailiwick_consensus::{GroupKind, command_of_record};
+use bailiwick_devcluster::layout::OPERATOR;
 use bailiwick_devcluster::stage::home;
 use bailiwick_shard::ownership::{CommandOwner, owner_of_command};
 use bailiwick_storage::{Disk, LogRecord, OsDisk, Wal, WalOptions, inspect_entries};
@@ -96,7 +96,11 @@ async fn only_a_listed_voter_confirms_a_freeze(cluster: &Running) -> anyhow::Res
         let operator = Operator::new(Cluster::new(ClusterOptions {
             seeds: cluster.vaults(),
             tls: cluster.tls(OPERATOR)?,
-            deadline: if confirms { PATIENCE } else { Duration::from_secs(5) },
+            deadline: if confirms {
+                PATIENCE
+            } else {
+                Duration::from_secs(5)
+            },
         }));
         let voters = [voter.parse()?].into();
         let frozen = operator.freeze_and_confirm("DE".parse()?, "a drill", &voters);

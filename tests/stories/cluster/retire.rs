@@ -12,7 +12,7 @@ use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::residency::Residency;
 use bailiwick_shard::directory::{ChangeJurisdiction, DirectoryCommandBody};
 use bailiwick_tests::joiner::{done_as, operate, operated, refused};
-use bailiwick_tests::{Running, cluster, eventually, files, rewrite};
+use bailiwick_tests::{Running, cluster, eventually, files, rewrite, set_roster_regions};
 use bailiwick_topology::ClusterView;
 use bailiwick_transport::Operation;
 use bailiwick_types::{CommandKey, Jurisdiction, ShardId};
@@ -46,6 +46,16 @@ async fn a_jurisdiction_with_records_is_deleted_only_frozen_and_by_their_count()
     let retire = ["operator", "jurisdiction", "retire", "FR", "--yes"];
     let widen = "operator jurisdiction change DE --region eu --region us --yes";
     let widen: Vec<&str> = widen.split(' ').collect();
+    let said = refused(&cluster, binary(), &widen).await?;
+    ensure!(
+        said.contains("the roster does not allow DE in the region us"),
+        "{said}"
+    );
+    set_roster_regions(cluster.root(), "DE", &["eu", "us"])?;
+    eventually("the new roster", RETURN, || async {
+        operated(&cluster, binary(), &widen).await.map(Some)
+    })
+    .await?;
     for command in [&retire[..], &widen[..]] {
         for _ in 0..2 {
             let first = operated(&cluster, binary(), command).await?;
@@ -150,7 +160,7 @@ async fn one_operator_changes_no_directory(cluster: &Running) -> anyhow::Result<
     let change = ChangeJurisdiction {
         jurisdiction,
         expected,
-        allowed_regions: Some(abroad.clone()),
+        allowed_regions: Some(abroad),
         replicas: None,
         policy: None,
     };
@@ -168,7 +178,7 @@ async fn one_operator_changes_no_directory(cluster: &Running) -> anyhow::Result<
         ensure!(refused.code() == Some("change-two-persons"), "{refused}");
     }
     let shard = ShardId::home(jurisdiction);
-    let message = (shard, Residency::new(abroad, 3, false));
+    let message = (shard, Residency::new(vec!["eu".parse()?], 1, false));
     let sent = reach.send(shard, CHANGE_RESIDENCY.unsigned(), &message);
     let said = sent
         .await
@@ -224,6 +234,16 @@ async fn germany_enters_a_region(cluster: &Running, program: &str) -> anyhow::Re
         said.contains("3 nodes are in the allowed regions"),
         "{said}"
     );
+    // A roster without the region reports its replicas.
+    set_roster_regions(cluster.root(), "DE", &["eu"])?;
+    eventually("the report", RETURN, || async {
+        let checked = operate(cluster, binary(), &["operator", "placement", "check"]).await?;
+        let said = String::from_utf8([checked.stdout, checked.stderr].concat())?;
+        ensure!(said.contains("DE/0 still has the region us"), "{said}");
+        Ok(Some(()))
+    })
+    .await?;
+    set_roster_regions(cluster.root(), "DE", &["eu", "us"])?;
     let folder = cluster.root().join("saved").display().to_string();
     let save = [
         "operator",

@@ -120,6 +120,7 @@ async fn cluster_in_both_regions(program: &str) -> anyhow::Result<Running> {
 
 /// Adds the American vaults to the French voters in every trust file.
 fn trust_both_regions(root: &Path) -> anyhow::Result<()> {
+    bailiwick_tests::set_roster_regions(root, "FR", &["eu", "us"])?;
     for path in files(root)? {
         if path.ends_with("trust.toml") {
             rewrite(&path, |trust| {

@@ -26,9 +26,10 @@ pub fn vault(options: &ServiceOptions) -> Result<(), Failure> {
 /// [`Failure`] when its configuration or the node itself fails.
 pub fn vault_with(options: &ServiceOptions, build: VaultOptions) -> Result<(), Failure> {
     let config = load(options, VaultConfig::load)?;
+    let regions = options.config.with_extension("regions");
     keeping_owner(&config.data.clone(), || {
         run("vault", options, |stop| {
-            bailiwick_vault::run(config, build, stop)
+            bailiwick_vault::run_with_regions(config, Some(regions), build, stop)
         })
     })
 }

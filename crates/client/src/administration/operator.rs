@@ -332,22 +332,32 @@ impl Operator {
             frozen: true,
             reason: reason.to_owned(),
         };
-        let send = || cluster.ask_with_name(shard, calls::FREEZE.unsigned(), &message, Duration::ZERO);
+        let send =
+            || cluster.ask_with_name(shard, calls::FREEZE.unsigned(), &message, Duration::ZERO);
         if voters.contains(&send().await?.0) {
             return Ok(true);
         }
         cluster.set_voters(jurisdiction, voters.clone());
-        if send().await.is_ok_and(|(leader, _)| voters.contains(&leader)) {
+        if send()
+            .await
+            .is_ok_and(|(leader, _)| voters.contains(&leader))
+        {
             return Ok(true);
         }
         // The leader may be a replacement that the trust file does not list yet.
         let is_frozen = |status: NodeStatus| {
-            status.groups.iter().any(|group| group.shard == Some(shard) && group.frozen)
+            status
+                .groups
+                .iter()
+                .any(|group| group.shard == Some(shard) && group.frozen)
         };
         let (checks, pause) = FREEZE_CHECKS;
         for _ in 0..checks {
             tokio::time::sleep(pause).await;
-            if cluster.any_voter_replies(voters, calls::STATUS, is_frozen).await {
+            if cluster
+                .any_voter_replies(voters, calls::STATUS, is_frozen)
+                .await
+            {
                 return Ok(true);
             }
         }

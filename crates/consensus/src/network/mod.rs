@@ -1,5 +1,6 @@
 //! Raft messages between vault nodes: how they are encoded, sent and served.
 
+pub(crate) mod ceiling;
 pub(crate) mod client;
 mod empty_appends;
 mod file_sender;

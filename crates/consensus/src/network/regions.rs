@@ -3,7 +3,9 @@
 //!
 //! The list comes from the replica's own rows. A copy in the group's folder also protects a replica that
 //! is damaged or not open. A new member has no rows yet, so its leader gives it the list before any entry.
-//! A group without a list is not limited.
+//!
+//! A list gains only regions within the node's [`Ceiling`], which also limits a group without a list. A
+//! lower ceiling takes no region from a list, because that could cut a group off from its majority.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -11,14 +13,15 @@ use std::sync::RwLock;
 
 use bailiwick_storage::Disk;
 use bailiwick_transport::Refusal;
-use bailiwick_types::{GroupId, NodeId, Region};
+use bailiwick_types::{GroupId, Jurisdiction, NodeId, Region};
 use serde::{Deserialize, Serialize};
 
-use crate::error::AdministerError;
-use crate::group::group_directory;
+use crate::error::{AdministerError, HostError};
+use crate::group::{GroupKind, GroupSpec, group_directory};
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
 use crate::locks::{read, write};
+use crate::network::ceiling::{Ceiling, load_jurisdiction, save_jurisdiction};
 use crate::network::wire::{refusal, refuse};
 use crate::raft::{decode, encode};
 use crate::repair::member_calls::MemberCall;
@@ -43,40 +46,118 @@ struct Known {
     is_unsaved: bool,
     /// The last entry that the replica had applied when its rows were read.
     read_at: Option<u64>,
-    /// The regions from which the replica took messages while it had no list.
-    sources: BTreeSet<Region>,
+    jurisdiction: Option<Jurisdiction>,
     /// The regions whose refusal has been logged.
     refused: BTreeSet<Region>,
 }
 
 /// What this node knows about the regions of its groups.
 #[derive(Default)]
-pub(crate) struct GroupRegions(RwLock<BTreeMap<GroupId, Known>>);
+pub(crate) struct GroupRegions {
+    groups: RwLock<BTreeMap<GroupId, Known>>,
+    /// If both locks are needed, this one is taken second.
+    ceiling: RwLock<Option<Ceiling>>,
+}
 
 impl GroupRegions {
     /// Returns whether a vault in this region may have the group.
     pub(crate) fn admits(&self, id: GroupId, region: &Region) -> bool {
-        let groups = read(&self.0);
-        let list = groups.get(&id).and_then(|known| known.list.as_ref());
-        list.is_none_or(|list| list.regions.contains(region))
+        let groups = read(&self.groups);
+        let known = groups.get(&id);
+        match known.and_then(|known| known.list.as_ref()) {
+            Some(list) => list.regions.contains(region),
+            None if id == GroupId::DIRECTORY => true,
+            None => self.may_gain(known.and_then(|known| known.jurisdiction), region),
+        }
+    }
+
+    fn may_gain(&self, code: Option<Jurisdiction>, region: &Region) -> bool {
+        read(&self.ceiling)
+            .as_ref()
+            .is_none_or(|ceiling| ceiling.regions(code).any(|allowed| allowed == region))
+    }
+
+    /// Replaces a group's list, but adds no region above the ceiling.
+    fn replace_list(&self, known: &mut Known, mut list: RegionList) {
+        list.regions.retain(|region| {
+            self.may_gain(known.jurisdiction, region)
+                || known.list.iter().any(|own| own.regions.contains(region))
+        });
+        known.is_unsaved |= known.list.as_ref() != Some(&list);
+        known.list = Some(list);
     }
 
     /// Forgets a group that this node has deleted.
     pub(crate) fn forget(&self, id: GroupId) {
-        write(&self.0).remove(&id);
+        write(&self.groups).remove(&id);
     }
 
     fn list(&self, id: GroupId) -> Option<RegionList> {
-        read(&self.0).get(&id)?.list.clone()
+        read(&self.groups).get(&id)?.list.clone()
     }
 
     fn update<T>(&self, id: GroupId, change: impl FnOnce(&mut Known) -> T) -> T {
-        change(write(&self.0).entry(id).or_default())
+        change(write(&self.groups).entry(id).or_default())
     }
 }
 
 impl Host {
-    /// Returns the regions whose vaults may have a group, or `None` if this node knows of no limit.
+    /// Sets the regions that each jurisdiction's groups may gain, besides this node's own. Call it before
+    /// any group is opened, and again when the regions change.
+    pub fn set_ceiling(&self, roster: BTreeMap<Jurisdiction, Vec<Region>>) {
+        let regions = self.links().regions();
+        let own = self.options().tls.identity().region;
+        *write(&regions.ceiling) = Some(Ceiling { roster, own });
+        // The rows may name a region that the earlier ceiling kept out.
+        for known in write(&regions.groups).values_mut() {
+            known.read_at = None;
+        }
+    }
+
+    /// Returns the regions that a jurisdiction's groups may gain, or `None` if this node has no ceiling.
+    pub fn ceiling(&self, code: Jurisdiction) -> Option<Vec<Region>> {
+        let ceiling = read(&self.links().regions().ceiling);
+        Some(ceiling.as_ref()?.regions(Some(code)).cloned().collect())
+    }
+
+    /// Notes the jurisdiction of a group that is about to open. Fails if its folder names another.
+    pub(crate) async fn check_jurisdiction(&self, spec: &GroupSpec) -> Result<(), HostError> {
+        let GroupKind::Shard(shard) = spec.kind else {
+            return Ok(());
+        };
+        let (disk, id, code) = (self.options().disk.clone(), spec.id, shard.jurisdiction);
+        let saved = run_blocking(move || load_jurisdiction(&*disk, id)).await;
+        if let Some(saved) = saved
+            .map_err(HostError::storage)?
+            .filter(|saved| *saved != code)
+        {
+            tracing::error!(group = %id, %saved, named = %code, "the directory has changed a group's jurisdiction");
+            return Err(HostError::Placement(id));
+        }
+        self.links()
+            .regions()
+            .update(id, |known| known.jurisdiction = Some(code));
+        Ok(())
+    }
+
+    /// Saves the jurisdiction of a group that has started but takes no messages yet, or stops the group.
+    /// This cannot precede the start, which recognises a former member by its empty folder.
+    pub(crate) async fn bind_jurisdiction(&self, group: &HostedGroup) -> Result<(), HostError> {
+        let code = match group.kind {
+            GroupKind::Shard(shard) if self.ceiling(shard.jurisdiction).is_some() => {
+                shard.jurisdiction
+            }
+            _ => return Ok(()),
+        };
+        let (disk, id) = (self.options().disk.clone(), group.id);
+        let saved = run_blocking(move || save_jurisdiction(&*disk, id, code)).await;
+        if saved.is_err() {
+            let _ = group.raft.shutdown().await;
+        }
+        saved.map_err(HostError::storage)
+    }
+
+    /// Returns the regions whose vaults may have a group, or `None` if the group has no list yet.
     pub fn regions(&self, id: GroupId) -> Option<Vec<Region>> {
         Some(self.links().regions().list(id)?.regions)
     }
@@ -97,7 +178,10 @@ impl Host {
                 }
                 false
             }
-            None => regions.list(id).is_none(),
+            None => {
+                id == GroupId::DIRECTORY
+                    || (regions.list(id).is_none() && read(&regions.ceiling).is_none())
+            }
         };
         if is_admitted {
             return Ok(());
@@ -106,23 +190,22 @@ impl Host {
         Err(refuse(refusal::MEMBER, reason))
     }
 
-    /// Remembers the region of a caller that may write to a replica which has no list yet.
-    pub(crate) fn note_source(&self, from: NodeId, id: GroupId) {
-        let regions = self.links().regions();
-        let has_list = read(&regions.0)
-            .get(&id)
-            .is_some_and(|known| known.list.is_some());
-        if !has_list && let Some(region) = self.links().region_of(from) {
-            regions.update(id, |known| known.sources.insert(region));
-        }
-    }
-
     /// Gives a future member the group's list. Fails unless that node will keep to it.
     pub(crate) async fn introduce(
         &self,
         group: &HostedGroup,
         node: NodeId,
     ) -> Result<(), AdministerError> {
+        if let GroupKind::Shard(shard) = group.kind
+            && let Some(region) = self.links().region_of(node)
+            && !self
+                .links()
+                .regions()
+                .may_gain(Some(shard.jurisdiction), &region)
+        {
+            let reason = format!("the roster does not allow {shard} in the region {region}");
+            return Err(AdministerError::Refused(reason));
+        }
         self.refresh_regions(group).await;
         let Some(list) = self.links().regions().list(group.id) else {
             return Ok(());
@@ -141,27 +224,21 @@ impl Host {
 
     /// Takes the leader's list if this replica is empty, and returns whether the replica keeps to that
     /// list. A vault from another region may have filled it with rows that allow more.
-    pub(crate) async fn accept_regions(
-        &self,
-        from: NodeId,
-        group: &HostedGroup,
-        offered: RegionList,
-    ) -> bool {
-        self.note_source(from, group.id);
+    pub(crate) async fn accept_regions(&self, group: &HostedGroup, offered: RegionList) -> bool {
+        let regions = self.links().regions();
         let is_empty = group.id != GroupId::DIRECTORY && !group.machine.has_applied();
-        let keeps_to_it = self.links().regions().update(group.id, |known| {
+        let keeps_to_it = regions.update(group.id, |known| {
             if is_empty && known.list.is_none() {
-                (known.list, known.is_unsaved) = (Some(offered.clone()), true);
+                regions.replace_list(known, offered.clone());
             }
-            let own = known.list.iter().flat_map(|list| &list.regions);
-            own.chain(&known.sources)
-                .all(|region| offered.regions.contains(region))
+            let mut own = known.list.iter().flat_map(|list| &list.regions);
+            own.all(|region| offered.regions.contains(region))
         });
         self.save_regions(group.id).await;
         keeps_to_it
     }
 
-    /// Takes the list from a replica's rows, unless a newer one is known. Any vault can have given an empty
+    /// Takes the list from a replica's rows, unless a newer one is known. Another vault has given an empty
     /// replica that newer list, so it counts only until the replica has caught up.
     pub(crate) async fn refresh_regions(&self, group: &HostedGroup) {
         let (regions, machine) = (self.links().regions(), &group.machine);
@@ -170,8 +247,14 @@ impl Host {
         let leaders_region = group
             .leader()
             .filter(|_| machine.has_applied_voter(self.node()))
-            .and_then(|leader| self.links().region_of(leader));
-        let is_read = read(&regions.0)
+            .and_then(|leader| {
+                if leader == self.node() {
+                    self.options().tls.identity().region
+                } else {
+                    self.links().region_of(leader)
+                }
+            });
+        let is_read = read(&regions.groups)
             .get(&group.id)
             .is_some_and(|it| it.read_at == applied);
         if !is_read
@@ -179,16 +262,21 @@ impl Host {
             && let Ok(stored) = machine.state_machine().regions(&machine.view())
         {
             regions.update(group.id, |known| {
-                let Some((revision, regions)) = stored else {
+                let Some((revision, named)) = stored else {
                     known.read_at = applied;
                     return;
                 };
-                let has_caught_up = leaders_region.is_some_and(|region| regions.contains(&region));
-                let list = Some(RegionList { revision, regions });
+                let has_caught_up = leaders_region.is_some_and(|region| named.contains(&region));
                 let is_newer = |own: &RegionList| own.revision > revision;
                 if has_caught_up || !known.list.as_ref().is_some_and(is_newer) {
-                    known.is_unsaved |= known.list != list;
-                    (known.list, known.read_at) = (list, applied);
+                    regions.replace_list(
+                        known,
+                        RegionList {
+                            revision,
+                            regions: named,
+                        },
+                    );
+                    known.read_at = applied;
                 }
             });
         }
@@ -197,7 +285,7 @@ impl Host {
 
     async fn save_regions(&self, id: GroupId) {
         let regions = self.links().regions();
-        let unsaved = read(&regions.0)
+        let unsaved = read(&regions.groups)
             .get(&id)
             .filter(|known| known.is_unsaved)
             .and_then(|known| known.list.clone());

@@ -189,7 +189,6 @@ impl Host {
         to: Addressee,
     ) -> Result<Arc<HostedGroup>, Refusal> {
         let group = self.target(from, to.target())?;
-        self.note_source(from, group.id);
         if to.member_on(self.node()) != group.member {
             return Err(refuse(refusal::ADDRESSEE, group.member.0.to_string()));
         }

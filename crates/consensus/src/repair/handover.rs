@@ -203,7 +203,6 @@ impl Host {
         {
             return Ok(false);
         }
-        self.note_source(from, group.id);
         tracing::warn!(group = %group.kind, node = %from, last = last.index, "a replica with a damaged log hands its last entries over");
         // The task finishes even if the caller disconnects.
         let group = group.clone();

@@ -95,7 +95,7 @@ impl Host {
                 MemberCall::LacksSpace(space) => encode(&self.note_shortage(from, group, space)),
                 MemberCall::CannotLead => encode(&group.cannot_lead()),
                 MemberCall::Refuses(leader) => encode(&group.refusals.is_refused(leader)),
-                MemberCall::Regions(list) => encode(&self.accept_regions(from, group, list).await),
+                MemberCall::Regions(list) => encode(&self.accept_regions(group, list).await),
                 MemberCall::Reach => {
                     // Entries that a handover is still writing must not count, because the caller drops its own.
                     let _one = group.repair.answering.lock().await;

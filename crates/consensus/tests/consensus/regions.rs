@@ -8,10 +8,12 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bailiwick_consensus::{AdministerError, GroupKind, GroupSpec, StateMachine, Step};
+use bailiwick_consensus::{
+    AdministerError, AskError, GroupKind, GroupSpec, HostError, StateMachine, Step,
+};
 use bailiwick_transport::Operation;
 use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
-use bailiwick_types::{NodeId, Region, ShardId, Timestamp, codec};
+use bailiwick_types::{Jurisdiction, NodeId, Region, ShardId, Timestamp, codec};
 use serde::Serialize;
 
 use crate::support::{Cluster, GROUP, Keeper, ROWS, steady, until};
@@ -19,6 +21,9 @@ use crate::support::{Cluster, GROUP, Keeper, ROWS, steady, until};
 const AMERICAN: u64 = 4;
 const SPARE: u64 = 5;
 const SECRET: &[u8] = b"a German record";
+/// The first row of a group whose rows allow both regions.
+const ABROAD: &[u8] = b"abroad";
+const BOTH: [&str; 2] = ["eu", "us"];
 /// The numbers of `DigestCall::Member`, `DigestCall::Entry` and `MemberCall::Regions` on the wire.
 const MEMBER: u32 = 4;
 const ENTRY: u32 = 6;
@@ -28,7 +33,7 @@ fn region(name: &str) -> Region {
     name.parse().unwrap()
 }
 
-/// A [`Keeper`] that stays in `eu` once it has a row.
+/// A [`Keeper`] that stays in `eu` once it has a row, unless that is [`ABROAD`].
 struct German;
 
 impl StateMachine for German {
@@ -42,16 +47,41 @@ impl StateMachine for German {
     }
 
     fn regions(&self, store: &dyn ReadStore) -> Result<Option<(u32, Vec<Region>)>, StoreError> {
-        Ok(store.last(ROWS)?.map(|_| (0, vec![region("eu")])))
+        let first = store.scan_prefix(ROWS, &[], 1)?.pop();
+        Ok(first.map(|(_, row)| {
+            let count = if row == ABROAD { 2 } else { 1 };
+            (0, BOTH.map(region)[..count].to_vec())
+        }))
     }
 }
 
-/// Starts the group on nodes 1 to 3 with one record, and opens it empty on the other two.
-async fn german_group() -> Cluster {
+fn home(code: &str) -> GroupKind {
+    GroupKind::Shard(ShardId::home(code.parse().unwrap()))
+}
+
+/// Returns a roster with DE in these regions. US may be in both, so a German vault can open its groups.
+fn roster(german: &[&str]) -> BTreeMap<Jurisdiction, Vec<Region>> {
+    let entry = |code: &str, names: &[&str]| -> (Jurisdiction, Vec<Region>) {
+        (
+            code.parse().unwrap(),
+            names.iter().copied().map(region).collect(),
+        )
+    };
+    BTreeMap::from([entry("DE", german), entry("US", &BOTH)])
+}
+
+async fn two_regions(ceiling: Option<&[&str]>) -> Cluster {
     let mut cluster = Cluster::new(SPARE, steady(), false).await;
     cluster.certify_abroad(AMERICAN);
-    cluster.kind = GroupKind::Shard(ShardId::home("DE".parse().unwrap()));
+    cluster.kind = home("DE");
     cluster.machine = Arc::new(German);
+    cluster.ceiling = ceiling.map(roster);
+    cluster
+}
+
+/// Starts the group on nodes 1 to 3 with one record, and opens it empty on the other two.
+async fn german_group(ceiling: Option<&[&str]>) -> Cluster {
+    let mut cluster = two_regions(ceiling).await;
     cluster.start_voters().await;
     cluster.propose(SECRET).await;
     for id in 1..=3 {
@@ -84,7 +114,8 @@ fn lie(cluster: &Cluster, claimed: &str) {
 }
 
 async fn add(cluster: &Cluster, node: u64) -> Result<(), AdministerError> {
-    let leader = cluster.host(cluster.leader_among(&[1, 2, 3]).await);
+    let voters: Vec<u64> = cluster.nodes.range(..AMERICAN).map(|(id, _)| *id).collect();
+    let leader = cluster.host(cluster.leader_among(&voters).await);
     let report = until("a report", || leader.group_report(GROUP)).await;
     let step = Step::AddLearner(NodeId(node));
     leader.take_step(GROUP, report.membership, step).await
@@ -119,9 +150,64 @@ fn stores_secret(path: &Path) -> bool {
     }
 }
 
+/// Checks that a node has the record, and that the American vault neither has it nor can fetch it there.
+async fn assert_stays_at_home(cluster: &Cluster, node: u64) {
+    assert!(stores_secret(&cluster.data(node)));
+    assert!(!pulls_secret(cluster, AMERICAN, node).await);
+    let american = &cluster.nodes[&AMERICAN];
+    assert!(american.last_append.lock().unwrap().is_none());
+    assert!(!stores_secret(&cluster.data(AMERICAN)));
+}
+
+/// Makes node 1 the only voter of a German group whose rows allow both regions, and stores a record there.
+async fn group_that_allows_both(ceiling: Option<&[&str]>) -> Cluster {
+    let mut cluster = two_regions(ceiling).await;
+    for id in [1, AMERICAN, SPARE] {
+        cluster.start(id).await;
+    }
+    cluster.host(AMERICAN).set_ceiling(roster(&BOTH));
+    let alone = GroupSpec {
+        voters: vec![NodeId(1)],
+        ..cluster.spec()
+    };
+    cluster.host(1).ensure_group(alone).await.unwrap();
+    cluster.leader_among(&[1]).await;
+    cluster.propose_at(1, ABROAD).await;
+    cluster.propose_at(1, SECRET).await;
+    let saved = cluster.data(1).join("groups/1/regions");
+    until("the regions", || std::fs::read(&saved).ok()?.pop()).await;
+    open(&cluster, AMERICAN).await;
+    lie(&cluster, "us");
+    cluster
+}
+
+/// Restarts node 1 without opening its group, and waits until both of its callers reach it.
+async fn restart(cluster: &mut Cluster) {
+    cluster.stop(1).await;
+    cluster.start(1).await;
+    lie(cluster, "us");
+    for from in [AMERICAN, SPARE] {
+        let (host, pause) = (cluster.host(from), cluster.timings.heartbeat);
+        let call = || {
+            host.ask(
+                NodeId(1),
+                Operation::RaftDigest,
+                Vec::<u8>::new().into(),
+                pause * 20,
+            )
+        };
+        let connected = async {
+            while matches!(call().await, Err(AskError::NoAnswer(_))) {
+                tokio::time::sleep(pause).await;
+            }
+        };
+        crate::support::within("a connection", connected).await;
+    }
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_lying_directory_gets_no_byte_of_a_german_group_to_an_american_vault() {
-    let mut cluster = german_group().await;
+    let mut cluster = german_group(None).await;
     for claimed in ["us", "eu"] {
         lie(&cluster, claimed);
         assert!(add(&cluster, AMERICAN).await.is_err(), "{claimed}");
@@ -156,15 +242,12 @@ async fn a_lying_directory_gets_no_byte_of_a_german_group_to_an_american_vault()
     crate::support::within("a repair from an unopened log", control).await;
     assert!(!pulls_secret(&cluster, AMERICAN, follower).await);
 
-    let american = &cluster.nodes[&AMERICAN];
-    assert!(american.last_append.lock().unwrap().is_none());
-    assert!(stores_secret(&cluster.data(leader)));
-    assert!(!stores_secret(&cluster.data(AMERICAN)));
+    assert_stays_at_home(&cluster, leader).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_new_member_knows_the_regions_before_its_first_entry() {
-    let cluster = german_group().await;
+    let cluster = german_group(None).await;
     lie(&cluster, "us");
 
     // The American vault reaches the empty replica first, and names regions of its own.
@@ -211,4 +294,82 @@ async fn a_list_that_was_planted_before_the_first_entry_gives_way_to_the_rows() 
     until("the list of the rows", has_own_list).await;
     assert!(pulls_secret(&cluster, maker, follower).await);
     assert!(!pulls_secret(&cluster, AMERICAN, follower).await);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_planted_list_adds_no_region_to_the_roster() {
+    let cluster = german_group(Some(&["eu"])).await;
+    lie(&cluster, "us");
+    let wider = (u32::MAX, BOTH.map(region).to_vec());
+    let call = (MEMBER, GROUP, cluster.kind, REGIONS, wider);
+    // An empty replica does not listen to the American vault, and cuts the same list from a neighbour.
+    assert_eq!(ask(&cluster, AMERICAN, SPARE, &call).await, None);
+    assert!(ask(&cluster, 1, SPARE, &call).await.is_some());
+    assert_eq!(cluster.host(SPARE).regions(GROUP), Some(vec![region("eu")]));
+
+    add(&cluster, SPARE).await.unwrap();
+    let leader = cluster.leader_among(&[1, 2, 3]).await;
+    cluster.propose_at(leader, SECRET).await;
+    let has_both = || (cluster.local_rows(SPARE) == [SECRET; 2]).then_some(());
+    until("the old and the new record", has_both).await;
+    assert!(pulls_secret(&cluster, leader, SPARE).await);
+    assert_stays_at_home(&cluster, SPARE).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_forged_or_renamed_group_passes_no_record_abroad() {
+    let mut cluster = group_that_allows_both(Some(&["eu"])).await;
+    for claimed in ["eu", "us"] {
+        lie(&cluster, claimed);
+        assert!(add(&cluster, AMERICAN).await.is_err(), "{claimed}");
+        cluster.propose_at(1, SECRET).await;
+        assert_stays_at_home(&cluster, 1).await;
+    }
+
+    // After a restart, the directory calls the group American.
+    restart(&mut cluster).await;
+    cluster.kind = home("US");
+    let renamed = cluster.host(1).join_group(cluster.spec()).await;
+    assert!(
+        matches!(renamed, Err(HostError::Placement(_))),
+        "{renamed:?}"
+    );
+    assert!(pulls_secret(&cluster, SPARE, 1).await, "a repair at home");
+    assert_stays_at_home(&cluster, 1).await;
+
+    // A roster that does not know the jurisdiction keeps it in the vault's own region.
+    cluster.kind = home("DE");
+    cluster.host(1).set_ceiling(BTreeMap::new());
+    open(&cluster, 1).await;
+    assert_eq!(
+        cluster.host(1).ceiling("DE".parse().unwrap()),
+        Some(vec![region("eu")])
+    );
+    assert_stays_at_home(&cluster, 1).await;
+
+    // Control: once the roster has the region too, the same steps take the records there.
+    cluster.leader_among(&[1]).await;
+    cluster.propose_at(1, SECRET).await;
+    cluster.host(1).set_ceiling(roster(&BOTH));
+    add(&cluster, AMERICAN).await.unwrap();
+    assert!(pulls_secret(&cluster, AMERICAN, 1).await);
+    until("the records abroad", || {
+        stores_secret(&cluster.data(AMERICAN)).then_some(())
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_upgrade_keeps_a_member_outside_the_roster_but_adds_none() {
+    let mut cluster = group_that_allows_both(None).await;
+    add(&cluster, AMERICAN).await.unwrap();
+    cluster.ceiling = Some(roster(&["eu"]));
+    restart(&mut cluster).await;
+    open(&cluster, 1).await;
+    cluster.leader_among(&[1]).await;
+    cluster.propose_at(1, SECRET).await;
+    let follows = || (cluster.local_rows(AMERICAN) == [ABROAD, SECRET, SECRET]).then_some(());
+    until("the new record", follows).await;
+    let refused = add(&cluster, AMERICAN).await.unwrap_err().to_string();
+    assert!(refused.contains("the roster does not allow"), "{refused}");
 }

@@ -23,7 +23,9 @@ use bailiwick_transport::{
     TlsFiles, TlsIdentity,
 };
 use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
-use bailiwick_types::{GroupId, Identity, NodeId, ShardId, Timestamp, VaultNode};
+use bailiwick_types::{
+    GroupId, Identity, Jurisdiction, NodeId, Region, ShardId, Timestamp, VaultNode,
+};
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
@@ -258,6 +260,8 @@ pub struct Cluster {
     pub reserve_bytes: u64,
     /// The entries that the nodes that are started from now on keep for a backup.
     pub backup_bytes: usize,
+    /// The roster of the nodes that are started from now on.
+    pub ceiling: Option<BTreeMap<Jurisdiction, Vec<Region>>>,
     /// Whether the hosts connect to each other directly rather than through proxies.
     direct: bool,
     size: u64,
@@ -338,6 +342,7 @@ impl Cluster {
             slow_loaders: BTreeMap::new(),
             reserve_bytes: 0,
             backup_bytes: 0,
+            ceiling: None,
             direct,
             size,
             ports: Vec::new(),
@@ -426,6 +431,9 @@ impl Cluster {
         let asked = allowed.clone();
         options.placement = Arc::new(move |_| asked.load(Ordering::SeqCst));
         let host = Host::start(options).unwrap();
+        if let Some(roster) = &self.ceiling {
+            host.set_ceiling(roster.clone());
+        }
         let port = reserve_port();
         let listener = TcpListener::bind(port.local_addr().unwrap()).await.unwrap();
         self.ports.push(port);

@@ -1,6 +1,7 @@
 //! Writes a development cluster's configurations and profiles. They are those that a joined machine
 //! gets from its bundle, with the changes that running everything on one machine needs.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
 
@@ -40,7 +41,11 @@ impl Maker {
             };
             let file = format!("{id}/{id}.toml");
             match member.card.kind {
-                Kind::Vault => self.write(file, &self.vault(generator)?)?,
+                Kind::Vault => {
+                    self.write(file, &self.vault(generator)?)?;
+                    let regions = JURISDICTIONS.map(|(code, region, _)| (code, [region]));
+                    self.write(format!("{id}/{id}.regions"), &BTreeMap::from(regions))?;
+                }
                 Kind::Approver => self.write(file, &self.approver(generator)?)?,
                 Kind::Edge => self.write(file, &self.edge(generator)?)?,
                 _ => self.write(format!("profiles/{id}.toml"), &profile(generator)?)?,

@@ -41,6 +41,8 @@ impl Vault {
         call: &CallContext<'_>,
         message: CreateJurisdiction,
     ) -> Result<Accepted, Refusal> {
+        self.roster_regions
+            .check_change(message.jurisdiction, &[], &message.allowed_regions)?;
         let body = directory::CreateJurisdiction {
             jurisdiction: message.jurisdiction,
             allowed_regions: message.allowed_regions,

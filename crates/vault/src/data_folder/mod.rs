@@ -16,7 +16,8 @@ use std::sync::Arc;
 
 use bailiwick_api::placement::{FolderReport, Violation};
 use bailiwick_consensus::{
-    DAMAGE_NOTE, DROPPED_NOTE, FORMER_STORE, INCOMING_PREFIX, REGIONS_FILE, SPARE_FILE,
+    DAMAGE_NOTE, DROPPED_NOTE, FORMER_STORE, INCOMING_PREFIX, JURISDICTION_PREFIX, REGIONS_FILE,
+    SPARE_FILE,
 };
 use bailiwick_daemon::files;
 use bailiwick_shard::audit::ShardAudit;
@@ -305,7 +306,9 @@ impl Inspection {
     }
 
     fn group_file(&mut self, name: &str, group: GroupId, file: &str, stopped: bool) {
-        if [DAMAGE_NOTE, DROPPED_NOTE, REGIONS_FILE].contains(&file) {
+        let is_marker = file.starts_with(JURISDICTION_PREFIX)
+            && std::fs::metadata(self.folder.join(name)).is_ok_and(|found| found.len() == 0);
+        if is_marker || [DAMAGE_NOTE, DROPPED_NOTE, REGIONS_FILE].contains(&file) {
             return;
         }
         let stores = ["records.redb", FORMER_STORE];

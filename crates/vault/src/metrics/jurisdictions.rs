@@ -133,14 +133,17 @@ impl Scrape {
     /// Counts the groups on this vault whose jurisdiction does not allow this vault's region.
     fn violations(&self, statuses: &[GroupStatus]) -> usize {
         let allowed = self.vault.allowed_regions.load();
-        let region = &self.vault.config.region;
+        let (region, roster) = (&self.vault.config.region, &self.vault.roster_regions);
         statuses
             .iter()
             .filter(|status| match status.kind {
                 GroupKind::Directory => false,
-                GroupKind::Shard(shard) => !allowed
-                    .get(&shard.jurisdiction)
-                    .is_some_and(|regions| regions.contains(region)),
+                GroupKind::Shard(shard) => {
+                    !allowed
+                        .get(&shard.jurisdiction)
+                        .is_some_and(|regions| regions.contains(region))
+                        || roster.first_outside(shard.jurisdiction, [region]).is_some()
+                }
             })
             .count()
     }

@@ -59,13 +59,17 @@ impl Vault {
             .map_err(|error| call_refusal(error.into()))
     }
 
-    /// Returns the regions that all of this vault's replicas of a jurisdiction admit, if any has a list.
+    /// Returns the regions that all of this vault's replicas of a jurisdiction admit, if any is limited.
     fn own_regions(&self, jurisdiction: Jurisdiction) -> Option<Vec<Region>> {
         let groups = self.groups.load();
         groups
             .iter()
             .filter(|(shard, _)| shard.jurisdiction == jurisdiction)
-            .filter_map(|(_, group)| self.host.regions(*group))
+            .filter_map(|(_, group)| {
+                self.host
+                    .regions(*group)
+                    .or_else(|| self.host.ceiling(jurisdiction))
+            })
             .reduce(|mut common, regions| {
                 common.retain(|region| regions.contains(region));
                 common

@@ -91,6 +91,9 @@ impl Vault {
                     .await?;
             }
         }
+        let wanted = regions.unwrap_or_default();
+        self.roster_regions
+            .check_change(jurisdiction, &entry.allowed_regions, &wanted)?;
         Ok(body)
     }
 }

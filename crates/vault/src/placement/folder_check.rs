@@ -51,6 +51,16 @@ impl Vault {
                     reason: format!("the own regions of {shard} do not include {region}"),
                 });
             }
+            let kept = self.host.regions(status.id).unwrap_or_default();
+            let used = kept.iter().chain([region]);
+            if let Some(outside) = self.roster_regions.first_outside(shard.jurisdiction, used) {
+                report.violations.push(Violation {
+                    file: format!("groups/{}", status.id),
+                    reason: format!(
+                        "{shard} still has the region {outside}, which the roster does not allow"
+                    ),
+                });
+            }
             let Ok(store) = self.host.inspect(status.id) else {
                 continue;
             };

@@ -11,3 +11,4 @@ pub(super) mod leadership;
 mod own_groups;
 pub(super) mod reconciler;
 mod residency;
+pub(super) mod roster_regions;

@@ -111,6 +111,8 @@ impl Vault {
         let present = self.leaders_residency(shard).await?.rules;
         let view = self.local_directory().ok_or(Refusal::Unavailable)?;
         check_possible(&view, shard.jurisdiction, &rules)?;
+        self.roster_regions
+            .check_change(shard.jurisdiction, &present.regions, &rules.regions)?;
         let (step, proof) = if rules.needs_consent(&present) {
             (ResidencyStep::Consent(rules.clone()), proof)
         } else {

@@ -58,7 +58,11 @@ pub(super) fn freeze(options: &FreezeOptions, global: &GlobalOptions) -> Result<
 
 /// Sends the freeze in any case, but fails unless a voter of the trust file confirms it. A profile
 /// without voters gets a warning instead.
-async fn send_freeze(operator: &Operator, profile: &Profile, options: &FreezeOptions) -> Result<(), Failure> {
+async fn send_freeze(
+    operator: &Operator,
+    profile: &Profile,
+    options: &FreezeOptions,
+) -> Result<(), Failure> {
     let (code, reason) = (options.code, &options.reason);
     let what = format!("could not freeze {code}");
     let unconfirmed = |why: String| {
@@ -66,7 +70,8 @@ async fn send_freeze(operator: &Operator, profile: &Profile, options: &FreezeOpt
             "treat {code} as not frozen. Check your trust file, and run the command again. If that \
              fails too, stop the approvers and the edges"
         );
-        Failure::refused(
+        Failure::new(
+            FailureKind::Unknown,
             format!("the freeze of {code} is not confirmed"),
             why,
             remedy,
@@ -74,14 +79,20 @@ async fn send_freeze(operator: &Operator, profile: &Profile, options: &FreezeOpt
     };
     match listed_voters(profile, code) {
         Ok(voters) if !voters.is_empty() => {
-            if !operator.freeze_and_confirm(code, reason, &voters).await.or_fail(what)? {
+            if !operator
+                .freeze_and_confirm(code, reason, &voters)
+                .await
+                .or_fail(what)?
+            {
                 let why = "a vault has accepted it, but no voter in your trust file reports it";
                 return Err(unconfirmed(why.to_owned()));
             }
         }
         voters => {
             operator.freeze(code, true, reason).await.or_fail(what)?;
-            voters.map_err(|failure| unconfirmed(format!("your trust file is unusable: {}", failure.why)))?;
+            voters.map_err(|failure| {
+                unconfirmed(format!("your trust file is unusable: {}", failure.why))
+            })?;
             note(&format!(
                 "warning: your profile has no trust file with voters of {code}, so a false leader may have answered"
             ));
@@ -95,7 +106,9 @@ fn listed_voters(profile: &Profile, code: Jurisdiction) -> Result<BTreeSet<Name>
         return Ok(BTreeSet::new());
     }
     let trust = profile.trust_file()?;
-    Ok(trust.jurisdictions.iter()
+    Ok(trust
+        .jurisdictions
+        .iter()
         .filter(|section| section.jurisdiction == code)
         .flat_map(|section| &section.voters)
         .map(|voter| voter.name.clone())
