@@ -8,6 +8,7 @@ use bailiwick_api::compat::EMPTY_REGISTER;
 use bailiwick_api::services::JurisdictionReport;
 use bailiwick_daemon::publishing::confirmation;
 use bailiwick_daemon::reporting::{Reporting, TrustComparison, trust_digest};
+use bailiwick_envelope::ticket::DRILL;
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_types::{Jurisdiction, RequestId};
 
@@ -110,7 +111,7 @@ impl Reporting for Approver {
             .filter(|trust| {
                 let register = read_register(&self.config, trust).unwrap_or_default();
                 let mut entries = register.authorities();
-                entries.all(|entry| entry.status != AuthorityStatus::Active)
+                entries.all(|entry| entry.status != AuthorityStatus::Active || entry.name.as_str() == DRILL)
             })
             .map(|trust| format!("{}: {EMPTY_REGISTER}", trust.jurisdiction()))
             .collect()

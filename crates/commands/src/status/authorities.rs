@@ -4,6 +4,7 @@ use bailiwick_ceremony::Bundle;
 use bailiwick_client::Cluster;
 use bailiwick_client::register::read_register_page;
 use bailiwick_envelope::Canonical;
+use bailiwick_envelope::ticket::DRILL;
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_policy::{AuthorityEntry, Policy, Register};
 use bailiwick_types::Name;
@@ -55,11 +56,12 @@ async fn has_authority(cluster: &Cluster, bundle: &Bundle, policy: &Policy) -> O
     Some(entries.any(|entry| may_ask(entry, find(&entry.name), policy)))
 }
 
-/// Returns whether an approver that has this entry would accept the authority.
+/// Returns whether an approver that has this entry would accept a real order of the authority.
 fn may_ask(entry: &AuthorityEntry, logged: Option<&AuthorityEntry>, policy: &Policy) -> bool {
     let reach = policy.reach();
     let is_admitted = logged.is_some() && reach.admits(&entry.name, entry.forum, entry.kind);
     entry.status == AuthorityStatus::Active
+        && entry.name.as_str() != DRILL
         && logged.is_none_or(|logged| logged.digest() == entry.digest())
         && (is_admitted || reach.authorities.contains(&entry.name))
 }
@@ -86,6 +88,8 @@ mod tests {
         assert!(!may_ask(&other, Some(&other), &closed));
         assert!(!may_ask(&other, None, &open));
         assert!(may_ask(&other, Some(&other), &open));
+        other.name = DRILL.parse()?;
+        assert!(!may_ask(&other, Some(&other), &open));
         Ok(())
     }
 }
