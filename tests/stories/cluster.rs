@@ -4,6 +4,8 @@
 
 mod backup;
 mod desk;
+#[cfg(feature = "tools")]
+mod edge_clock;
 mod failover;
 mod followed;
 mod freeze;

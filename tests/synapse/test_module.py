@@ -135,6 +135,7 @@ class Delivery(Case):
             (login(), 200, {"results": [{"status": "unknown", "error": None}]}, Postponed("unknown", 5)),
             (login(), 200, {"results": [result("refused", "unserved")]}, Postponed("unserved", 600)),
             (login(), 200, {"results": [result("refused", "future")]}, Refused("future")),
+            (login(), 200, {"results": [result("unknown", "clock")]}, Postponed("clock", 5)),
             (ending, 200, {"results": [result("refused", "future")]}, Postponed("future", 600)),
             (ending, 200, {"results": [result("refused", "over_budget")]}, Postponed("over_budget", 600)),
             (deletion, 400, result("", "too_long"), Refused("too_long")),

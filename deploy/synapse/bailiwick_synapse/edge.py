@@ -98,7 +98,7 @@ def _outcome(kind: Kind, result: dict[str, Any]) -> Outcome:
 
 
 def _refusal(kind: Kind, code: str) -> Outcome:
-    # `future` means that a clock is wrong. An address with a wrong time could blame a stranger, so it is given up.
+    # `future` means that our clock is wrong. An address with a wrong time could blame a stranger, so it is given up.
     is_temporary = code in TEMPORARY_REFUSALS or (code == "future" and kind is not Kind.ADDRESS)
     return Postponed(code, LONG_WAIT_SECONDS) if is_temporary else Refused(code)
 
