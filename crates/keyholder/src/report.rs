@@ -111,7 +111,9 @@ impl Reporting for Approver {
             .filter(|trust| {
                 let register = read_register(&self.config, trust).unwrap_or_default();
                 let mut entries = register.authorities();
-                entries.all(|entry| entry.status != AuthorityStatus::Active || entry.name.as_str() == DRILL)
+                entries.all(|entry| {
+                    entry.status != AuthorityStatus::Active || entry.name.as_str() == DRILL
+                })
             })
             .map(|trust| format!("{}: {EMPTY_REGISTER}", trust.jurisdiction()))
             .collect()

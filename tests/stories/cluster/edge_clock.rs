@@ -84,12 +84,21 @@ async fn refuses_the_future(cluster: &Running) -> anyhow::Result<()> {
 }
 
 /// Makes one call, whose answer must have this status, and `word` as one of its strings.
-async fn expect(cluster: &Running, route: &str, body: &Value, status: u16, word: &str) -> anyhow::Result<()> {
+async fn expect(
+    cluster: &Running,
+    route: &str,
+    body: &Value,
+    status: u16,
+    word: &str,
+) -> anyhow::Result<()> {
     let port = cluster.stage.layout.ports().edge();
     let mut client = HttpsClient::new(port, cluster.tls(BACKEND)?, ExpectedPeer::edge());
     let (path, body) = (format!("/v1/{route}"), body.to_string());
     let (got, text) = client.send("POST", &path, body.as_bytes()).await?;
-    ensure!(got == status && text.contains(&format!("\"{word}\"")), "{path} {body}: {got} {text}");
+    ensure!(
+        got == status && text.contains(&format!("\"{word}\"")),
+        "{path} {body}: {got} {text}"
+    );
     Ok(())
 }
 
