@@ -102,6 +102,24 @@ addEventListener('focusin', ({ target }) => {
 });
 return new Set([...unreached].map((control) => (control.type === 'radio' ? control.name : control))).size;"#;
 const UNREACHED: &str = "return [...unreached].map((one) => one.outerHTML.slice(0, 100));";
+/// A script that keeps the frames with PDFs empty, which are the frames within a frame. Chromium's
+/// viewer takes several times the processor time of the page around it.
+const DEFER_PDFS: &str = "
+if (parent !== window && location.protocol.startsWith('http')) new MutationObserver((changes) => {
+  for (const node of changes.flatMap((change) => [...change.addedNodes])) {
+    if (node.localName === 'iframe' && node.src.includes('#navpanes')) node.srcdoc = '';
+  }
+}).observe(document, { childList: true, subtree: true });";
+/// A script that waits for the page, and then loads those frames.
+const SHOW_PDFS: &str = "
+const loaded = (target) => new Promise((resolve) => target.addEventListener('load', () => resolve()));
+if (document.readyState !== 'complete') await loaded(window);
+for (const outer of document.querySelectorAll('iframe')) {
+  for (const frame of outer.contentDocument?.querySelectorAll('iframe[srcdoc]') ?? []) {
+    frame.removeAttribute('srcdoc');
+    await loaded(frame);
+  }
+}";
 
 /// A running browser with one page. Dropping it ends the browser.
 pub struct Browser {
@@ -186,7 +204,17 @@ impl Browser {
         let command = "Emulation.setFocusEmulationEnabled";
         let focused = browser.session.chromium(command, json!({"enabled": true}));
         focused.await?;
+        let command = "Page.addScriptToEvaluateOnNewDocument";
+        browser.session.chromium(command, json!({"source": DEFER_PDFS})).await?;
         Ok(browser)
+    }
+
+    /// Starts the viewers of the page's PDFs, whose frames are empty until then.
+    ///
+    /// # Errors
+    /// Fails if a frame does not load.
+    pub async fn show_pdfs(&self) -> anyhow::Result<()> {
+        self.script(SHOW_PDFS, json!([])).await.map(drop)
     }
 
     /// Opens a URL, and waits until the page has loaded.

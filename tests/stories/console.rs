@@ -387,6 +387,7 @@ impl Story<'_> {
     }
 
     async fn inspect(&mut self, page: &str) -> anyhow::Result<()> {
+        self.browser.show_pdfs().await?;
         if PICTURES.contains(&page) {
             let stale = pictures::stale(self.browser, page).await?;
             self.faults.extend(stale);
