@@ -205,7 +205,10 @@ impl Browser {
         let focused = browser.session.chromium(command, json!({"enabled": true}));
         focused.await?;
         let command = "Page.addScriptToEvaluateOnNewDocument";
-        browser.session.chromium(command, json!({"source": DEFER_PDFS})).await?;
+        browser
+            .session
+            .chromium(command, json!({"source": DEFER_PDFS}))
+            .await?;
         Ok(browser)
     }
 

@@ -38,6 +38,18 @@ impl Development {
     /// # Errors
     /// As [`Self::start`].
     pub async fn start_with(binary: &str, variables: &[(&str, &str)]) -> anyhow::Result<Self> {
+        Self::start_with_options(binary, &[], variables).await
+    }
+
+    /// Works like [`Self::start_with`], with further options for `bailiwick dev`.
+    ///
+    /// # Errors
+    /// As [`Self::start`].
+    pub async fn start_with_options(
+        binary: &str,
+        options: &[&str],
+        variables: &[(&str, &str)],
+    ) -> anyhow::Result<Self> {
         let mut folder = tempfile::tempdir()?;
         folder.disable_cleanup(std::env::var_os(KEEP).is_some());
         let data = folder.path().join("dev");
@@ -46,6 +58,7 @@ impl Development {
         command
             .args(["dev", "--port", &free_ports()?.to_string(), "--data"])
             .arg(&data)
+            .args(options)
             .envs(variables.iter().copied())
             .env_remove("BAILIWICK_PROFILE");
         let processes = Group::start(command, &log)?;

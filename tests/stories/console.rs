@@ -30,6 +30,7 @@ use bailiwick_types::{RequestId, RequestState};
 use serde_json::{Value, json};
 
 mod around;
+mod clicks;
 mod inspection;
 mod legal_team;
 mod mailed;

@@ -12,8 +12,9 @@
 //! the width of a desktop and of a phone, for a person to look through.
 
 use std::path::PathBuf;
+use std::process::Command;
 
-use anyhow::Context;
+use anyhow::{Context, ensure};
 use bailiwick_tests::browser::{Browser, WINDOW};
 use bailiwick_tests::pages::repository;
 use serde_json::json;
@@ -63,6 +64,22 @@ pub(crate) async fn stale(browser: &Browser, name: &str) -> anyhow::Result<Optio
         ))),
         Err(error) => Err(error).with_context(|| path.display().to_string()),
     }
+}
+
+/// Writes the first page of a letter as the README's picture, if `WRITE` is set.
+pub(crate) fn renew_letter(pdf: &[u8]) -> anyhow::Result<()> {
+    if std::env::var_os(WRITE).is_none() {
+        return Ok(());
+    }
+    let file = tempfile::NamedTempFile::new()?;
+    std::fs::write(file.path(), pdf)?;
+    let drawn = Command::new("pdftoppm")
+        .args(["-png", "-singlefile", "-r", "96"])
+        .arg(file.path())
+        .arg(repository().join("docs/pictures/letter"))
+        .output()?;
+    ensure!(drawn.status.success(), "{drawn:?}");
+    Ok(())
 }
 
 /// Saves the text and screenshots of the whole current page, if `ALL` names a folder for them.

@@ -1,0 +1,266 @@
+//! Counts the clicks with which a clerk, a caller and four reviewers take an order from the court's
+//! e-mail to the mailed answer.
+//!
+//! Each person's turn begins on their own list, and goes on only by clicks on visible controls.
+//! Signing in, typing into text fields, and reloading a page while others work are not counted.
+
+mod orders;
+
+use anyhow::{Context, ensure};
+use bailiwick_casework::profile::Profile;
+use bailiwick_commands::{connect, lookup};
+use bailiwick_devcluster::layout::{CLERK, COLLEAGUE, INTAKE};
+use bailiwick_tests::browser::Browser;
+use bailiwick_tests::development::Development;
+use bailiwick_tests::eventually;
+use bailiwick_types::RequestState;
+use serde_json::json;
+
+use self::orders::Order;
+use super::mailed::REVIEWERS;
+use super::{
+    ADDRESSES, DEVELOPMENT, ENTER_FILE, ENTERED, PATIENCE, SEND_ORDER, SHOWN_PAGE, TAKE_ANSWER,
+    pictures,
+};
+
+/// A script that types into visible text fields. It refuses any field that would take a click.
+const TYPE: &str = "
+for (const [name, value] of Object.entries(arguments[0])) {
+  const [field] = document.getElementsByName(name);
+  const takesText = ['text', 'textarea', 'number', 'datetime-local'].includes(field?.type);
+  if (!takesText || !field.checkVisibility()) throw new Error(`${name} is no visible text field`);
+  field.value = value;
+  field.dispatchEvent(new Event('input', { bubbles: true }));
+}";
+/// A script that returns the target of the link to the listed case with a file number.
+const LISTED: &str = "
+const links = [...document.querySelectorAll('table.cases th a')];
+return links.find((link) => link.text.includes(arguments[0]))?.getAttribute('href');";
+/// A script that returns whether the marked page has been replaced, and the new one has loaded.
+const IS_REPLACED: &str = "return !window.isLeft && document.readyState === 'complete';";
+/// The selector of the yes to each question that has no answer yet.
+const OPEN_QUESTION: &str = ".question:not(:has(:checked)) input[value='yes']";
+
+#[tokio::test(flavor = "multi_thread")]
+async fn routine_orders_take_few_clicks() -> anyhow::Result<()> {
+    let mut team = Team::start(&[]).await?;
+    let mut orders = [
+        (Order::for_last_address(), 35),
+        (Order::by_phone_number(1), 60),
+        (Order::for_twenty_accounts(), 40),
+    ];
+    for (order, _) in &mut orders {
+        order.store_records(&team.cluster.layout).await?;
+    }
+    team.follow_start_page().await?;
+    for (order, goal) in orders {
+        order.arrive(&team.cluster.layout).await?;
+        team.answer_within(&order, goal).await?;
+    }
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_order_with_two_searches_takes_few_clicks() -> anyhow::Result<()> {
+    let mut team = Team::start(&["--search-abroad"]).await?;
+    let mut order = Order::by_phone_number(2);
+    order.store_records(&team.cluster.layout).await?;
+    order.arrive(&team.cluster.layout).await?;
+    team.answer_within(&order, 70).await.map(drop)
+}
+
+/// The six people, who share one browser.
+struct Team {
+    browser: Browser,
+    cluster: Development,
+    /// The selector of each control that was clicked for the current order.
+    clicks: Vec<String>,
+}
+
+impl Team {
+    /// Starts a development cluster with these options, and signs everybody in.
+    async fn start(options: &[&str]) -> anyhow::Result<Self> {
+        let binary = env!("CARGO_BIN_EXE_bailiwick-process");
+        let cluster = Development::start_with_options(binary, options, &[]).await?;
+        let browser = Browser::start().await?;
+        browser.open(&cluster.address).await?;
+        browser.find(SEND_ORDER).await?;
+        for person in [CLERK, COLLEAGUE].into_iter().chain(REVIEWERS) {
+            browser
+                .open(&format!("{}/{person}", cluster.address))
+                .await?;
+            browser.find(DEVELOPMENT).await?.click().await?;
+            browser.find(".tabs").await?;
+        }
+        Ok(Self {
+            browser,
+            cluster,
+            clicks: Vec::new(),
+        })
+    }
+
+    /// Answers the start page's order, whose e-mail and letter a newcomer must be able to read.
+    async fn follow_start_page(&mut self) -> anyhow::Result<()> {
+        self.browser.open(&self.cluster.address).await?;
+        self.leave_by(SEND_ORDER).await?;
+        let order = Order::of_start_page(&self.cluster.layout).await?;
+        let letter = self.answer_within(&order, 35).await?;
+        pictures::renew_letter(&letter)
+    }
+
+    /// Answers an order with at most `goal` clicks, and returns the PDF that the court gets.
+    #[expect(clippy::print_stdout, reason = "the manual quotes the counts")]
+    async fn answer_within(&mut self, order: &Order, goal: usize) -> anyhow::Result<Vec<u8>> {
+        self.clicks.clear();
+        let answered = Box::pin(self.answer(order)).await;
+        let shown = self.browser.script(SHOWN_PAGE, json!([])).await?;
+        let (name, clicks) = (order.name, &self.clicks);
+        let passphrase = answered.with_context(|| format!("{name}: {clicks:#?} led to {shown}"))?;
+        println!("{name}: {} clicks", clicks.len());
+        ensure!(
+            clicks.len() <= goal,
+            "{name} takes over {goal} clicks: {clicks:#?}"
+        );
+        order.check_answer(&self.cluster.layout, &passphrase).await
+    }
+
+    /// Takes an order from the clerk's list to the sent answer, and returns its passphrase.
+    async fn answer(&mut self, order: &Order) -> anyhow::Result<String> {
+        self.type_in(order).await?;
+        if order.searches > 0 {
+            self.enter_and_approve(order, order.searches).await?;
+            self.open_case(CLERK, order).await?;
+            self.leave_by("form[action$='/search'] button").await?;
+        }
+        self.enter_and_approve(order, 1).await?;
+        self.open_case(CLERK, order).await?;
+        if order.searches > 0 {
+            self.leave_by(TAKE_ANSWER).await?;
+            self.leave_by("form[action$='/mail'] button").await?;
+        } else {
+            self.leave_by("form[action$='/send'] button").await?;
+        }
+        self.browser
+            .find("dl div:last-child dd")
+            .await?
+            .text()
+            .await
+    }
+
+    async fn type_in(&mut self, order: &Order) -> anyhow::Result<()> {
+        self.open_case(CLERK, order).await?;
+        for (name, value) in [
+            ("asked", order.asked),
+            ("subject_role", "suspect"),
+            ("offence.code", "fraud"),
+            ("terms_violation", "true"),
+        ] {
+            self.click(&format!("input[name='{name}'][value='{value}']"))
+                .await?;
+        }
+        self.browser.script(TYPE, json!([order.typed()])).await?;
+        self.leave_by("button[name='step']").await?;
+        self.click("#usual-findings").await
+    }
+
+    /// Enters the `count` requests that the clerk's page offers, and has all six people sign each.
+    async fn enter_and_approve(&mut self, order: &Order, count: usize) -> anyhow::Result<()> {
+        self.leave_by(ENTER_FILE).await?;
+        let requests = self.browser.script(ADDRESSES, json!([ENTERED])).await?;
+        let requests: Vec<String> = serde_json::from_value(requests)?;
+        ensure!(requests.len() == count, "entered: {requests:?}");
+        self.wait_until(&requests, RequestState::Incomplete).await?;
+        if self.count(DEVELOPMENT).await? == 0 {
+            // On a busy machine, the page appears before the approvers have checked the request.
+            self.browser.open(&requests[0]).await?;
+        }
+        self.sign(count).await?;
+        self.open_case(COLLEAGUE, order).await?;
+        self.sign(count).await?;
+        self.wait_until(&requests, RequestState::InReview).await?;
+        for reviewer in REVIEWERS {
+            self.open_case(reviewer, order).await?;
+            for _ in 0..count {
+                self.judge().await?;
+                self.sign(1).await?;
+            }
+        }
+        self.wait_until(&requests, RequestState::Disclosed).await
+    }
+
+    /// Answers each of the page's questions with a click of its own.
+    async fn judge(&mut self) -> anyhow::Result<()> {
+        let questions = self.count(OPEN_QUESTION).await?;
+        ensure!(questions > 0, "the reviewer is asked nothing");
+        ensure!(
+            self.count(".question :checked").await? == 0,
+            "an answer is preselected"
+        );
+        for _ in 0..questions {
+            self.click(OPEN_QUESTION).await?;
+        }
+        Ok(())
+    }
+
+    /// Signs `count` statements, whose pages must follow one another by themselves.
+    async fn sign(&mut self, count: usize) -> anyhow::Result<()> {
+        for _ in 0..count {
+            self.leave_by(DEVELOPMENT).await?;
+        }
+        Ok(())
+    }
+
+    /// Waits until a person's list has the order, and clicks on it.
+    async fn open_case(&mut self, person: &str, order: &Order) -> anyhow::Result<()> {
+        let browser = &self.browser;
+        let list = format!("{}/{person}", self.cluster.address);
+        let link = eventually(&list, PATIENCE, || async {
+            browser.open(&list).await?;
+            let link = browser.script(LISTED, json!([order.reference])).await?;
+            Ok(link.as_str().map(str::to_owned))
+        })
+        .await?;
+        self.leave_by(&format!("table.cases a[href='{link}']"))
+            .await
+    }
+
+    /// Waits until the requests at these URLs are in a state.
+    async fn wait_until(&self, requests: &[String], state: RequestState) -> anyhow::Result<()> {
+        let cluster = connect::cluster(&Profile::load(&self.cluster.layout.profile(INTAKE))?)?;
+        for address in requests {
+            let (_, path) = address.split_once("/requests/").context("a request")?;
+            let (jurisdiction, id) = path.split_once('/').context("a request's id")?;
+            eventually(state.as_str(), PATIENCE, || async {
+                let view = lookup::read(&cluster, jurisdiction.parse()?, id.parse()?).await?;
+                ensure!(view.state == state, "{path} is {}", view.state);
+                Ok(Some(()))
+            })
+            .await?;
+        }
+        Ok(())
+    }
+
+    async fn count(&self, css: &str) -> anyhow::Result<usize> {
+        let found = self.browser.script(ADDRESSES, json!([css])).await?;
+        Ok(found.as_array().context("a list")?.len())
+    }
+
+    /// Clicks a control, and waits for the next page.
+    async fn leave_by(&mut self, css: &str) -> anyhow::Result<()> {
+        self.browser
+            .script("window.isLeft = true;", json!([]))
+            .await?;
+        self.click(css).await?;
+        let browser = &self.browser;
+        eventually("the next page", PATIENCE, || async {
+            Ok((browser.script(IS_REPLACED, json!([])).await? == true).then_some(()))
+        })
+        .await
+    }
+
+    /// Clicks a control with the mouse, which fails if it is hidden or folded away.
+    async fn click(&mut self, css: &str) -> anyhow::Result<()> {
+        self.clicks.push(css.to_owned());
+        self.browser.find(css).await?.click().await
+    }
+}
