@@ -74,7 +74,7 @@
     }
   };
 
-  for (const form of document.querySelectorAll("form[data-passkey]")) {
+  const offerPasskey = (form) => {
     const asked = form.querySelector("[data-challenge]").dataset;
     const development = form.querySelector("[data-development]");
     // Newcomers have no passkey, and should not wait for the browser to find that out.
@@ -90,7 +90,47 @@
       asking.abort();
       submit(form, pretend(asked, development.dataset.development));
     });
-  }
+  };
+
+  // Once a form is complete, the signing page that it leads to appears below it. Any edit withdraws that offer at once.
+  const signHere = (form) => {
+    const place = document.getElementById(form.dataset.signHere);
+    const button = form.querySelector("[data-prepares]");
+    let timer;
+    let edits = 0;
+    const withdraw = () => {
+      edits += 1;
+      clearTimeout(timer);
+      place.replaceChildren();
+      button.hidden = false;
+    };
+    const prepare = async () => {
+      if (form.querySelector(":invalid, [data-needed]:not(:checked)") || form.querySelector("#refusal select")?.value) return;
+      const before = edits;
+      const fields = new FormData(form);
+      if (button.name) fields.set(button.name, button.value);
+      const body = form.enctype === "multipart/form-data" ? fields : new URLSearchParams(fields);
+      const html = await fetch(form.getAttribute("action"), { method: "POST", body })
+        .then((answer) => (answer.ok ? answer.text() : "")).catch(() => "");
+      const offer = new DOMParser().parseFromString(html, "text/html").querySelector("h1 ~ form[data-offer]");
+      // The ordinary button stays, and shows what went wrong.
+      if (!offer || before !== edits) return;
+      if (form.dataset.signLabel) offer.querySelector("button:not([data-development])").textContent = form.dataset.signLabel;
+      place.replaceChildren(...offer.parentElement.querySelectorAll("h1 ~ :not([data-back])"));
+      enhance(place);
+      place.tabIndex = -1;
+      if (document.activeElement === button) place.focus();
+      button.hidden = true;
+      // The console keeps a prepared statement for ten minutes, and a passkey may take two.
+      timer = setTimeout(withdraw, 8 * 60000);
+      offer.addEventListener("submit", () => clearTimeout(timer));
+    };
+    form.addEventListener("input", ({ target }) => {
+      withdraw();
+      timer = setTimeout(prepare, target.matches("textarea, [type=text]") ? 1000 : 0);
+    });
+    prepare();
+  };
 
   for (const form of document.querySelectorAll("form[data-answers]")) {
     const status = form.querySelector("[data-status]");
@@ -125,7 +165,8 @@
     });
     form.querySelector("#all-yes")?.addEventListener("click", () => {
       form.querySelectorAll("[value=yes]").forEach((yes) => (yes.checked = true));
-      keep();
+      form.dispatchEvent(new Event("input"));
+      form.querySelector("#decision").scrollIntoView();
     });
     addEventListener("pagehide", () => (timer || saving) && send());
   }
@@ -260,6 +301,8 @@
   };
 
   const enhance = (part) => {
+    part.querySelectorAll("form[data-passkey]").forEach(offerPasskey);
+    part.querySelectorAll("form[data-sign-here]:has([data-prepares])").forEach(signHere);
     part.querySelectorAll("form[data-unsaved]").forEach(guardUnsaved);
     part.querySelectorAll(":is(#authority_name, #validator_name)[type=search]").forEach(offerMatches);
     part.querySelectorAll("time").forEach(addOwnTime);

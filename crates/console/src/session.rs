@@ -2,12 +2,13 @@
 //! restart users must sign in again, and unsigned checklist answers and cached order drafts are
 //! lost.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use bailiwick_api::desk::OfRequest;
 use bailiwick_envelope::{IdentityKey, sha256};
-use bailiwick_types::{Digest, Name, RequestId};
+use bailiwick_types::{Digest, Name, RequestId, SubjectPseudonym};
 
 use crate::pages::desk::OrderDraft;
 use crate::tickets::secret;
@@ -55,6 +56,17 @@ pub(crate) struct PreviousCase {
     pub(crate) title: String,
 }
 
+/// A case as a reviewer saw it when they prepared a decision.
+#[derive(Clone)]
+pub(crate) struct Review {
+    pub(crate) of: OfRequest,
+    /// The digest of the order's text and files.
+    pub(crate) order: Digest,
+    /// The keys of the questions about the order and the person's rights.
+    pub(crate) questions: BTreeSet<String>,
+    pub(crate) subjects: BTreeSet<SubjectPseudonym>,
+}
+
 /// The session of a signed-in user in one browser.
 pub(crate) struct Session {
     pub(crate) person: Name,
@@ -76,8 +88,8 @@ struct Drafts {
     answers: Mutex<VecDeque<(RequestId, String)>>,
     /// The salted text that was signed for each request. Later changes to the form do not touch it.
     signed: Mutex<VecDeque<(RequestId, String)>>,
-    /// The search that the user has chosen to approve for each order, by the order's digest.
-    searches: Mutex<VecDeque<(Digest, Option<RequestId>)>>,
+    /// The cases for which the user has prepared a decision.
+    reviews: Mutex<VecDeque<(RequestId, Review)>>,
     /// The order drafts, each with the time of its last change. They contain personal data, so none
     /// is kept unchanged for longer than a [`WORKDAY`].
     orders: Mutex<VecDeque<(Digest, Instant, Arc<OrderDraft>)>>,
@@ -105,14 +117,19 @@ impl Session {
         keep_value(&mut lock(&self.drafts.signed), of, answers);
     }
 
-    /// Returns the search that the user has chosen to approve for an order.
-    pub(crate) fn search_for(&self, order: Digest) -> Option<RequestId> {
-        value_for(&lock(&self.drafts.searches), order).flatten()
+    /// Returns the user's reviews of an order with their signed answers, in the order of signing.
+    pub(crate) fn signed_reviews(&self, order: Digest) -> Vec<(Review, String)> {
+        let reviews = lock(&self.drafts.reviews);
+        lock(&self.drafts.signed)
+            .iter()
+            .filter_map(|(request, answers)| Some((value_for(&reviews, *request)?, answers.clone())))
+            .filter(|(review, _)| review.order == order)
+            .collect()
     }
 
-    /// Records or forgets the search that the user has chosen to approve for an order.
-    pub(crate) fn note_search(&self, order: Digest, search: Option<RequestId>) {
-        keep_value(&mut lock(&self.drafts.searches), order, search);
+    /// Records the case for which the user has prepared a decision.
+    pub(crate) fn note_review(&self, review: Review) {
+        keep_value(&mut lock(&self.drafts.reviews), review.of.request, review);
     }
 
     /// Returns the user's cached draft of an order, or `None` if it has expired or this user has

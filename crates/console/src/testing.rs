@@ -102,6 +102,17 @@ pub(crate) struct Page {
 }
 
 impl Page {
+    /// Returns the field names of the questions that the page asks.
+    pub(crate) fn questions(&self) -> Vec<String> {
+        self.text
+            .split("<input type=\"radio\"")
+            .skip(1)
+            .filter_map(|radio| radio.split_once(" name=\"")?.1.split_once('"'))
+            .filter(|(_, rest)| rest.starts_with(" value=\"yes\""))
+            .map(|(name, _)| name.to_owned())
+            .collect()
+    }
+
     /// Returns the value of the attribute that starts with `before`, such as a hidden field's or a
     /// `data-` attribute.
     pub(crate) fn value(&self, before: &str) -> String {

@@ -13,7 +13,8 @@ use bailiwick_envelope::second_look::{LookAction, SecondLookStatement};
 
 use super::case::facts::describe_selection;
 use super::case::links::questions_asked;
-use super::case::{Answers, earlier_answers, incomplete};
+use super::case::earlier_answers::{self, Questionnaire};
+use super::case::{Answers, Question, incomplete};
 use super::sign::{SigningPrompt, Statement, path_of, to_sign};
 use crate::page_error::PageError;
 use crate::session::SignedAction;
@@ -28,16 +29,23 @@ pub(crate) async fn review(
     CasePath(of): CasePath,
     Fields(answers): Fields<Answers>,
 ) -> Result<Response, PageError> {
-    visit.session.keep_draft(of.request, answers.text());
+    let draft = answers.text();
+    visit.session.keep_draft(of.request, draft.clone());
     let reply: CaseReply = visit.read(&of).await?;
-    let further = questions_asked(reply.file.request.purpose, &reply.links);
-    let (decision, text) = match answers.decided(reply.file.now.panel, further)? {
+    let (asked, citations) = if answers.is_checklist() {
+        let further = questions_asked(reply.file.request.purpose, &reply.links);
+        (Question::checklist(further), String::new())
+    } else {
+        let asked = Questionnaire::new(&visit, &reply, &draft).await;
+        (asked.questions(), asked.citations())
+    };
+    let (decision, text) = match answers.decided(reply.file.now.panel, &asked, &citations)? {
         Ok(decided) => decided,
         Err(open) => return Ok(incomplete(&visit, &of, reply, &open).await),
     };
-    let file = reply.file;
     let statement = prepare(&visit, &of, decision, &text).await?;
-    earlier_answers::note(&visit, &file, Some(decision));
+    earlier_answers::note(&visit, of, &reply);
+    let file = reply.file;
     let shown = SigningPrompt {
         title: visit.say(decide::TITLE),
         sentence: sentence(&visit, &file, decision),
@@ -51,7 +59,6 @@ pub(crate) async fn review(
 /// takes back their own decision.
 pub(crate) async fn take_back(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
     let file: CaseFile = visit.read(&of).await?;
-    earlier_answers::note(&visit, &file, None);
     let path = format!(
         "{}/{}",
         visit.upstream_path(&of),
@@ -202,7 +209,7 @@ mod tests {
         let page = world.get(&third, &ada).await.text;
         let back = format!("<a href=\"{CASE}\" rel=\"prev\">Amtsgericht Berlin, 2026/4711</a>");
         assert!(
-            page.contains(&back) && !page.contains(" checked>"),
+            page.contains(&back) && !page.contains("\" checked"),
             "{page}"
         );
         assert!(!world.get(&third, &ada).await.text.contains(&back), "once");
@@ -247,57 +254,18 @@ mod tests {
         assert_eq!(again.status, 410, "a ticket is taken once");
     }
 
-    /// Follows a routine order from the list to its logged approval, using only what the pages offer.
-    #[tokio::test]
-    async fn a_routine_order_takes_a_click_for_each_question_and_no_typing() {
-        let world = World::new();
-        let ada = world.cookie();
-        let mut clicks = 0;
-        let mut click = |page: &Page, control: &str| {
-            assert!(page.text.contains(control), "{control}: {}", page.text);
-            clicks += 1;
-        };
-        click(&world.get("/", &ada).await, &format!("href=\"{CASE}\""));
-        let case = world.get(CASE, &ada).await;
-        assert!(!case.text.contains(" checked>"), "nothing is preselected");
-        let names: Vec<&str> = case
-            .text
-            .split("<input type=\"radio\"")
-            .skip(1)
-            .filter_map(|radio| radio.split_once(" name=\"")?.1.split_once('"'))
-            .filter(|(_, rest)| rest.starts_with(" value=\"yes\""))
-            .map(|(name, _)| name)
-            .collect();
-        assert_eq!(names.len(), QUESTIONS.len());
-        let mut fields = vec![("decision", "approve")];
-        for name in names {
-            click(&case, name);
-            fields.push((name, "yes"));
-        }
-        click(&case, "name=\"decision\" value=\"approve\"");
-        let prompt = world.post(&format!("{CASE}/review"), &fields, &ada).await;
-        click(&prompt, "Sign with your passkey</button>");
-        // The reviewer also touches the passkey.
-        click(&prompt, "data-challenge");
-        assert_eq!(sign(&world, &prompt, &ada).await.location(), next_case());
-        assert_eq!(
-            world.approver.decisions.lock().expect("unpoisoned").len(),
-            1
-        );
-        assert!(clicks <= QUESTIONS.len() + 5, "{clicks} clicks");
-    }
-
     #[tokio::test]
     async fn a_no_blocks_an_approval() {
         let world = World::new();
         let ada = world.cookie();
-        let names: Vec<String> = (1..=QUESTIONS.len()).map(|at| format!("q{at}")).collect();
+        let names = world.get(CASE, &ada).await.questions();
+        assert_eq!(names.len(), 4);
         for name in &names {
             for (answer, error) in [("no", "You answered no"), ("x", "1 is missing")] {
                 let fields: Vec<(&str, &str)> = names
                     .iter()
                     .map(|field| (field.as_str(), if field == name { answer } else { "yes" }))
-                    .chain([("n1", "It is <forged>"), ("decision", "approve")])
+                    .chain([("n-genuine", "It is <forged>"), ("decision", "approve")])
                     .collect();
                 let page = world.post(&format!("{CASE}/review"), &fields, &ada).await;
                 assert_eq!(page.status, 422);
@@ -360,52 +328,21 @@ mod tests {
         assert!(!page.text.contains("You approve the disclosure"));
     }
 
-    #[tokio::test]
-    async fn signed_answers_about_an_order_carry_over_from_its_search() {
-        let world = World::new();
-        let ada = world.cookie();
-        let case = &world.approver.case;
-        let show = |byte, purpose| {
-            let mut case = case.lock().expect("unpoisoned");
-            (case.request.id.0, case.request.purpose) = ([byte; 32], purpose);
-        };
-        let filled_in = async |purpose| {
-            show(2, purpose);
-            let page = world.get(&next_case(), &ada).await.text;
-            let is_filled = |at: &usize| page.contains(&format!("q{at}\" value=\"yes\" checked"));
-            (1..=16).filter(is_filled).collect::<Vec<usize>>()
-        };
-        show(1, Purpose::Search);
-        let approve = [("decision", "approve"), ("reason", "")];
-        let prompt = review(&world, QUESTIONS.len() + 1, approve, &ada).await;
-        assert!(filled_in(Purpose::Identify).await.is_empty(), "unsigned");
-        show(1, Purpose::Search);
-        sign(&world, &prompt, &ada).await;
-        assert_eq!(filled_in(Purpose::Identify).await, [1, 2, 3]);
-        // This form also asks for the date.
-        assert_eq!(filled_in(Purpose::Search).await, [1, 2, 3, 15]);
-
-        {
-            let mut case = case.lock().expect("unpoisoned");
-            let order = case.order.as_mut().expect("it came with its order");
-            order.files.push(bailiwick_types::Digest([9; 32]));
-        }
-        assert!(filled_in(Purpose::Identify).await.is_empty(), "corrected");
-    }
-
     /// A reviewer who missed a question gets the form back with the other answers kept.
     #[tokio::test]
     async fn an_open_question_goes_back_with_the_answers() {
         let world = World::new();
         let ada = world.cookie();
         let approve = [("decision", "approve"), ("reason", "")];
-        let page = review(&world, 12, approve, &ada).await;
+        assert_eq!(review(&world, 12, approve, &ada).await.status, 422);
+        let fields = [approve[0], ("q-genuine", "yes"), ("q-matches", "yes")];
+        let page = world.post(&format!("{CASE}/review"), &fields, &ada).await;
         assert_eq!(page.status, 422);
         assert!(
             page.text
                 .contains("An approval needs an answer to every question. 2 are missing.")
         );
-        assert_eq!(page.text.matches(r#"value="yes" checked"#).count(), 12);
+        assert_eq!(page.text.matches(r#"value="yes" checked"#).count(), 2);
         assert_eq!(page.text.matches("autofocus").count(), 1);
         let refuse = [("decision", "refuse"), ("reason", "")];
         let page = review(&world, 0, refuse, &ada).await;

@@ -280,7 +280,7 @@ mod tests {
     async fn case_page_explains_why_a_reviewer_cannot_decide() {
         let world = World::new();
         let ada = world.cookie();
-        let answers = [("n1", "looked at"), ("quiet", "yes")];
+        let answers = [("n-genuine", "looked at"), ("quiet", "yes")];
         let kept = world.post(&format!("{CASE}/answers"), &answers, &ada).await;
         assert_eq!(kept.status, 204);
         assert!(

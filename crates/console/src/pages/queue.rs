@@ -1,4 +1,5 @@
-//! The page that lists the cases waiting for a reviewer, with the most urgent first.
+//! The page that lists the cases waiting for a reviewer, with the most urgent first. A case for
+//! which their committee has its quorum comes last.
 
 use askama::Template;
 use axum::extract::Query;
@@ -21,6 +22,8 @@ use crate::words::{self, codes, office, queue};
 
 /// The number of cases on one page.
 const PAGE: usize = 50;
+/// The maximum number of further pages that are searched for a case that needs the reviewer.
+const LOOK_AHEAD: usize = 10;
 
 /// The query parameters that select a part of the queue.
 #[derive(Default, Deserialize)]
@@ -76,11 +79,13 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     if let Some(after) = part.after.as_deref().filter(|after| is_bookmark(after)) {
         address.push_str(&format!("&after={after}"));
     }
-    let queue: QueueReply = visit.get(&address).await?;
+    let mut queue: QueueReply = visit.get(&address).await?;
+    queue.requests.truncate(PAGE);
+    queue.requests.sort_by_key(|entry| entry.undecided.contains(&own) && has_quorum(entry, own));
+    let next = next_case(&visit, own, queue.clone(), None).await;
     let now = clock::now();
     let home = visit.console.address("/");
     let row = |entry: &QueueEntry| row(&visit, entry, now);
-    let is_own = |entry: &&QueueEntry| entry.undecided.contains(&own);
     let show = if is_all { "show=all&" } else { "" };
     let (holds, incomplete) = reminders(&visit).await;
     Ok(page(&QueuePage {
@@ -93,21 +98,21 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
             .into_iter()
             .chain(incomplete)
             .collect(),
-        next: queue.requests.iter().find(is_own).map(row),
+        next: next.as_ref().map(row),
         counts: queue::counts(visit.language, queue.open, queue.overdue),
         empty: if is_all {
             visit.say(queue::NONE)
         } else {
             visit.say(queue::NONE_OWN)
         },
-        rows: queue.requests.iter().take(PAGE).map(row).collect(),
+        rows: queue.requests.iter().map(row).collect(),
         holds,
         holds_heading: visit.say(office::holds::HOLDS),
         more: queue.next.map(|next| format!("{home}?{show}after={next}")),
     }))
 }
 
-/// Returns the most urgent case other than `decided` that waits for the visitor.
+/// Returns the next case other than `decided` that waits for the visitor.
 pub(super) async fn next_for_reviewer(
     visit: &Visit,
     decided: RequestId,
@@ -115,14 +120,41 @@ pub(super) async fn next_for_reviewer(
     let SeatDetail { role, slot, .. } = visit.get("/v1/seat").await?;
     let address = format!("/v1/queue?limit={PAGE}&role={role}&slot={slot}");
     let queue: QueueReply = visit.get(&address).await?;
-    Ok(queue
-        .requests
-        .iter()
-        .find(|entry| entry.id != decided && entry.undecided.contains(&Seat { role, slot }))
+    Ok(next_case(visit, Seat { role, slot }, queue, Some(decided)).await
         .map(|entry| OfRequest {
             jurisdiction: entry.jurisdiction,
             request: entry.id,
         }))
+}
+
+/// Returns the most urgent case from the page `queue` onwards that needs the committee of `own`, or
+/// else the most urgent one on which `own` can still decide.
+async fn next_case(visit: &Visit, own: Seat, mut queue: QueueReply, decided: Option<RequestId>) -> Option<QueueEntry> {
+    let Seat { role, slot } = own;
+    let mut spare = None;
+    for number in 0.. {
+        for entry in queue.requests {
+            if Some(entry.id) != decided && entry.undecided.contains(&own) {
+                if !has_quorum(&entry, own) {
+                    return Some(entry);
+                }
+                spare = spare.or(Some(entry));
+            }
+        }
+        let Some(after) = queue.next.filter(|after| number < LOOK_AHEAD && is_bookmark(after)) else {
+            break;
+        };
+        let address = format!("/v1/queue?limit={PAGE}&role={role}&slot={slot}&after={after}");
+        let Ok(further) = visit.get(&address).await else {
+            break;
+        };
+        queue = further;
+    }
+    spare
+}
+
+fn has_quorum(entry: &QueueEntry, own: Seat) -> bool {
+    entry.needed.iter().all(|needed| needed.role != own.role)
 }
 
 /// Returns whether `text` has the form of a position in the list of waiting cases. This matters
@@ -171,6 +203,15 @@ mod tests {
 
     use crate::testing::World;
     use crate::words::{self, codes};
+
+    #[tokio::test]
+    async fn a_case_whose_committee_has_its_quorum_comes_last() {
+        let world = World::new();
+        world.approver.queue.lock().expect("unpoisoned").requests[0].needed.clear();
+        let page = world.get("/", &world.cookie()).await.text;
+        let listed: Vec<&str> = page.split(", 2026/").skip(1).map(|rest| &rest[..1]).collect();
+        assert_eq!(listed, ["2", "2", "3", "1"], "the next case, and then the list");
+    }
 
     #[tokio::test]
     async fn the_most_urgent_case_stands_out() {

@@ -9,6 +9,7 @@ use bailiwick_daemon::files;
 use bailiwick_envelope::approval::checklist_digest;
 use bailiwick_policy::checklist;
 
+use super::case::questions::is_impersonal;
 use super::sign::send;
 use crate::page_error::PageError;
 use crate::visit::{CasePath, Visit};
@@ -34,7 +35,7 @@ pub(super) fn keep(visit: &Visit, of: &OfRequest, answers: &str) {
         return;
     }
     visit.session.keep_signed(of.request, answers.to_owned());
-    if checklist::is_impersonal(answers) {
+    if is_impersonal(answers) {
         let folder = visit.console.config.data.join(FOLDER);
         let path = folder.join(file_name(visit, of, answers));
         let written = files::create_private_folder(&folder)

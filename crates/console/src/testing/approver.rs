@@ -39,6 +39,8 @@ pub(crate) struct Approver {
     pub(crate) case: Mutex<CaseFile>,
     /// Fields that are set in the reply about the case.
     pub(crate) fields: Mutex<Vec<(&'static str, serde_json::Value)>>,
+    /// The history of every case.
+    pub(crate) history: Mutex<CaseHistory>,
     /// The display titles of authorities.
     pub(crate) titles: Mutex<Vec<AuthorityTitle>>,
     /// All decisions received.
@@ -59,6 +61,7 @@ impl Approver {
             queue: Mutex::new(queue(3)),
             case: Mutex::new(case_file()),
             fields: Mutex::default(),
+            history: Mutex::new(history()),
             titles: Mutex::default(),
             decisions: Mutex::default(),
             objections: Mutex::new(Some(Vec::new())),
@@ -78,7 +81,7 @@ impl Approver {
             .route("/v1/cases", get(search))
             .route(
                 &format!("{case}/history"),
-                get(|| async { Json(history()) }),
+                get(show_history),
             )
             .route(&format!("{case}/prepared"), post(prepare))
             .route(&format!("{case}/decisions"), post(decide))
@@ -94,6 +97,10 @@ impl Approver {
 async fn show_titles(State(approver): State<Arc<Approver>>) -> Json<AuthorityTitles> {
     let authorities = approver.titles.lock().expect("unpoisoned").clone();
     Json(AuthorityTitles { authorities })
+}
+
+async fn show_history(State(approver): State<Arc<Approver>>) -> Json<CaseHistory> {
+    Json(approver.history.lock().expect("unpoisoned").clone())
 }
 
 async fn show_queue(State(approver): State<Arc<Approver>>) -> Json<QueueReply> {

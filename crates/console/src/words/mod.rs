@@ -25,7 +25,7 @@ pub(crate) mod rules;
 pub(crate) use bailiwick_answer::language::Text;
 
 pub(crate) use crate::texts::{
-    arrival, call_back, case_page, case_review, layout, mailed_file as mail, passkey, queue,
+    arrival, call_back, case_page, case_review, judgement, layout, mailed_file as mail, passkey, queue,
     second_look, sign_in, team, todo, typing,
 };
 

@@ -129,7 +129,6 @@ arrival-read-with-minute = Die Zeit wurde als die ganze Minute { $time } (UTC) g
 ## case_review: The parts of a reviewer's page.
 
 case_review-request = Ersuchen
-case_review-findings = Was zu prüfen ist
 case_review-more = Mehr zu diesem Fall
 case_review-details = Alle weiteren Angaben der Anordnung
 case_review-passed = Regeln ohne Einwand
@@ -252,7 +251,6 @@ case-order = Die Anordnung im Wortlaut der Behörde
 case-files = Beigefügte Dateien (SHA-256):
 case-checklist = Prüfliste
 case-checklist-hint = Für eine Genehmigung muss jede Antwort Ja lauten. Antworten Sie mit Ja, wenn eine Frage nicht einschlägig ist. Ihre Antworten werden laufend gespeichert.
-case-prefilled = Sie haben die Suche zu derselben Anordnung genehmigt. Ihre Antworten zu Echtheit, Zuständigkeit, Rechtsgrundlage und Datum sind bereits eingetragen.
 case-skip-answers = Ablehnen können Sie auch ohne Antworten: direkt zur Entscheidung.
 case-question-1 = Ist die Anordnung echt?
 case-question-2 = Ist die Behörde dafür zuständig?
@@ -1263,6 +1261,42 @@ holds-withdrawn = Storniert
 holds-expired = Abgelaufen
 holds-ended-means = Diese Sicherung schützt keine Datensätze.
 holds-for-reviewers = Ausschussmitglieder
+
+## judgement
+
+judgement-order = Die Anordnung
+judgement-person = Die Rechte der Person
+judgement-request = Dieses Ersuchen
+judgement-genuine = Ist die Anordnung echt und rechtmäßig?
+judgement-rights = Wahrt die Anordnung die Rechte der Person?
+judgement-matches = Entspricht dieses Ersuchen dem Original, und beschränkt es sich auf das Nötige?
+judgement-stands = Entspricht dieses Ersuchen dem Original, beschränkt es sich auf das Nötige, und bleiben Sie bei Ihrer Beurteilung der Anordnung?
+judgement-compare = Vergleichen Sie jedes Konto, jede Nummer und jede Adresse Zeichen für Zeichen mit dem Original. Vergleichen Sie dann den Zeitraum.
+judgement-finding = Befund
+judgement-finding-sender = Es ist nicht bestätigt, dass die E-Mail von dieser Behörde stammt.
+judgement-finding-unread = Eine ungelesene Nachricht könnte die Anordnung berichtigen oder zurücknehmen.
+judgement-finding-owner = Ein Konto mit einer dieser Kennungen wurde gelöscht. Die Daten könnten daher einer anderen Person gehören.
+judgement-finding-number = Ein Konto hat seine Telefonnummer möglicherweise aufgegeben oder ersetzt.
+judgement-finding-unknown = Eine Abfrage ist fehlgeschlagen, daher sind manche Angaben auf dieser Seite unbekannt.
+judgement-finding-rule = Eine Regel ist nicht erfüllt.
+judgement-single-panel = Dieser Fall wurde dem Grundrechtsgremium vorgelegt, daher braucht jedes Kriterium eine eigene Antwort.
+judgement-single-emergency = Dies ist ein Notfall. Fälscher setzen auf Eile, daher braucht jedes Kriterium eine eigene Antwort.
+judgement-has-quorum = Ihr Ausschuss hat bereits genug Genehmigungen. Sie können noch entscheiden, müssen es aber nicht.
+judgement-earlier = Sie haben diese Anordnung bereits beurteilt, und sie ist unverändert. Sie haben genehmigt:
+judgement-judged = bereits beurteilt
+judgement-new-people = Eine Suche hat die Personen dieses Ersuchens gefunden. Beurteilen Sie daher auch deren Rechte.
+judgement-authority-cases = Alle Fälle dieser Behörde
+judgement-statements = Unterschriebene Erklärungen
+judgement-state = Anordnungsstaat
+judgement-clerk = Feststellungen der Rechtsabteilung
+judgement-dual = Die Tat ist auch am Ort der Daten und an unserem Sitz strafbar.
+judgement-no-conflict = Kein Recht eines anderen Staates verbietet die Herausgabe.
+judgement-unprotected = Ein besonderer Schutz der Person ist nicht bekannt.
+judgement-kinds = Die Anordnung verlangt
+judgement-other-targets = In der Anordnung, aber nicht in diesem Ersuchen
+judgement-refuse = Dieses Ersuchen ablehnen
+judgement-sign = Genehmigen und unterschreiben
+judgement-despite = { $finding } Kann dem Ersuchen trotzdem stattgegeben werden?
 
 ## layout: The texts of the layout around every page, and of the error page.
 

@@ -186,7 +186,6 @@ arrival-read-with-minute = Its time was read as the whole minute { $time } (UTC)
 ## case_review: The parts of a reviewer's page.
 
 case_review-request = Request
-case_review-findings = What to check
 case_review-more = More about this case
 case_review-details = All other details of the order
 case_review-passed = Rules that raise no objection
@@ -342,7 +341,6 @@ case-order = The order as the authority wrote it
 case-files = Files that came with it (SHA-256):
 case-checklist = Checklist
 case-checklist-hint = An approval needs a yes to every question. Answer yes if a question does not apply. Your answers are saved as you go.
-case-prefilled = You approved the search for this same order. Your answers on its authenticity, the authority's competence, the legal basis and the date are filled in.
 case-skip-answers = You can refuse without any answers: go to your decision.
 case-question-1 = Is the order authentic?
 case-question-2 = Is the authority competent for this?
@@ -1571,6 +1569,44 @@ holds-withdrawn = Cancelled
 holds-expired = Expired
 holds-ended-means = This hold protects no records.
 holds-for-reviewers = Reviewers
+
+## judgement: A reviewer's three judgements. The English questions are signed.
+
+judgement-order = The order
+judgement-person = The person's rights
+judgement-request = This request
+judgement-genuine = Is the order genuine and lawful?
+judgement-rights = Does the order respect the person's rights?
+judgement-matches = Does this request match the original, and take no more than is needed?
+judgement-stands = Does this request match the original and take no more than is needed, and does your earlier judgement of the order stand?
+judgement-compare = Compare each account, number and address with the original, character by character. Then compare the period.
+judgement-finding = Finding
+judgement-finding-sender = The e-mail's sender is not verified as this authority.
+judgement-finding-unread = An unread message may correct or withdraw the order.
+judgement-finding-owner = An account with one of these ids was deleted, so the records may be another person's.
+judgement-finding-number = An account may have given up or replaced its phone number.
+judgement-finding-unknown = A look-up has failed, so some facts on this page are unknown.
+judgement-finding-rule = A rule has not passed.
+judgement-single-panel = This case was referred to the rights panel, so each criterion needs its own answer.
+judgement-single-emergency = This is an emergency. Forgers rely on haste, so each criterion needs its own answer.
+judgement-has-quorum = Your committee already has enough approvals. You can still decide, but you do not have to.
+judgement-earlier = You have already judged this order, and it has not changed. You approved:
+judgement-judged = already judged
+judgement-new-people = A search has found the people in this request, so judge their rights too.
+judgement-authority-cases = All cases of this authority
+judgement-statements = Signed statements
+judgement-state = Issuing state
+judgement-clerk = The legal team's findings
+judgement-dual = The conduct is also an offence where the records are and where we are.
+judgement-no-conflict = No other state's law forbids the disclosure.
+judgement-unprotected = No special protection of the person is known.
+judgement-kinds = The order asks for
+judgement-other-targets = In the order, but not in this request
+judgement-refuse = Refuse this request
+judgement-sign = Approve and sign
+
+# Values: $finding
+judgement-despite = { $finding } Can the request go ahead despite this?
 
 ## layout: The texts of the layout around every page, and of the error page.
 

@@ -129,7 +129,6 @@ arrival-read-with-minute = Son heure a été lue comme toute la minute { $time }
 ## case_review: The parts of a reviewer's page.
 
 case_review-request = Demande
-case_review-findings = À vérifier
 case_review-more = En savoir plus sur ce dossier
 case_review-details = Tous les autres détails de l'injonction
 case_review-passed = Règles qui ne soulèvent aucune objection
@@ -252,7 +251,6 @@ case-order = L'injonction telle que l'autorité l'a rédigée
 case-files = Fichiers joints (SHA-256) :
 case-checklist = Liste de contrôle
 case-checklist-hint = Une approbation exige un oui à chaque question. Répondez oui si une question est sans objet. Vos réponses sont enregistrées au fur et à mesure.
-case-prefilled = Vous avez approuvé la recherche pour cette même injonction. Vos réponses sur l'authenticité, la compétence, la base juridique et la date sont déjà remplies.
 case-skip-answers = Vous pouvez refuser sans répondre : passez à votre décision.
 case-question-1 = L'injonction est-elle authentique ?
 case-question-2 = L'autorité est-elle compétente en la matière ?
@@ -1259,6 +1257,42 @@ holds-withdrawn = Annulée
 holds-expired = Expirée
 holds-ended-means = Cette conservation ne protège aucune donnée.
 holds-for-reviewers = Membres des comités
+
+## judgement
+
+judgement-order = L'injonction
+judgement-person = Les droits de la personne
+judgement-request = Cette demande
+judgement-genuine = L'injonction est-elle authentique et légale ?
+judgement-rights = L'injonction respecte-t-elle les droits de la personne ?
+judgement-matches = Cette demande correspond-elle à l'original, et se limite-t-elle au nécessaire ?
+judgement-stands = Cette demande correspond-elle à l'original en se limitant au nécessaire, et maintenez-vous votre appréciation de l'injonction ?
+judgement-compare = Comparez chaque compte, numéro et adresse avec l'original, caractère par caractère. Comparez ensuite la période.
+judgement-finding = Constat
+judgement-finding-sender = Il n'est pas vérifié que l'expéditeur du courriel est cette autorité.
+judgement-finding-unread = Un message non lu peut corriger ou retirer l'injonction.
+judgement-finding-owner = Un compte portant l'un de ces identifiants a été supprimé : les données peuvent être celles d'une autre personne.
+judgement-finding-number = Un compte a peut-être abandonné ou remplacé son numéro de téléphone.
+judgement-finding-unknown = Une consultation a échoué : certains faits de cette page sont inconnus.
+judgement-finding-rule = Une règle n'est pas satisfaite.
+judgement-single-panel = Ce dossier a été soumis au collège des droits fondamentaux : chaque critère exige donc sa propre réponse.
+judgement-single-emergency = Il s'agit d'une urgence. Les faussaires misent sur la hâte : chaque critère exige donc sa propre réponse.
+judgement-has-quorum = Votre comité a déjà assez d'approbations. Vous pouvez encore décider, mais ce n'est pas nécessaire.
+judgement-earlier = Vous avez déjà apprécié cette injonction, qui n'a pas changé. Vous avez approuvé :
+judgement-judged = appréciation déjà donnée
+judgement-new-people = Une recherche a trouvé les personnes visées par cette demande : examinez aussi leurs droits.
+judgement-authority-cases = Tous les dossiers de cette autorité
+judgement-statements = Déclarations signées
+judgement-state = État d'émission
+judgement-clerk = Constats du service juridique
+judgement-dual = Les faits sont aussi une infraction là où sont les données et là où nous sommes.
+judgement-no-conflict = Le droit d'aucun autre État n'interdit la communication.
+judgement-unprotected = Aucune protection particulière de la personne n'est connue.
+judgement-kinds = L'injonction demande
+judgement-other-targets = Dans l'injonction, mais pas dans cette demande
+judgement-refuse = Refuser cette demande
+judgement-sign = Approuver et signer
+judgement-despite = { $finding } La demande peut-elle suivre son cours malgré cela ?
 
 ## layout: The texts of the layout around every page, and of the error page.
 

@@ -1,18 +1,122 @@
-//! Fills in the answers that a reviewer has signed for a search, when a further request for the same
-//! order comes before them. Only the answers about the order itself carry over.
+//! Lets a reviewer judge an order once. A further request of the unchanged order leaves out the
+//! judgements that the same reviewer has signed, and cites those approvals. Any doubt brings all
+//! questions back.
 
+use std::collections::BTreeSet;
+
+use bailiwick_api::cases::CaseHistory;
 use bailiwick_api::console::CaseFile;
-use bailiwick_envelope::approval::Decision;
+use bailiwick_api::desk::OfRequest;
+use bailiwick_casework::lookup::CaseReply;
 use bailiwick_envelope::order::attachments_digest;
-use bailiwick_envelope::request::Purpose;
-use bailiwick_envelope::sha256;
-use bailiwick_policy::checklist::{self, LINK_QUESTIONS, QUESTIONS};
-use bailiwick_types::Digest;
+use bailiwick_envelope::request::{DisclosureRequest, Purpose};
+use bailiwick_envelope::{Canonical, sha256};
+use bailiwick_types::account::number_or_address;
+use bailiwick_types::{Digest, SubjectPseudonym};
+use futures::future::join_all;
 
+use super::agenda;
+use super::questions::{CITATION, Question, Topic};
+use crate::session::Review;
 use crate::visit::Visit;
 
-/// The questions on authenticity, competence, legal basis and date.
-const CARRIED: [&str; 4] = [QUESTIONS[0], QUESTIONS[1], QUESTIONS[2], LINK_QUESTIONS[0]];
+/// The questions that one reviewer must answer to approve a request.
+pub(in crate::pages) struct Questionnaire {
+    /// The questions about each of [`Topic::ALL`]. A topic that was judged before has none.
+    pub(super) topics: [Vec<Question>; 3],
+    /// The requests for which the reviewer has judged those topics.
+    pub(super) earlier: Vec<OfRequest>,
+}
+
+impl Questionnaire {
+    pub(in crate::pages) async fn new(visit: &Visit, reply: &CaseReply, draft: &str) -> Self {
+        let full = Self {
+            topics: Topic::ALL.map(|topic| agenda::questions(reply, topic)),
+            earlier: Vec::new(),
+        };
+        let Some(reviews) = standing_reviews(visit, reply).await else {
+            return full;
+        };
+        let [_, mut rights, mut request] = full.topics.clone();
+        if !has_new_people(&reply.file, &reviews) {
+            rights.clear();
+        }
+        request.retain(|question| *question != Question::Matches);
+        request.push(Question::Stands);
+        let short = Self {
+            topics: [Vec::new(), rights, request],
+            earlier: reviews.iter().map(|review| review.of).collect(),
+        };
+        // An answer that the reviewer has already given for this request must not disappear.
+        let kept = short.questions();
+        let is_lost = |question: &Question| !kept.contains(question) && question.answer(draft).is_some();
+        if full.questions().iter().any(is_lost) { full } else { short }
+    }
+
+    pub(in crate::pages) fn questions(&self) -> Vec<Question> {
+        self.topics.concat()
+    }
+
+    /// Returns the lines with which a signed approval cites the earlier ones.
+    pub(in crate::pages) fn citations(&self) -> String {
+        let line = |of: &OfRequest| format!("{CITATION} {} {}\n", of.jurisdiction, of.request);
+        self.earlier.iter().map(line).collect()
+    }
+}
+
+/// Records the case for which the visitor is about to sign a decision.
+pub(in crate::pages) fn note(visit: &Visit, of: OfRequest, reply: &CaseReply) {
+    if let Some(order) = order_digest(&reply.file) {
+        visit.session.note_review(Review {
+            of,
+            order,
+            questions: order_questions(reply),
+            subjects: subjects(&reply.file).unwrap_or_default(),
+        });
+    }
+}
+
+/// Returns the visitor's last full review of this order, and the later ones that judged further
+/// people. Returns `None` unless all their decisions since then are approvals that still stand.
+async fn standing_reviews(visit: &Visit, reply: &CaseReply) -> Option<Vec<Review>> {
+    let file = &reply.file;
+    if file.taken_back || !file.now.approve || file.order.as_ref()?.refusal.is_some() {
+        return None;
+    }
+    let mut signed = visit.session.signed_reviews(order_digest(file)?);
+    let last_full = signed
+        .iter()
+        .rposition(|(_, answers)| Question::Genuine.answer(answers).is_some())?;
+    let signed = signed.split_off(last_full);
+    let questions = order_questions(reply);
+    if signed.iter().any(|(review, _)| review.questions != questions || review.of.request == file.request.id) {
+        return None;
+    }
+    let checks: Vec<_> = signed.iter().map(|(review, _)| is_standing(visit, review.of)).collect();
+    if join_all(checks).await.contains(&false) {
+        return None;
+    }
+    let about_people = signed.into_iter().filter(|(_, answers)| Question::Rights.answer(answers).is_some());
+    Some(about_people.map(|(review, _)| review).collect())
+}
+
+/// Returns whether the visitor's approval is logged, and nobody has refused the request or taken a
+/// decision back. The console cannot know that itself, because a second look uses another device.
+async fn is_standing(visit: &Visit, of: OfRequest) -> bool {
+    let path = format!("{}/history", visit.upstream_path(&of));
+    let Ok(history) = visit.get::<CaseHistory>(&path).await else {
+        return false;
+    };
+    let mut is_logged = false;
+    for event in &history.events {
+        match (event.what.as_str(), event.outcome.as_deref()) {
+            ("decided", Some("approve")) => is_logged |= event.by.as_ref() == Some(&visit.person),
+            ("decided" | "taken-back" | "refused", _) => return false,
+            _ => {}
+        }
+    }
+    is_logged
+}
 
 /// Returns a digest of the order's text and files, as the reviewer's own approver has opened them.
 fn order_digest(file: &CaseFile) -> Option<Digest> {
@@ -23,24 +127,26 @@ fn order_digest(file: &CaseFile) -> Option<Digest> {
     ))
 }
 
-/// Records the decision that the visitor is about to sign, or `None` if they take theirs back.
-pub(in crate::pages) fn note(visit: &Visit, file: &CaseFile, decision: Option<Decision>) {
-    if file.request.purpose == Purpose::Search
-        && let Some(order) = order_digest(file)
-    {
-        let search = (decision == Some(Decision::Approve)).then_some(file.request.id);
-        visit.session.note_search(order, search);
-    }
+/// Returns the keys of the questions that can carry over. They change with the findings.
+fn order_questions(reply: &CaseReply) -> BTreeSet<String> {
+    [Topic::Order, Topic::Rights]
+        .into_iter()
+        .flat_map(|topic| agenda::questions(reply, topic))
+        .map(Question::key)
+        .collect()
 }
 
-/// Returns the answers that carry over to this request, as a checklist text.
-pub(super) fn find(visit: &Visit, file: &CaseFile) -> Option<String> {
-    let search = visit.session.search_for(order_digest(file)?);
-    let search = search.filter(|search| *search != file.request.id)?;
-    let signed = visit.session.signed_answers(search)?;
-    let line = |question: &str| {
-        let answer = checklist::answer(&signed, question)?;
-        Some(format!("{question} {answer}\n"))
-    };
-    CARRIED.into_iter().map(line).collect()
+fn subjects(file: &CaseFile) -> Option<BTreeSet<SubjectPseudonym>> {
+    let bytes = hex::decode(&file.request.to_sign.request).ok()?;
+    let request = DisclosureRequest::from_bytes(&bytes).ok()?;
+    Some(request.scope.iter().map(|line| line.subject).collect())
+}
+
+/// Returns whether the request follows a search, and is about a person whom `reviews` did not cover.
+fn has_new_people(file: &CaseFile, reviews: &[Review]) -> bool {
+    let is_judged = |subject: &SubjectPseudonym| reviews.iter().any(|review| review.subjects.contains(subject));
+    let mut targets = file.order.iter().flat_map(|order| &order.accounts);
+    file.request.purpose != Purpose::Search
+        && targets.any(|target| number_or_address(target).is_some())
+        && !subjects(file).is_some_and(|subjects| subjects.iter().all(is_judged))
 }

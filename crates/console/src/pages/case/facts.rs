@@ -152,31 +152,6 @@ pub(in crate::pages) fn sections(visit: &Visit, file: &CaseFile) -> Vec<Section>
     ]
 }
 
-/// Removes the facts that a reviewer must see without unfolding anything, and returns them: whom
-/// the order is about, and what the summary leaves out of the checklist's subjects.
-pub(super) fn take_foremost(language: Language, sections: &mut Vec<Section>) -> Vec<Fact> {
-    let names = [
-        case::LEGAL_BASIS,
-        case::LAW,
-        case::SIGNATURE,
-        case::ISSUED_BY,
-        case::ISSUED_AT,
-        case::VALIDATED_BY,
-        case::PURPOSE,
-        case::OFFENCE,
-        case::THREAT,
-        case::SECRET,
-        case::FOUND,
-    ]
-    .map(|name| language.of(name));
-    let mut foremost = Vec::new();
-    for Section { id, facts, .. } in sections.iter_mut() {
-        foremost.extend(facts.extract_if(.., |fact| *id == "whom" || names.contains(&fact.name)));
-    }
-    sections.retain(|section| !section.facts.is_empty());
-    foremost
-}
-
 fn authority_facts(visit: &Visit, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
     let language = visit.language;
     let request = &file.request;
@@ -262,8 +237,10 @@ pub(in crate::pages) fn describe_extent(language: Language, order: &Order) -> Op
 }
 
 fn person_facts(language: Language, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
-    let accounts = file.order.as_ref().map(|order| order.accounts.as_slice());
-    let mut facts = subject_facts(language, accounts.unwrap_or_default());
+    let mut accounts = file.order.as_ref().map_or_else(Vec::new, |sheet| sheet.accounts.clone());
+    // The order's own sequence is easier to compare with the original.
+    accounts.sort_by_cached_key(|account| order?.scope.subjects.iter().position(|target| target == account));
+    let mut facts = subject_facts(language, &accounts);
     if facts.is_empty() {
         facts.push(fact(
             language.of(case::ACCOUNTS),

@@ -7,6 +7,8 @@ use bailiwick_api::desk::AskedElsewhere;
 use bailiwick_policy::{Disposition, Reason};
 use bailiwick_types::RequestState;
 
+use super::agenda::{rule_question, rule_results};
+use super::questions::Question;
 use crate::Console;
 use crate::words::{case, cases, codes, limits, reasons, rules};
 
@@ -92,6 +94,28 @@ fn rule(language: Language, sheet: &RuleSheet) -> Rule {
             .and_then(|reason| limits::limit(language, reason, &sheet.evidence)),
         evidence: (language == Language::English).then(|| sheet.evidence.clone()),
     }
+}
+
+/// Returns whether the rules were checked, and leave the decision to the committees.
+pub(super) fn is_for_committees(file: &CaseFile) -> bool {
+    let is_review = |sheet: &PolicySheet| matches!(Disposition::parse(&sheet.follows), Some(Disposition::Review));
+    file.order.as_ref().is_some_and(|order| !order.policies.is_empty() && order.policies.iter().all(is_review))
+}
+
+/// Returns the requirement and any limit of the rules whose finding `question` asks about.
+pub(super) fn details(language: Language, file: &CaseFile, question: Question) -> Vec<String> {
+    let mut lines: Vec<String> = rule_results(file)
+        .filter(|sheet| rule_question(sheet) == Some(question))
+        .map(|sheet| {
+            let found = rule(language, sheet);
+            let unknown = found.reason.filter(|_| !matches!(question, Question::Rule(_)));
+            let demand = format!("{}. {} {}", found.name, language.of(cases::REQUIRES), found.demand);
+            let parts = [unknown.map(|reason| reason.text), found.limit, Some(demand)];
+            parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
+        })
+        .collect();
+    lines.dedup();
+    lines
 }
 
 /// A request as it is displayed in a list.

@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use bailiwick_answer::Language;
 use bailiwick_api::console::Possible;
 use bailiwick_envelope::approval::{Decision, RefusalCode};
-use bailiwick_policy::checklist::{self, LINK_QUESTIONS, OBJECTION_CHARS, QUESTIONS};
+use bailiwick_policy::checklist::{self, OBJECTION_CHARS};
 use serde::Deserialize;
 
+use super::questions::Question;
 use crate::page_error::PageError;
 use crate::visit::Visit;
 use crate::words::{capitalised, case, codes};
@@ -16,9 +17,9 @@ use crate::words::{capitalised, case, codes};
 pub(in crate::pages) struct Form {
     /// The first error to correct: the id of its field, and a message.
     pub(in crate::pages) problem: Option<(String, String)>,
-    pub(in crate::pages) questions: Vec<Question>,
-    /// Whether some answers are the reviewer's own for the order's search.
-    pub(in crate::pages) is_prefilled: bool,
+    pub(in crate::pages) questions: Vec<QuestionField>,
+    /// Whether an approval is signed on the same page. The refusal is then folded until it is needed.
+    pub(in crate::pages) signs_here: bool,
     /// The label of the button that approves the request or lets it continue.
     pub(in crate::pages) approve: &'static str,
     pub(in crate::pages) can_approve: bool,
@@ -37,16 +38,29 @@ pub(in crate::pages) struct Form {
 }
 
 impl Form {
+    /// Returns whether the fields for a refusal are unfolded.
+    pub(in crate::pages) fn shows_refusal(&self) -> bool {
+        !(self.signs_here && self.can_approve)
+            || self.lacks_reason
+            || self.lacks_objection
+            || self.objection.as_ref().is_some_and(|text| !text.is_empty())
+            || self.questions.iter().any(|question| question.is_no)
+    }
+
     /// Returns whether the reason with this code was chosen.
     pub(in crate::pages) fn is_chosen(&self, code: &str) -> bool {
         self.reason.is_some_and(|chosen| chosen.as_str() == code)
     }
 }
 
-/// A checklist question, with the answer given so far.
-pub(in crate::pages) struct Question {
-    pub(in crate::pages) number: usize,
-    pub(in crate::pages) text: &'static str,
+/// A question, with the answer given so far.
+#[derive(Clone)]
+pub(in crate::pages) struct QuestionField {
+    pub(in crate::pages) key: String,
+    pub(in crate::pages) text: String,
+    /// The criteria of a judgement, or the details of a finding.
+    pub(in crate::pages) hints: Vec<String>,
+    pub(in crate::pages) is_finding: bool,
     pub(in crate::pages) is_yes: bool,
     pub(in crate::pages) is_no: bool,
     pub(in crate::pages) note: String,
@@ -74,21 +88,30 @@ impl Answers {
         self.0.get(name).map_or("", String::as_str)
     }
 
-    /// Returns the answers to the checklist and to the first `further` questions about links.
-    fn given(&self, further: usize) -> Vec<String> {
-        let answer = |number: usize| {
-            let verdict = match self.field(&format!("q{number}")) {
-                "yes" => Some(true),
-                "no" => Some(false),
-                _ => None,
-            };
-            checklist::answer_of(verdict, self.field(&format!("n{number}")))
-        };
-        (1..=QUESTIONS.len() + further).map(answer).collect()
+    fn verdict(&self, question: Question) -> Option<bool> {
+        match self.field(&format!("q{}", question.key())) {
+            "yes" => Some(true),
+            "no" => Some(false),
+            _ => None,
+        }
+    }
+
+    /// Returns the line with a question and its answer, unless it has neither an answer nor a note.
+    fn line(&self, question: Question) -> Option<String> {
+        let note = self.field(&format!("n{}", question.key()));
+        let answer = checklist::answer_of(self.verdict(question), note);
+        let words: Vec<&str> = answer.split_whitespace().collect();
+        (!words.is_empty()).then(|| format!("{} {}\n", question.signed(), words.join(" ")))
     }
 
     fn answered_text(&self) -> String {
-        checklist::text_of(&self.given(LINK_QUESTIONS.len()))
+        Question::all().filter_map(|question| self.line(question)).collect()
+    }
+
+    /// Returns whether the form has only the checklist's single questions, as in earlier releases.
+    pub(crate) fn is_checklist(&self) -> bool {
+        let is_newer = |name: &String| name.starts_with("q-") || name.starts_with("n-");
+        self.0.contains_key("q1") && !self.0.keys().any(is_newer)
     }
 
     /// Returns the answers and the written reason as the text that is saved.
@@ -98,19 +121,23 @@ impl Answers {
 
     /// Returns the decision for the button that was pressed together with the salted text whose
     /// digest is signed, or else the input that prevents it. `to_panel` says that a refusal goes to
-    /// the rights panel, and `further` how many questions about links an approval must answer.
+    /// the rights panel, and an approval needs a yes to all of `asked` and ends with `citations`.
     ///
     /// # Errors
     /// [`PageError::Malformed`] when the form names no known button.
-    pub(crate) fn decided(
+    pub(in crate::pages) fn decided(
         &self,
         to_panel: bool,
-        further: usize,
+        asked: &[Question],
+        citations: &str,
     ) -> Result<Result<(Decision, String), OpenInput>, PageError> {
         let decided = match self.field("decision") {
-            "approve" => checklist::answered(&self.given(further))
-                .map(|text| (Decision::Approve, text))
-                .map_err(|_| OpenInput::Questions),
+            "approve" => asked
+                .iter()
+                .map(|question| self.line(*question).filter(|_| self.verdict(*question) == Some(true)))
+                .collect::<Option<String>>()
+                .map(|text| (Decision::Approve, text + citations))
+                .ok_or(OpenInput::Questions),
             "refuse" => self.refusal(to_panel),
             _ => return Err(PageError::Malformed),
         };
@@ -141,39 +168,36 @@ impl Answers {
     }
 }
 
-/// Builds the decision form, filled in with the saved answers in `draft`. It also asks the first
-/// `further` questions about links.
+/// Builds the decision form, filled in with the saved answers in `draft`.
 pub(in crate::pages) fn form(
     visit: &Visit,
     now: &Possible,
     draft: &str,
     open: Option<&OpenInput>,
-    further: usize,
+    asked: &[Question],
 ) -> Form {
-    let question = |(at, (signed, text))| {
-        let answer = checklist::answer(draft, signed).unwrap_or_default();
+    let question = |question: &Question| {
+        let answer = question.answer(draft).unwrap_or_default();
         let verdict = checklist::verdict(answer);
         let error = verdict.map_or(Some(visit.say(case::UNANSWERED)), |is_yes| {
             (!is_yes).then_some(visit.say(case::CONTRADICTS))
         });
-        Question {
-            number: at,
-            text: visit.say(text),
+        QuestionField {
+            key: question.key(),
+            text: question.text(visit.language),
+            hints: question.criteria().filter(|criterion| !asked.contains(criterion)).map(|criterion| criterion.text(visit.language)).collect(),
+            is_finding: question.is_finding(),
             is_yes: verdict == Some(true),
             is_no: verdict == Some(false),
             note: checklist::note(answer).to_owned(),
             error: error.filter(|_| matches!(open, Some(OpenInput::Questions))),
         }
     };
-    let texts = case::QUESTIONS.into_iter().chain(super::links::QUESTIONS);
-    let questions: Vec<Question> = (1..=QUESTIONS.len() + further)
-        .zip(checklist::all_questions().zip(texts))
-        .map(question)
-        .collect();
+    let questions: Vec<QuestionField> = asked.iter().map(question).collect();
     Form {
         problem: open.and_then(|open| problem(visit.language, open, &questions)),
         questions,
-        is_prefilled: false,
+        signs_here: false,
         approve: visit.say(case::APPROVE),
         can_approve: now.approve,
         is_development: visit.console.authenticator.is_some(),
@@ -199,9 +223,9 @@ pub(in crate::pages) fn form(
 fn problem(
     language: Language,
     open: &OpenInput,
-    questions: &[Question],
+    questions: &[QuestionField],
 ) -> Option<(String, String)> {
-    let id = |question: &Question| format!("q{}", question.number);
+    let id = |question: &QuestionField| format!("q{}", question.key);
     Some(match open {
         OpenInput::Reason => (
             "reason".to_owned(),

@@ -8,12 +8,8 @@ use bailiwick_envelope::request::Purpose;
 use super::facts::Fact;
 use crate::moments;
 use crate::texts::case_links as text;
-use crate::words::Text;
 
-/// The translations of `bailiwick_policy::checklist::LINK_QUESTIONS`.
-pub(super) const QUESTIONS: [Text; 2] = [text::QUESTION_1, text::QUESTION_2];
-
-/// Returns how many of the [`QUESTIONS`] an approval must answer. The date matters to a search too.
+/// Returns how many questions about links follow the checklist. The date matters to a search too.
 pub(in crate::pages) fn questions_asked(purpose: Purpose, links: &[LinkReport]) -> usize {
     let has_findings = links.iter().any(|link| !link.findings().is_empty());
     usize::from(purpose == Purpose::Search || !links.is_empty()) + usize::from(has_findings)
@@ -57,14 +53,8 @@ mod tests {
     use bailiwick_policy::checklist::QUESTIONS as CHECKLIST;
     use serde_json::json;
 
-    use super::super::Answers;
+    use super::super::{Answers, Question};
     use super::*;
-
-    #[test]
-    fn the_english_questions_are_those_that_are_signed() {
-        let english = QUESTIONS.map(|question| Language::English.of(question));
-        assert_eq!(english, bailiwick_policy::checklist::LINK_QUESTIONS);
-    }
 
     #[test]
     fn an_approval_answers_the_date_and_any_finding() {
@@ -89,7 +79,7 @@ mod tests {
                     form[format!("q{number}")] = "yes".into();
                 }
                 let answers: Answers = serde_json::from_value(form).expect("a form");
-                let is_signed = matches!(answers.decided(false, asked), Ok(Ok(_)));
+                let is_signed = matches!(answers.decided(false, &Question::checklist(asked), ""), Ok(Ok(_)));
                 assert_eq!(is_signed, given >= asked, "{given} of {asked}");
             }
         }

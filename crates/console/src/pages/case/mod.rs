@@ -1,8 +1,13 @@
-//! The page on which a reviewer reads a case. The original, the findings and the checklist come
-//! first, and the other facts are folded away below them.
+//! The page on which a reviewer reads a case. The original and the three judgements with their
+//! evidence come first, and the other facts are folded away below them.
 
 mod addresses;
+mod agenda;
 mod doubts;
+mod evidence;
+#[cfg(test)]
+mod judgement_tests;
+pub(super) mod questions;
 pub(super) mod earlier_answers;
 pub(super) mod facts;
 pub(super) mod findings;
@@ -19,15 +24,16 @@ use bailiwick_answer::Language;
 use bailiwick_api::console::CaseFile;
 use bailiwick_api::desk::OfRequest;
 use bailiwick_casework::lookup::CaseReply;
-use bailiwick_casework::mail::note::MailNote;
-use bailiwick_daemon::review::links::LinkReport;
 
-use super::desk::lookup::{describe_account, describe_loss};
+use super::cases::case_number;
 use super::{Shell, jurisdiction_sentence, page};
 use crate::page_error::PageError;
 use crate::visit::{CasePath, Fields, Visit};
 use crate::words::errors::Explanation;
-use crate::words::{self, case, cases, codes};
+use crate::words::{self, case, cases, codes, judgement};
+use earlier_answers::Questionnaire;
+use form::QuestionField;
+use questions::Topic;
 use facts::{Bar, Fact, Section, Value};
 use findings::{ListedRequest, Policy};
 use head::Head;
@@ -35,6 +41,7 @@ use mail_banner::MailBanner;
 use timeline::{Event, timeline};
 
 pub(super) use form::{Answers, Form, OpenInput, form};
+pub(super) use questions::Question;
 
 #[derive(Template)]
 #[template(path = "case.html")]
@@ -44,8 +51,15 @@ struct CasePage {
     mail_banner: MailBanner,
     /// A problem with the order, under its heading.
     warning: Option<(&'static str, Explanation)>,
-    /// The facts that the reviewer must see before answering.
-    facts: Vec<Fact>,
+    parts: Vec<Part>,
+    /// Remarks on why this case needs more or less work than usual.
+    notes: Vec<&'static str>,
+    /// The link and the name of each request for which the reviewer has judged this order.
+    judged_for: Vec<(String, String)>,
+    /// The link to all cases of the order's authority.
+    authority_cases: String,
+    /// Whether the rules' results are listed first, because the questions do not tell all of them.
+    shows_rules: bool,
     /// The other facts.
     sections: Vec<Section>,
     days: Vec<Bar>,
@@ -64,6 +78,13 @@ struct CasePage {
     /// The checklist answers that the reviewer has signed.
     signed_answers: Option<String>,
     form: Option<Form>,
+}
+
+/// One of the three judgements, with its evidence.
+struct Part {
+    heading: &'static str,
+    facts: Vec<Fact>,
+    questions: Vec<QuestionField>,
 }
 
 /// The order as its authority wrote it.
@@ -86,55 +107,45 @@ async fn render(
     reply: CaseReply,
     open: Option<&OpenInput>,
 ) -> Response {
-    let CaseReply {
-        file,
-        earlier_missing,
-        unasked,
-        is_unasked_unknown,
-        records,
-        matches,
-        links,
-        may_be_lost,
-        doubts,
-        earlier_owner,
-        mail,
-    } = reply;
-    let events = timeline(visit, of, &file).await;
-    let mut shown = case_page(visit, &file, &links, mail, events, open);
-    if file.earlier.is_empty() && !earlier_missing.contains(&of.jurisdiction) {
-        let none = case::first(visit.language, of.jurisdiction.as_str());
-        shown.earlier_notes.push(("", none));
-    }
-    let missing = jurisdiction_sentence(visit.language, &earlier_missing, case::earlier_missing);
-    shown
-        .earlier_notes
-        .extend(missing.map(|text| ("note", text)));
-    let unasked = jurisdiction_sentence(visit.language, &unasked, case::unasked)
-        .or_else(|| is_unasked_unknown.then(|| visit.say(case::UNASKED_UNKNOWN).to_owned()));
-    shown.facts.extend(unasked.map(|sentence| Fact {
-        name: visit.say(case::LAST_ADDRESS),
-        values: vec![sentence.into()],
-    }));
-    shown
-        .facts
-        .extend(addresses::facts(visit.language, &file, &matches));
-    shown.facts.extend(doubts::fact(visit.language, &doubts));
-    shown
-        .facts
-        .extend(earlier_owner.map(|answer| doubts::earlier_owner(visit.language, answer)));
-    let loss = may_be_lost.then(|| describe_loss(visit.language, &[of.jurisdiction]));
-    if may_be_lost || !records.is_empty() {
-        shown.facts.push(Fact {
-            name: visit.say(words::desk::FOUND),
-            values: records
-                .iter()
-                .map(|account| describe_account(visit.language, account))
-                .chain(loss)
-                .map(Into::into)
-                .collect(),
-        });
-    }
-    page(&shown)
+    let draft = visit.session.draft(of.request);
+    let events = timeline(visit, of, &reply.file).await;
+    let asked = Questionnaire::new(visit, &reply, &draft).await;
+    let form = obstacle(visit, &reply.file).is_none().then(|| Form {
+        signs_here: true,
+        ..form(visit, &reply.file.now, &draft, open, &asked.questions())
+    });
+    page(&case_page(visit, &reply, &asked, form, events))
+}
+
+fn earlier_notes(language: Language, reply: &CaseReply) -> Vec<(&'static str, String)> {
+    let place = reply.file.request.jurisdiction;
+    let is_first = reply.file.earlier.is_empty() && !reply.earlier_missing.contains(&place);
+    let missing = jurisdiction_sentence(language, &reply.earlier_missing, case::earlier_missing);
+    is_first
+        .then(|| ("", case::first(language, place.as_str())))
+        .into_iter()
+        .chain(missing.map(|text| ("note", text)))
+        .collect()
+}
+
+/// Divides the form's questions and their evidence in `sections` among the three judgements.
+fn parts(language: Language, reply: &CaseReply, asked: &Questionnaire, form: Option<&Form>, sections: &mut Vec<Section>) -> Vec<Part> {
+    let field = |question: &Question| {
+        let key = question.key();
+        let mut field = form?.questions.iter().find(|field| field.key == key)?.clone();
+        field.hints.extend(findings::details(language, &reply.file, *question));
+        Some(field)
+    };
+    Topic::ALL
+        .into_iter()
+        .zip([judgement::ORDER, judgement::PERSON, judgement::REQUEST])
+        .zip(&asked.topics)
+        .map(|((topic, heading), questions)| Part {
+            heading: language.of(heading),
+            facts: evidence::take(language, reply, topic, sections),
+            questions: questions.iter().filter_map(field).collect(),
+        })
+        .collect()
 }
 
 /// Shows the case's page again, with the missing input marked.
@@ -165,21 +176,27 @@ pub(crate) async fn keep_answers(
 
 fn case_page(
     visit: &Visit,
-    file: &CaseFile,
-    links: &[LinkReport],
-    mail: MailNote,
+    reply: &CaseReply,
+    asked: &Questionnaire,
+    form: Option<Form>,
     events: Vec<Event>,
-    open: Option<&OpenInput>,
 ) -> CasePage {
     let language = visit.language;
+    let (file, mail) = (&reply.file, reply.mail);
     let obstacle = obstacle(visit, file);
     let own = file.own.as_ref();
-    let draft = visit.session.draft(file.request.id);
-    let prefilled = earlier_answers::find(visit, file).filter(|_| draft.is_empty());
     let has_decided = file.now.obstacle.as_deref() == Some("decided");
     let mut sections = facts::sections(visit, file);
-    let mut foremost = facts::take_foremost(language, &mut sections);
-    foremost.extend(links::fact(language, links));
+    let has_new_people = !asked.earlier.is_empty() && asked.questions().contains(&Question::Rights);
+    let notes = [
+        (file.now.approve && file.now.needed == 0).then_some(judgement::HAS_QUORUM),
+        agenda::why_single(file),
+        has_new_people.then_some(judgement::NEW_PEOPLE),
+    ];
+    let cite = |of: &OfRequest| {
+        let name = format!("{} ({})", case_number(of.request), of.jurisdiction);
+        (visit.case_link(of.jurisdiction, of.request), name)
+    };
     CasePage {
         shell: Shell::for_visit(visit, language.of(case::TITLE)),
         head: Head {
@@ -188,13 +205,17 @@ fn case_page(
         },
         mail_banner: MailBanner::new(language, mail),
         warning: warning(language, file),
-        facts: foremost,
+        parts: parts(language, reply, asked, form.as_ref(), &mut sections),
+        notes: notes.into_iter().flatten().map(|note| language.of(note)).collect(),
+        judged_for: asked.earlier.iter().map(cite).collect(),
+        authority_cases: visit.console.address(&format!("/cases?q={}", file.request.authority)),
+        shows_rules: form.is_none() || !findings::is_for_committees(file),
         sections,
         days: facts::bars(language, &file.days),
         policies: findings::policies(language, file),
         events,
         earlier: findings::earlier(&visit.console, language, file),
-        earlier_notes: Vec::new(),
+        earlier_notes: earlier_notes(language, reply),
         has_original: file
             .order
             .as_ref()
@@ -204,16 +225,7 @@ fn case_page(
             .session
             .signed_answers(file.request.id)
             .filter(|_| has_decided),
-        form: obstacle.is_none().then(|| Form {
-            is_prefilled: prefilled.is_some(),
-            ..form(
-                visit,
-                &file.now,
-                prefilled.as_deref().unwrap_or(&draft),
-                open,
-                links::questions_asked(file.request.purpose, links),
-            )
-        }),
+        form,
         obstacle: obstacle.or_else(|| {
             let taken_back = codes::obstacle(language, "taken-back");
             file.taken_back.then_some(taken_back)
@@ -267,7 +279,6 @@ fn order_text(file: &CaseFile) -> Option<OrderText> {
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_policy::checklist::QUESTIONS;
     use bailiwick_types::RequestState;
 
     use crate::testing::{CASE, World};
@@ -368,7 +379,7 @@ mod tests {
         ] {
             assert!(first.contains(text), "{text}: {first}");
         }
-        assert_eq!(first.matches("value=\"yes\"").count(), QUESTIONS.len());
+        assert_eq!(first.matches("value=\"yes\"").count(), 4, "three judgements and R12");
         assert!(
             !first.contains("id=\"all-yes\""),
             "this is no development cluster"
@@ -385,7 +396,7 @@ mod tests {
             (RequestState::InReview, "The committees can decide."),
             (
                 RequestState::Refused,
-                "<p>No rule stands against the request.</p>\n<ul",
+                "<p>No rule stands against the request.</p>\n<p>",
             ),
             (RequestState::Escalated, "The rights panel decides first."),
         ] {

@@ -7,10 +7,11 @@ use bailiwick_api::console::{CaseFile, OrderSheet};
 use bailiwick_api::desk::OfRequest;
 use bailiwick_api::objection::{ObjectionList, OpenedObjection};
 use bailiwick_policy::Order;
-use bailiwick_policy::checklist::{self, QUESTIONS};
+use bailiwick_policy::checklist;
 use bailiwick_types::RequestState;
 
 use crate::page_error::PageError;
+use crate::pages::case::Question;
 use crate::visit::Visit;
 use crate::words::{case, cases, codes};
 
@@ -22,7 +23,7 @@ pub(super) struct Objection {
     /// The paragraphs of the written reason. There are none if it did not arrive.
     pub(super) reason: Vec<String>,
     /// The questions that the reviewer answered with no or with a note, each with that answer.
-    pub(super) doubts: Vec<(&'static str, String)>,
+    pub(super) doubts: Vec<(String, String)>,
 }
 
 /// Returns the objections to a request, or none if the visitor may not read them. If `file` lacks
@@ -70,8 +71,8 @@ fn sheet(order: String) -> Option<OrderSheet> {
 fn objection(language: Language, opened: &OpenedObjection) -> Objection {
     let seat = codes::seat(language, opened.role, opened.slot);
     let text = opened.answers.as_deref().unwrap_or_default();
-    let doubt = |(question, shown): (&str, &'static str)| {
-        let answer = checklist::answer(text, question)?;
+    let doubt = |question: Question| {
+        let answer = question.answer(text)?;
         let note = checklist::note(answer);
         let said = match checklist::verdict(answer) {
             Some(true) if note.is_empty() => return None,
@@ -79,7 +80,7 @@ fn objection(language: Language, opened: &OpenedObjection) -> Objection {
             Some(false) => format!("{}. {note}", language.of(case::NO)),
             None => note.to_owned(),
         };
-        Some((shown, said))
+        Some((question.text(language), said))
     };
     Objection {
         who: match &opened.person {
@@ -91,10 +92,7 @@ fn objection(language: Language, opened: &OpenedObjection) -> Objection {
             .lines()
             .map(str::to_owned)
             .collect(),
-        doubts: QUESTIONS
-            .into_iter()
-            .zip(case::QUESTIONS.map(|question| language.of(question)))
-            .filter_map(doubt)
+        doubts: Question::all().filter_map(doubt)
             .collect(),
     }
 }

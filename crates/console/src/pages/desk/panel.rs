@@ -14,7 +14,7 @@ use bailiwick_types::{RequestState, Slot};
 use super::case_page::incomplete;
 use super::signer::signer;
 use crate::page_error::PageError;
-use crate::pages::case::{Answers, Form, OpenInput, form};
+use crate::pages::case::{Answers, Form, OpenInput, Question, form};
 use crate::pages::sign::{SigningPrompt, Statement, to_sign};
 use crate::visit::{CasePath, Fields, Visit};
 use crate::words::{codes, decide, desk};
@@ -35,7 +35,7 @@ pub(super) fn panel_form(
     let draft = visit.session.draft(detail.id);
     Some(Form {
         approve: visit.say(desk::CLEAR),
-        ..form(visit, &now, &draft, open, 0)
+        ..form(visit, &now, &draft, open, &Question::checklist(0))
     })
 }
 
@@ -84,7 +84,7 @@ pub(crate) async fn review(
     // This member of the rights panel may no longer be able to decide, because another member has
     // decided meanwhile, or this member has in another tab.
     let seat = open_seat(&visit, &detail, &signer).ok_or(PageError::Expired)?;
-    let (decision, text) = match answers.decided(false, 0)? {
+    let (decision, text) = match answers.decided(false, &Question::checklist(0), "")? {
         Ok(decided) => decided,
         Err(open) => return incomplete(&visit, of, detail, &open).await,
     };
