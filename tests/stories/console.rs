@@ -22,7 +22,6 @@ use bailiwick_devcluster::court;
 use bailiwick_devcluster::layout::{CLERK, INTAKE, Layout};
 use bailiwick_devcluster::passkeys::DevelopmentPasskey;
 use bailiwick_envelope::case::RequestView;
-use bailiwick_policy::checklist::QUESTIONS;
 use bailiwick_tests::browser::{Browser, ENTER, MAX_TABS, TAB};
 use bailiwick_tests::development::Development;
 use bailiwick_tests::eventually;
@@ -58,8 +57,12 @@ const LOGGED: &str = ".done[role='status']";
 /// The selector of the status message about saving a reviewer's typed answers.
 const KEPT: &str = "[data-status]:not(:empty)";
 /// The selector of the yes to the first question, and a script that returns whether it is chosen.
-const FIRST_YES: &str = "#q1";
-const FIRST_ANSWER: &str = "return document.querySelector('#q1').checked;";
+const FIRST_YES: &str = ".question input";
+const FIRST_ANSWER: &str = "return document.querySelector('.question input').checked;";
+/// The selector of a yes that has not been chosen.
+const OPEN_YES: &str = ".question [value='yes']:not(:checked)";
+/// A script that counts the elements that match a selector.
+const COUNT: &str = "return document.querySelectorAll(arguments[0]).length;";
 
 /// The selectors of the clerk's file input, and of the button that uploads the files.
 const FILES: &str = "#files";
@@ -308,7 +311,6 @@ impl Story<'_> {
         // The console has kept the answers, and no decision was made.
         authenticator.verifies(true).await?;
         browser.open(case).await?;
-        self.use_by_keys(APPROVE).await?;
         self.use_by_keys(SIGN).await?;
         browser.find(LOGGED).await?;
         self.inspect("decision").await?;
@@ -355,13 +357,24 @@ impl Story<'_> {
         self.browser.find(LOGGED).await.map(drop)
     }
 
-    /// Answers every question of the checklist, and continues to the signature page.
+    /// Answers every question with the keyboard, and waits until the page asks for the signature.
     async fn answer_checklist(&self) -> anyhow::Result<()> {
-        self.reach(FIRST_YES).await?;
-        // The space bar chooses yes, and the second Tab passes the note.
-        let answers = format!(" {TAB}{TAB}").repeat(QUESTIONS.len());
-        self.browser.press(&answers).await?;
-        self.use_by_keys(APPROVE).await
+        self.browser.find(FIRST_YES).await?;
+        let open = self.browser.script(COUNT, json!([OPEN_YES])).await?;
+        for _ in 0..open.as_u64().context("a number")? {
+            self.reach(OPEN_YES).await?;
+            self.browser.press(" ").await?;
+        }
+        // The rights panel signs on a page of its own.
+        if self
+            .browser
+            .script(COUNT, json!(["[data-answers][data-sign-here]"]))
+            .await?
+            == 0
+        {
+            self.use_by_keys(APPROVE).await?;
+        }
+        self.browser.find(SIGN).await.map(drop)
     }
 
     async fn use_by_keys(&self, css: &str) -> anyhow::Result<()> {

@@ -122,7 +122,9 @@ impl Session {
         let reviews = lock(&self.drafts.reviews);
         lock(&self.drafts.signed)
             .iter()
-            .filter_map(|(request, answers)| Some((value_for(&reviews, *request)?, answers.clone())))
+            .filter_map(|(request, answers)| {
+                Some((value_for(&reviews, *request)?, answers.clone()))
+            })
             .filter(|(review, _)| review.order == order)
             .collect()
     }

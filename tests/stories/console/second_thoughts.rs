@@ -150,6 +150,7 @@ impl Story<'_> {
     /// Starts to refuse a case, up to the page that asks for the signature.
     pub(crate) async fn refuse(&self, case: &str) -> anyhow::Result<()> {
         self.wait_for(case, REASON).await?;
+        self.unfold(REASON).await?;
         self.browser.find(REASON).await?.click().await?;
         let clear = "document.querySelector('#objection').value = '';";
         self.browser.script(clear, json!([])).await?;

@@ -11,9 +11,9 @@ use bailiwick_envelope::approval::{ApprovalStatement, Decision, checklist_digest
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::second_look::{LookAction, SecondLookStatement};
 
+use super::case::earlier_answers::{self, Questionnaire};
 use super::case::facts::describe_selection;
 use super::case::links::questions_asked;
-use super::case::earlier_answers::{self, Questionnaire};
 use super::case::{Answers, Question, incomplete};
 use super::sign::{SigningPrompt, Statement, path_of, to_sign};
 use crate::page_error::PageError;

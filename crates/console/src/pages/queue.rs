@@ -81,7 +81,9 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     }
     let mut queue: QueueReply = visit.get(&address).await?;
     queue.requests.truncate(PAGE);
-    queue.requests.sort_by_key(|entry| entry.undecided.contains(&own) && has_quorum(entry, own));
+    queue
+        .requests
+        .sort_by_key(|entry| entry.undecided.contains(&own) && has_quorum(entry, own));
     let next = next_case(&visit, own, queue.clone(), None).await;
     let now = clock::now();
     let home = visit.console.address("/");
@@ -120,7 +122,8 @@ pub(super) async fn next_for_reviewer(
     let SeatDetail { role, slot, .. } = visit.get("/v1/seat").await?;
     let address = format!("/v1/queue?limit={PAGE}&role={role}&slot={slot}");
     let queue: QueueReply = visit.get(&address).await?;
-    Ok(next_case(visit, Seat { role, slot }, queue, Some(decided)).await
+    Ok(next_case(visit, Seat { role, slot }, queue, Some(decided))
+        .await
         .map(|entry| OfRequest {
             jurisdiction: entry.jurisdiction,
             request: entry.id,
@@ -129,7 +132,12 @@ pub(super) async fn next_for_reviewer(
 
 /// Returns the most urgent case from the page `queue` onwards that needs the committee of `own`, or
 /// else the most urgent one on which `own` can still decide.
-async fn next_case(visit: &Visit, own: Seat, mut queue: QueueReply, decided: Option<RequestId>) -> Option<QueueEntry> {
+async fn next_case(
+    visit: &Visit,
+    own: Seat,
+    mut queue: QueueReply,
+    decided: Option<RequestId>,
+) -> Option<QueueEntry> {
     let Seat { role, slot } = own;
     let mut spare = None;
     for number in 0.. {
@@ -141,7 +149,10 @@ async fn next_case(visit: &Visit, own: Seat, mut queue: QueueReply, decided: Opt
                 spare = spare.or(Some(entry));
             }
         }
-        let Some(after) = queue.next.filter(|after| number < LOOK_AHEAD && is_bookmark(after)) else {
+        let Some(after) = queue
+            .next
+            .filter(|after| number < LOOK_AHEAD && is_bookmark(after))
+        else {
             break;
         };
         let address = format!("/v1/queue?limit={PAGE}&role={role}&slot={slot}&after={after}");
@@ -207,10 +218,20 @@ mod tests {
     #[tokio::test]
     async fn a_case_whose_committee_has_its_quorum_comes_last() {
         let world = World::new();
-        world.approver.queue.lock().expect("unpoisoned").requests[0].needed.clear();
+        world.approver.queue.lock().expect("unpoisoned").requests[0]
+            .needed
+            .clear();
         let page = world.get("/", &world.cookie()).await.text;
-        let listed: Vec<&str> = page.split(", 2026/").skip(1).map(|rest| &rest[..1]).collect();
-        assert_eq!(listed, ["2", "2", "3", "1"], "the next case, and then the list");
+        let listed: Vec<&str> = page
+            .split(", 2026/")
+            .skip(1)
+            .map(|rest| &rest[..1])
+            .collect();
+        assert_eq!(
+            listed,
+            ["2", "2", "3", "1"],
+            "the next case, and then the list"
+        );
     }
 
     #[tokio::test]

@@ -79,10 +79,7 @@ impl Approver {
             .route("/v1/queue", get(show_queue))
             .route(case, get(show_case))
             .route("/v1/cases", get(search))
-            .route(
-                &format!("{case}/history"),
-                get(show_history),
-            )
+            .route(&format!("{case}/history"), get(show_history))
             .route(&format!("{case}/prepared"), post(prepare))
             .route(&format!("{case}/decisions"), post(decide))
             .route(&format!("{case}/objection"), post(object))

@@ -62,7 +62,9 @@ pub(super) fn rule_question(rule: &RuleSheet) -> Option<Question> {
 
 fn rule_topic(rule: &RuleSheet) -> Topic {
     match rule.rule.as_str() {
-        "R01" | "R02" | "R03" | "R06" | "R07" | "R08" | "R09" | "R21" | "R22" | "R24" => Topic::Order,
+        "R01" | "R02" | "R03" | "R06" | "R07" | "R08" | "R09" | "R21" | "R22" | "R24" => {
+            Topic::Order
+        }
         "R11" | "R12" | "R13" | "R19" | "R25" => Topic::Rights,
         _ => Topic::Request,
     }
@@ -80,7 +82,11 @@ fn findings(reply: &CaseReply) -> impl Iterator<Item = (Topic, Question)> {
         || !reply.unasked.is_empty()
         || !reply.earlier_missing.is_empty();
     [
-        (mail.sender.is_doubtful(), Topic::Order, text::FINDING_SENDER),
+        (
+            mail.sender.is_doubtful(),
+            Topic::Order,
+            text::FINDING_SENDER,
+        ),
         (mail.has_unread, Topic::Order, text::FINDING_UNREAD),
         (is_reused, Topic::Request, text::FINDING_OWNER),
         (has_doubt, Topic::Request, text::FINDING_NUMBER),
@@ -90,5 +96,7 @@ fn findings(reply: &CaseReply) -> impl Iterator<Item = (Topic, Question)> {
     .filter(|(is_open, ..)| *is_open)
     .map(|(_, topic, finding)| (topic, Question::Finding(finding)))
     .chain(has_link_finding.then_some((Topic::Request, Question::LINKS)))
-    .chain(rule_results(&reply.file).filter_map(|rule| Some((rule_topic(rule), rule_question(rule)?))))
+    .chain(
+        rule_results(&reply.file).filter_map(|rule| Some((rule_topic(rule), rule_question(rule)?))),
+    )
 }

@@ -49,8 +49,13 @@ impl Questionnaire {
         };
         // An answer that the reviewer has already given for this request must not disappear.
         let kept = short.questions();
-        let is_lost = |question: &Question| !kept.contains(question) && question.answer(draft).is_some();
-        if full.questions().iter().any(is_lost) { full } else { short }
+        let is_lost =
+            |question: &Question| !kept.contains(question) && question.answer(draft).is_some();
+        if full.questions().iter().any(is_lost) {
+            full
+        } else {
+            short
+        }
     }
 
     pub(in crate::pages) fn questions(&self) -> Vec<Question> {
@@ -89,14 +94,22 @@ async fn standing_reviews(visit: &Visit, reply: &CaseReply) -> Option<Vec<Review
         .rposition(|(_, answers)| Question::Genuine.answer(answers).is_some())?;
     let signed = signed.split_off(last_full);
     let questions = order_questions(reply);
-    if signed.iter().any(|(review, _)| review.questions != questions || review.of.request == file.request.id) {
+    if signed
+        .iter()
+        .any(|(review, _)| review.questions != questions || review.of.request == file.request.id)
+    {
         return None;
     }
-    let checks: Vec<_> = signed.iter().map(|(review, _)| is_standing(visit, review.of)).collect();
+    let checks: Vec<_> = signed
+        .iter()
+        .map(|(review, _)| is_standing(visit, review.of))
+        .collect();
     if join_all(checks).await.contains(&false) {
         return None;
     }
-    let about_people = signed.into_iter().filter(|(_, answers)| Question::Rights.answer(answers).is_some());
+    let about_people = signed
+        .into_iter()
+        .filter(|(_, answers)| Question::Rights.answer(answers).is_some());
     Some(about_people.map(|(review, _)| review).collect())
 }
 
@@ -144,7 +157,11 @@ fn subjects(file: &CaseFile) -> Option<BTreeSet<SubjectPseudonym>> {
 
 /// Returns whether the request follows a search, and is about a person whom `reviews` did not cover.
 fn has_new_people(file: &CaseFile, reviews: &[Review]) -> bool {
-    let is_judged = |subject: &SubjectPseudonym| reviews.iter().any(|review| review.subjects.contains(subject));
+    let is_judged = |subject: &SubjectPseudonym| {
+        reviews
+            .iter()
+            .any(|review| review.subjects.contains(subject))
+    };
     let mut targets = file.order.iter().flat_map(|order| &order.accounts);
     file.request.purpose != Purpose::Search
         && targets.any(|target| number_or_address(target).is_some())

@@ -15,11 +15,20 @@ use crate::texts::judgement as text;
 use crate::words::{self, Text, arrival, case, codes};
 
 /// Returns the evidence for a topic, and removes it from `sections`, which are folded away.
-pub(super) fn take(language: Language, reply: &CaseReply, topic: Topic, sections: &mut Vec<Section>) -> Vec<Fact> {
+pub(super) fn take(
+    language: Language,
+    reply: &CaseReply,
+    topic: Topic,
+    sections: &mut Vec<Section>,
+) -> Vec<Fact> {
     let mut evidence = Vec::new();
     for name in labels(topic) {
         for section in sections.iter_mut() {
-            evidence.extend(section.facts.extract_if(.., |fact| fact.name == language.of(*name)));
+            evidence.extend(
+                section
+                    .facts
+                    .extract_if(.., |fact| fact.name == language.of(*name)),
+            );
         }
     }
     sections.retain(|section| !section.facts.is_empty());
@@ -42,12 +51,26 @@ pub(super) fn take(language: Language, reply: &CaseReply, topic: Topic, sections
 fn labels(topic: Topic) -> &'static [Text] {
     match topic {
         Topic::Order => &[
-            case::AUTHORITY, case::REFERENCE, case::ISSUED_AT, case::ISSUED_BY, case::VALIDATED_BY,
-            case::SIGNATURE, case::LEGAL_BASIS, case::LAW, case::THREAT, case::SECRET,
+            case::AUTHORITY,
+            case::REFERENCE,
+            case::ISSUED_AT,
+            case::ISSUED_BY,
+            case::VALIDATED_BY,
+            case::SIGNATURE,
+            case::LEGAL_BASIS,
+            case::LAW,
+            case::THREAT,
+            case::SECRET,
         ],
         Topic::Rights => &[case::OFFENCE, case::CASE_TYPE, case::PART],
         Topic::Request => &[
-            case::ACCOUNTS, case::NUMBERS, arrival::PERIOD, case::FROM, case::TO, case::PURPOSE, case::FOUND,
+            case::ACCOUNTS,
+            case::NUMBERS,
+            arrival::PERIOD,
+            case::FROM,
+            case::TO,
+            case::PURPOSE,
+            case::FOUND,
         ],
     }
 }
@@ -62,7 +85,13 @@ fn statements(language: Language, file: &CaseFile) -> Fact {
     let signed = file.request.case.iter().flat_map(|case| &case.statements);
     list(
         language.of(text::STATEMENTS),
-        signed.map(|statement| format!("{} {}", statement.by, codes::statement(language, &statement.what))),
+        signed.map(|statement| {
+            format!(
+                "{} {}",
+                statement.by,
+                codes::statement(language, &statement.what)
+            )
+        }),
     )
 }
 
@@ -71,12 +100,18 @@ fn statements(language: Language, file: &CaseFile) -> Fact {
 fn clerks_findings(language: Language, file: &CaseFile) -> Fact {
     let has_passed = |id: &str| {
         file.request.case.iter().all(|case| case.panel.is_empty())
-            && rule_results(file).any(|rule| rule.rule == id && OutcomeKind::from_word(&rule.outcome) == Some(OutcomeKind::Pass))
+            && rule_results(file).any(|rule| {
+                rule.rule == id && OutcomeKind::from_word(&rule.outcome) == Some(OutcomeKind::Pass)
+            })
     };
-    let findings = [("R11", text::DUAL), ("R19", text::NO_CONFLICT), ("R25", text::UNPROTECTED)]
-        .into_iter()
-        .filter(|(rule, _)| has_passed(rule))
-        .map(|(_, finding)| language.of(finding).to_owned());
+    let findings = [
+        ("R11", text::DUAL),
+        ("R19", text::NO_CONFLICT),
+        ("R25", text::UNPROTECTED),
+    ]
+    .into_iter()
+    .filter(|(rule, _)| has_passed(rule))
+    .map(|(_, finding)| language.of(finding).to_owned());
     list(language.of(text::CLERK), findings)
 }
 
@@ -85,7 +120,10 @@ fn scope(language: Language, file: &CaseFile) -> Vec<Fact> {
     let (Some(order), Some(sheet)) = (facts::order(file), &file.order) else {
         return Vec::new();
     };
-    let kinds = order.scope.kinds.iter().map(|kind| words::desk::tables::kind(language, *kind).to_owned());
+    let kinds = order.scope.kinds.iter().map(|kind| match kind {
+        Category::Phone => language.of(desk_tables::KIND_PHONE).to_owned(),
+        Category::Ip => language.of(desk_tables::KIND_IP).to_owned(),
+    });
     let others = order
         .scope
         .subjects
@@ -99,15 +137,27 @@ fn scope(language: Language, file: &CaseFile) -> Vec<Fact> {
 
 /// Lists the results of the approver's look-ups about the request's targets.
 fn lookups(language: Language, reply: &CaseReply) -> Vec<Fact> {
-    let unasked = jurisdiction_sentence(language, &reply.unasked, case::unasked)
-        .or_else(|| reply.is_unasked_unknown.then(|| language.of(case::UNASKED_UNKNOWN).to_owned()));
-    let loss = reply.may_be_lost.then(|| describe_loss(language, &[reply.file.request.jurisdiction]));
-    let records = reply.records.iter().map(|account| describe_account(language, account));
+    let unasked = jurisdiction_sentence(language, &reply.unasked, case::unasked).or_else(|| {
+        reply
+            .is_unasked_unknown
+            .then(|| language.of(case::UNASKED_UNKNOWN).to_owned())
+    });
+    let loss = reply
+        .may_be_lost
+        .then(|| describe_loss(language, &[reply.file.request.jurisdiction]));
+    let records = reply
+        .records
+        .iter()
+        .map(|account| describe_account(language, account));
     let mut found = addresses::facts(language, &reply.file, &reply.matches);
     found.push(list(language.of(words::desk::FOUND), records.chain(loss)));
     found.push(list(language.of(case::LAST_ADDRESS), unasked));
     found.extend(links::fact(language, &reply.links));
     found.extend(doubts::fact(language, &reply.doubts));
-    found.extend(reply.earlier_owner.map(|answer| doubts::earlier_owner(language, answer)));
+    found.extend(
+        reply
+            .earlier_owner
+            .map(|answer| doubts::earlier_owner(language, answer)),
+    );
     found
 }

@@ -237,9 +237,18 @@ pub(in crate::pages) fn describe_extent(language: Language, order: &Order) -> Op
 }
 
 fn person_facts(language: Language, file: &CaseFile, order: Option<&Order>) -> Vec<Fact> {
-    let mut accounts = file.order.as_ref().map_or_else(Vec::new, |sheet| sheet.accounts.clone());
+    let mut accounts = file
+        .order
+        .as_ref()
+        .map_or_else(Vec::new, |sheet| sheet.accounts.clone());
     // The order's own sequence is easier to compare with the original.
-    accounts.sort_by_cached_key(|account| order?.scope.subjects.iter().position(|target| target == account));
+    accounts.sort_by_cached_key(|account| {
+        order?
+            .scope
+            .subjects
+            .iter()
+            .position(|target| target == account)
+    });
     let mut facts = subject_facts(language, &accounts);
     if facts.is_empty() {
         facts.push(fact(

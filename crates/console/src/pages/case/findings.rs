@@ -98,8 +98,15 @@ fn rule(language: Language, sheet: &RuleSheet) -> Rule {
 
 /// Returns whether the rules were checked, and leave the decision to the committees.
 pub(super) fn is_for_committees(file: &CaseFile) -> bool {
-    let is_review = |sheet: &PolicySheet| matches!(Disposition::parse(&sheet.follows), Some(Disposition::Review));
-    file.order.as_ref().is_some_and(|order| !order.policies.is_empty() && order.policies.iter().all(is_review))
+    let is_review = |sheet: &PolicySheet| {
+        matches!(
+            Disposition::parse(&sheet.follows),
+            Some(Disposition::Review)
+        )
+    };
+    file.order
+        .as_ref()
+        .is_some_and(|order| !order.policies.is_empty() && order.policies.iter().all(is_review))
 }
 
 /// Returns the requirement and any limit of the rules whose finding `question` asks about.
@@ -108,8 +115,15 @@ pub(super) fn details(language: Language, file: &CaseFile, question: Question) -
         .filter(|sheet| rule_question(sheet) == Some(question))
         .map(|sheet| {
             let found = rule(language, sheet);
-            let unknown = found.reason.filter(|_| !matches!(question, Question::Rule(_)));
-            let demand = format!("{}. {} {}", found.name, language.of(cases::REQUIRES), found.demand);
+            let unknown = found
+                .reason
+                .filter(|_| !matches!(question, Question::Rule(_)));
+            let demand = format!(
+                "{}. {} {}",
+                found.name,
+                language.of(cases::REQUIRES),
+                found.demand
+            );
             let parts = [unknown.map(|reason| reason.text), found.limit, Some(demand)];
             parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
         })

@@ -105,7 +105,9 @@ impl Answers {
     }
 
     fn answered_text(&self) -> String {
-        Question::all().filter_map(|question| self.line(question)).collect()
+        Question::all()
+            .filter_map(|question| self.line(question))
+            .collect()
     }
 
     /// Returns whether the form has only the checklist's single questions, as in earlier releases.
@@ -134,7 +136,10 @@ impl Answers {
         let decided = match self.field("decision") {
             "approve" => asked
                 .iter()
-                .map(|question| self.line(*question).filter(|_| self.verdict(*question) == Some(true)))
+                .map(|question| {
+                    self.line(*question)
+                        .filter(|_| self.verdict(*question) == Some(true))
+                })
                 .collect::<Option<String>>()
                 .map(|text| (Decision::Approve, text + citations))
                 .ok_or(OpenInput::Questions),
@@ -185,7 +190,11 @@ pub(in crate::pages) fn form(
         QuestionField {
             key: question.key(),
             text: question.text(visit.language),
-            hints: question.criteria().filter(|criterion| !asked.contains(criterion)).map(|criterion| criterion.text(visit.language)).collect(),
+            hints: question
+                .criteria()
+                .filter(|criterion| !asked.contains(criterion))
+                .map(|criterion| criterion.text(visit.language))
+                .collect(),
             is_finding: question.is_finding(),
             is_yes: verdict == Some(true),
             is_no: verdict == Some(false),

@@ -24,7 +24,11 @@ struct Reviewer {
 impl Reviewer {
     fn new() -> Self {
         let world = World::new();
-        let mut ada = Self { cookie: world.cookie(), world, path: String::new() };
+        let mut ada = Self {
+            cookie: world.cookie(),
+            world,
+            path: String::new(),
+        };
         ada.edit_order(|order| {
             order.accounts = vec!["+4915177700123".to_owned()];
             order.policies[0].follows = "review".to_owned();
@@ -88,19 +92,30 @@ impl Reviewer {
     async fn say_yes(&self, names: &[impl AsRef<str>]) -> Page {
         let mut fields = vec![("decision", "approve")];
         fields.extend(names.iter().map(|name| (name.as_ref(), "yes")));
-        self.world.post(&format!("{}/review", self.path), &fields, &self.cookie).await
+        self.world
+            .post(&format!("{}/review", self.path), &fields, &self.cookie)
+            .await
     }
 
     /// Approves a page that must ask exactly `expected`, and returns the signed text.
     async fn approve(&self, expected: &[&str]) -> String {
-        let Self { world, cookie, path } = self;
+        let Self {
+            world,
+            cookie,
+            path,
+        } = self;
         let page = self.page().await;
         assert_eq!(page.questions(), expected);
         assert!(!page.text.contains("\" checked"), "nothing is preselected");
-        world.sign_here(path, &self.say_yes(expected).await, cookie).await;
+        world
+            .sign_here(path, &self.say_yes(expected).await, cookie)
+            .await;
         let text = world.get(&format!("{path}/answers"), cookie).await.text;
         let logged = world.approver.decisions.lock().expect("unpoisoned").pop();
-        assert_eq!(logged.expect("a decision").statement.checklist, checklist_digest(&text));
+        assert_eq!(
+            logged.expect("a decision").statement.checklist,
+            checklist_digest(&text)
+        );
         assert!(is_impersonal(&text), "{text}");
         text
     }
@@ -112,9 +127,15 @@ async fn three_judgements_follow_their_evidence_and_are_signed_as_asked() {
     let page = ada.page().await.text;
     let mut rest = page.as_str();
     for text in [
-        "<dt>Issued</dt>", "<li>Is the order authentic?</li>", "id=\"q-genuine\"",
-        "<dt>Offence</dt>", "id=\"q-rights\"",
-        "<dd>+4915177700123</dd>", "<dt>Period ends</dt>", "id=\"q-matches\"", "id=\"signing\"",
+        "<dt>Issued</dt>",
+        "<li>Is the order authentic?</li>",
+        "id=\"q-genuine\"",
+        "<dt>Offence</dt>",
+        "id=\"q-rights\"",
+        "<dd>+4915177700123</dd>",
+        "<dt>Period ends</dt>",
+        "id=\"q-matches\"",
+        "id=\"signing\"",
     ] {
         rest = rest.split_once(text).expect(text).1;
     }
@@ -180,8 +201,15 @@ async fn an_order_is_judged_once_and_each_found_person_once() {
 
     // A page that was loaded earlier has all three questions, and its no still counts.
     ada.show(6, Purpose::Search, 1);
-    let fields = [("q-genuine", "no"), ("q-stands", "yes"), ("decision", "approve")];
-    let page = ada.world.post(&format!("{}/review", ada.path), &fields, &ada.cookie).await;
+    let fields = [
+        ("q-genuine", "no"),
+        ("q-stands", "yes"),
+        ("decision", "approve"),
+    ];
+    let page = ada
+        .world
+        .post(&format!("{}/review", ada.path), &fields, &ada.cookie)
+        .await;
     assert!(page.text.contains("You answered no"), "{}", page.text);
 }
 
@@ -192,7 +220,12 @@ async fn a_change_or_a_decision_taken_back_brings_all_judgements_back() {
         |ada| ada.set("mail", json!({"has_unread": true})),
         |ada| ada.open_rule(25, Reason::SubjectMayBeProtected),
         |ada| ada.log(&[("decided", "ada", "approve"), ("taken-back", "ada", "")]),
-        |ada| ada.log(&[("decided", "ada", "approve"), ("decided", "ben", "overbroad")]),
+        |ada| {
+            ada.log(&[
+                ("decided", "ada", "approve"),
+                ("decided", "ben", "overbroad"),
+            ])
+        },
         |ada| ada.log(&[("decided", "ben", "approve")]),
     ];
     for (number, change) in changes.into_iter().enumerate() {
@@ -201,7 +234,12 @@ async fn a_change_or_a_decision_taken_back_brings_all_judgements_back() {
         ada.show(2, Purpose::Search, 0);
         change(&ada);
         let asked = ada.say_yes(&["q-stands"]).await.questions();
-        assert!(THREE.iter().all(|name| asked.iter().any(|other| other == name)), "{number}");
+        assert!(
+            THREE
+                .iter()
+                .all(|name| asked.iter().any(|other| other == name)),
+            "{number}"
+        );
     }
     let mut ada = Reviewer::new();
     ada.say_yes(&THREE).await;

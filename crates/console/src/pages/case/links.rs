@@ -79,7 +79,10 @@ mod tests {
                     form[format!("q{number}")] = "yes".into();
                 }
                 let answers: Answers = serde_json::from_value(form).expect("a form");
-                let is_signed = matches!(answers.decided(false, &Question::checklist(asked), ""), Ok(Ok(_)));
+                let is_signed = matches!(
+                    answers.decided(false, &Question::checklist(asked), ""),
+                    Ok(Ok(_))
+                );
                 assert_eq!(is_signed, given >= asked, "{given} of {asked}");
             }
         }

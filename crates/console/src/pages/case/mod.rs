@@ -4,17 +4,17 @@
 mod addresses;
 mod agenda;
 mod doubts;
-mod evidence;
-#[cfg(test)]
-mod judgement_tests;
-pub(super) mod questions;
 pub(super) mod earlier_answers;
+mod evidence;
 pub(super) mod facts;
 pub(super) mod findings;
 mod form;
 pub(super) mod head;
+#[cfg(test)]
+mod judgement_tests;
 pub(super) mod links;
 mod mail_banner;
+pub(super) mod questions;
 pub(super) mod timeline;
 
 use askama::Template;
@@ -32,12 +32,12 @@ use crate::visit::{CasePath, Fields, Visit};
 use crate::words::errors::Explanation;
 use crate::words::{self, case, cases, codes, judgement};
 use earlier_answers::Questionnaire;
-use form::QuestionField;
-use questions::Topic;
 use facts::{Bar, Fact, Section, Value};
 use findings::{ListedRequest, Policy};
+use form::QuestionField;
 use head::Head;
 use mail_banner::MailBanner;
+use questions::Topic;
 use timeline::{Event, timeline};
 
 pub(super) use form::{Answers, Form, OpenInput, form};
@@ -129,11 +129,23 @@ fn earlier_notes(language: Language, reply: &CaseReply) -> Vec<(&'static str, St
 }
 
 /// Divides the form's questions and their evidence in `sections` among the three judgements.
-fn parts(language: Language, reply: &CaseReply, asked: &Questionnaire, form: Option<&Form>, sections: &mut Vec<Section>) -> Vec<Part> {
+fn parts(
+    language: Language,
+    reply: &CaseReply,
+    asked: &Questionnaire,
+    form: Option<&Form>,
+    sections: &mut Vec<Section>,
+) -> Vec<Part> {
     let field = |question: &Question| {
         let key = question.key();
-        let mut field = form?.questions.iter().find(|field| field.key == key)?.clone();
-        field.hints.extend(findings::details(language, &reply.file, *question));
+        let mut field = form?
+            .questions
+            .iter()
+            .find(|field| field.key == key)?
+            .clone();
+        field
+            .hints
+            .extend(findings::details(language, &reply.file, *question));
         Some(field)
     };
     Topic::ALL
@@ -206,9 +218,15 @@ fn case_page(
         mail_banner: MailBanner::new(language, mail),
         warning: warning(language, file),
         parts: parts(language, reply, asked, form.as_ref(), &mut sections),
-        notes: notes.into_iter().flatten().map(|note| language.of(note)).collect(),
+        notes: notes
+            .into_iter()
+            .flatten()
+            .map(|note| language.of(note))
+            .collect(),
         judged_for: asked.earlier.iter().map(cite).collect(),
-        authority_cases: visit.console.address(&format!("/cases?q={}", file.request.authority)),
+        authority_cases: visit
+            .console
+            .address(&format!("/cases?q={}", file.request.authority)),
         shows_rules: form.is_none() || !findings::is_for_committees(file),
         sections,
         days: facts::bars(language, &file.days),
@@ -379,7 +397,11 @@ mod tests {
         ] {
             assert!(first.contains(text), "{text}: {first}");
         }
-        assert_eq!(first.matches("value=\"yes\"").count(), 4, "three judgements and R12");
+        assert_eq!(
+            first.matches("value=\"yes\"").count(),
+            4,
+            "three judgements and R12"
+        );
         assert!(
             !first.contains("id=\"all-yes\""),
             "this is no development cluster"

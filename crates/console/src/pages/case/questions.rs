@@ -71,7 +71,9 @@ impl Question {
 
     /// Returns the checklist, followed by the first `further` questions about links.
     pub(in crate::pages) fn checklist(further: usize) -> Vec<Self> {
-        (1..=case::QUESTIONS.len() + further).map(Self::Single).collect()
+        (1..=case::QUESTIONS.len() + further)
+            .map(Self::Single)
+            .collect()
     }
 
     /// Returns the checklist's questions that a judgement covers.
@@ -112,7 +114,9 @@ impl Question {
             Self::Single(15) => case_links::QUESTION_1,
             Self::Single(16) => case_links::QUESTION_2,
             Self::Single(number) => case::QUESTIONS[number - 1],
-            Self::Rule(reason) => return text::despite(language, reasons::reason(language, reason)),
+            Self::Rule(reason) => {
+                return text::despite(language, reasons::reason(language, reason));
+            }
             Self::Finding(finding) => return text::despite(language, language.of(finding)),
         };
         language.of(wording).to_owned()

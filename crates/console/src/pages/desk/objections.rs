@@ -92,8 +92,7 @@ fn objection(language: Language, opened: &OpenedObjection) -> Objection {
             .lines()
             .map(str::to_owned)
             .collect(),
-        doubts: Question::all().filter_map(doubt)
-            .collect(),
+        doubts: Question::all().filter_map(doubt).collect(),
     }
 }
 
