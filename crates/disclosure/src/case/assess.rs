@@ -110,6 +110,26 @@ impl Judgement {
         })
     }
 
+    /// Works like [`Self::evaluate`], but returns `None` for a refusal that does not hold at the log's
+    /// time too. A refusal is final, so an approver whose clock is ahead must not call a valid order
+    /// expired. It signs nothing until the two times agree about the order.
+    ///
+    /// # Errors
+    /// Fails as [`Self::evaluate`] does.
+    pub fn evaluate_to_sign(
+        case: &KnownCase,
+        request: &DisclosureRequest,
+        sources: &CaseSources<'_>,
+        now: Timestamp,
+    ) -> Result<Option<Self>, PolicyRefusal> {
+        let own = Self::evaluate(case, request, sources, now)?;
+        if !matches!(own.disposition, AssessedDisposition::Refuse { .. }) {
+            return Ok(Some(own));
+        }
+        let by_log = Self::evaluate(case, request, sources, sources.follower.log_time())?;
+        Ok((by_log.disposition == own.disposition).then_some(own))
+    }
+
     /// Creates a refusal that does not come from a policy's rule, for example when the approver
     /// cannot release the request. It has rule number 0.
     pub fn refused(request: RequestId, code: RefusalCode) -> Self {

@@ -479,6 +479,32 @@ fn an_officers_day_is_counted_by_each_member() {
     story.run_release_checks(&case).unwrap();
 }
 
+#[test]
+fn an_approvers_clock_alone_does_not_refuse_an_order_as_expired() {
+    let mut story = Story::new();
+    let filing = story.filing(1);
+    let case = story.submit_filing(filing);
+    let signed_at = |story: &mut Story, now: Timestamp| {
+        let world = &mut story.world;
+        world.sync();
+        let (_, known) = world.assemble_case(&case, seat(Role::Workflow, 1)).unwrap();
+        Judgement::evaluate_to_sign(&known, &case.request, &world.case_sources(), now)
+            .unwrap()
+            .map(|judgement| judgement.disposition())
+    };
+    let expired = Timestamp::parse_rfc3339("2026-12-24T08:00:00Z").unwrap();
+    assert_eq!(signed_at(&mut story, expired), None);
+    assert_eq!(
+        signed_at(&mut story, NOON),
+        Some(AssessedDisposition::Review)
+    );
+    // Further leaves move the log's time.
+    story.world.now = expired;
+    story.approve(&case);
+    let refusal = refusing_disposition(7, RefusalCode::Expired);
+    assert_eq!(signed_at(&mut story, expired), Some(refusal));
+}
+
 /// A leader's clock may be ten seconds ahead of an approver's. A request that it has only just
 /// logged is still released.
 #[test]

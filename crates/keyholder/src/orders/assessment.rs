@@ -125,7 +125,7 @@ impl Orders {
     }
 
     /// Assesses one order, and logs the result. Returns `false` if the leaves that it needs have
-    /// not been folded yet.
+    /// not been folded yet, or if only this approver's clock speaks against it.
     async fn assess_order(
         &mut self,
         connection: &mut LeaderConnection<'_>,
@@ -294,13 +294,13 @@ impl Orders {
         case: &KnownCase,
     ) -> Option<Judgement> {
         let register = self.register();
-        match Judgement::evaluate(
+        match Judgement::evaluate_to_sign(
             case,
             request,
             &self.case_sources(follower, &register),
             clock::now(),
         ) {
-            Ok(judgement) => Some(judgement),
+            Ok(judgement) => judgement,
             Err(PolicyRefusal::NoCopy(jurisdiction)) => {
                 tracing::warn!(shard = %self.member.shard, of = %jurisdiction, "this member has no copy of the policy");
                 Some(Judgement::without_policy(request.id()))
