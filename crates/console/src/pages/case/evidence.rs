@@ -120,10 +120,11 @@ fn scope(language: Language, file: &CaseFile) -> Vec<Fact> {
     let (Some(order), Some(sheet)) = (facts::order(file), &file.order) else {
         return Vec::new();
     };
-    let kinds = order.scope.kinds.iter().map(|kind| match kind {
-        Category::Phone => language.of(desk_tables::KIND_PHONE).to_owned(),
-        Category::Ip => language.of(desk_tables::KIND_IP).to_owned(),
-    });
+    let kinds = order
+        .scope
+        .kinds
+        .iter()
+        .map(|kind| words::desk::tables::kind(language, *kind).to_owned());
     let others = order
         .scope
         .subjects
