@@ -131,6 +131,10 @@ shapes! {
         /// The case of each request that was entered from the desk's inbox.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub arrivals: Vec<OrderPart>,
+        /// The case number of each of `requests`, or an empty text if it could not be read. Only an
+        /// approver lists them.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub case_numbers: Vec<String>,
     }
 
     /// A request, with the arrival from which it was entered.

@@ -5,9 +5,11 @@ use std::collections::BTreeMap;
 
 use bailiwick_api::cases::{CaseHistory, CaseList, CaseSearch};
 use bailiwick_api::desk::{Nothing, OfRequest};
+use bailiwick_casework::mail::note::MailNote;
 use bailiwick_casework::review::cases::Search;
 use bailiwick_casework::review::history::{self, Signers};
 use bailiwick_service::http::{Call, Problem};
+use futures::future::join_all;
 
 use super::{Console, routes};
 
@@ -24,7 +26,12 @@ pub(super) async fn search_cases(
         .into_iter()
         .map(|entry| (entry.authority, entry.title))
         .collect();
-    Ok(search.run(&cluster, &places, &titles).await)
+    let mut list = search.run(&cluster, &places, &titles).await;
+    let reads: Vec<_> = list.requests.iter().map(|detail| MailNote::read_number(&cluster, detail.jurisdiction, detail.id)).collect();
+    for number in join_all(reads).await {
+        list.case_numbers.push(number.map(hex::encode).unwrap_or_default());
+    }
+    Ok(list)
 }
 
 pub(super) async fn read_history(

@@ -100,6 +100,11 @@ pub struct Answer {
 }
 
 impl Answer {
+    /// Makes the letter quote the number of the desk's case, in place of the request's own.
+    pub fn set_case(&mut self, arrival: Digest) {
+        self.heading.case = arrival.short();
+    }
+
     /// Reads the request's cover note, the declared thefts and the losses, and prepares the answer
     /// with them.
     ///

@@ -71,14 +71,7 @@ impl MailNote {
     /// Reads a request's note as an approver. A request that is no longer open has only its case
     /// number, because the desk cannot update the rest.
     pub async fn read(cluster: &Cluster, view: &RequestView) -> Self {
-        let (shard, request) = (ShardId::home(view.request.jurisdiction), view.id);
-        let message = ReadFilePart::new(ReadOrder { shard, request }, 0, NOTE_PART);
-        let reading = cluster.send(shard, calls::READ_FILE_PART, &message);
-        let note: Option<Self> = match tokio::time::timeout(READ_TIMEOUT, reading).await {
-            Ok(Ok(Some(json))) => serde_json::from_slice(&json).ok(),
-            Ok(Ok(None) | Err(SendError::TooOld(_))) => Some(Self::default()),
-            _ => None,
-        };
+        let note = Self::fetch(cluster, view.request.jurisdiction, view.id).await;
         if !view.state.is_open() {
             return Self {
                 case_number: note.and_then(|note| note.case_number),
@@ -89,6 +82,24 @@ impl MailNote {
             is_unknown: true,
             ..Self::default()
         })
+    }
+
+    /// Reads a request's case number as an approver. Without a note, that is the start of the request's id.
+    /// Returns `None` if the vaults do not answer.
+    pub async fn read_number(cluster: &Cluster, jurisdiction: Jurisdiction, request: RequestId) -> Option<[u8; 4]> {
+        let note = Self::fetch(cluster, jurisdiction, request).await?;
+        note.case_number.or(request.0.first_chunk().copied())
+    }
+
+    async fn fetch(cluster: &Cluster, jurisdiction: Jurisdiction, request: RequestId) -> Option<Self> {
+        let shard = ShardId::home(jurisdiction);
+        let message = ReadFilePart::new(ReadOrder { shard, request }, 0, NOTE_PART);
+        let reading = cluster.send(shard, calls::READ_FILE_PART, &message);
+        match tokio::time::timeout(READ_TIMEOUT, reading).await {
+            Ok(Ok(Some(json))) => serde_json::from_slice(&json).ok(),
+            Ok(Ok(None) | Err(SendError::TooOld(_))) => Some(Self::default()),
+            _ => None,
+        }
     }
 
     /// Returns whether there is nothing to tell.

@@ -38,7 +38,7 @@ use bailiwick_envelope::ticket::SUBJECT_ACCESS;
 use bailiwick_service::failure::OrFail;
 use bailiwick_service::failure::calls::disclosure_failure;
 use bailiwick_threshold::Opening;
-use bailiwick_types::Jurisdiction;
+use bailiwick_types::{Digest, Jurisdiction};
 use clap::{Args, Subcommand};
 
 use crate::caller::Caller;
@@ -135,7 +135,7 @@ pub fn run(verb: &DiscloseVerb, global: &GlobalOptions) -> Result<(), Failure> {
     global.with_caller(async |caller| match verb {
         DiscloseVerb::Open(options) => {
             let record = |view: &RequestView| access::record(&caller.profile, "open-answer", view);
-            open(caller, options, record).await
+            open(caller, options, None, record).await
         }
         DiscloseVerb::Search(options) => search::run(caller, options).await,
         DiscloseVerb::Package(options) => {
@@ -169,6 +169,7 @@ pub fn run(verb: &DiscloseVerb, global: &GlobalOptions) -> Result<(), Failure> {
 async fn open(
     caller: &Caller,
     options: &OpenOptions,
+    arrival: Option<Digest>,
     record: impl FnOnce(&RequestView) -> Result<(), Failure>,
 ) -> Result<(), Failure> {
     check_encryption(options, options.answer.encrypt_to.is_some())?;
@@ -192,6 +193,9 @@ async fn open(
         ..options.answer.clone()
     };
     let mut answer = Answer::load(&caller.profile, &caller.cluster, &view, &wanted).await?;
+    if let Some(arrival) = arrival {
+ answer.set_case(arrival);
+}
     // With a package, the warning comes when that is written.
     if options.package.is_none() {
         answer.warnings().for_each(output::note);

@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! GET  /v1/packages              list the available answers
-//! POST /v1/packages              open a released request, and write its package
+//! POST /v1/packages              open a released request, and write its package (`?arrival=` names its case)
 //! GET  /v1/packages/{request}    download a package as one ZIP file
 //! POST /v1/answers               print the one letter that answers a whole order, or pack that whole answer
 //! POST /v1/searches/{jurisdiction}/{request}    run an approved search
@@ -27,7 +27,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::{DefaultBodyLimit, Path as InPath, State};
+use axum::extract::{DefaultBodyLimit, Path as InPath, Query, State};
 use axum::http::StatusCode;
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
@@ -59,7 +59,7 @@ use bailiwick_envelope::case::RequestView;
 use bailiwick_service::access::{AccessRole, Service, Table, forbidden, guard, table};
 use bailiwick_service::http::Problem;
 use bailiwick_service::http::local::{LocalCaller, serve_local};
-use bailiwick_types::{Identity, Jurisdiction, Name, PeerRole, RequestId};
+use bailiwick_types::{Digest, Identity, Jurisdiction, Name, PeerRole, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use clap::Args;
 use futures::future::{join_all, select_ok};
@@ -115,8 +115,14 @@ pub struct ServeOptions {
     pub exit_with_parent: bool,
 }
 
-/// A request to open, and the channel on which to report the result.
-type OpenJob = (ToOpen, oneshot::Sender<Result<(), Failure>>);
+/// The desk's case of a request, whose number the package's letter quotes.
+#[derive(Clone, Copy, serde::Deserialize)]
+struct OfCase {
+    arrival: Option<Digest>,
+}
+
+/// A request to open, its case, and the channel on which to report the result.
+type OpenJob = (ToOpen, OfCase, oneshot::Sender<Result<(), Failure>>);
 /// A search to run, and the channel on which to report the result.
 type SearchJob = (OfRequest, oneshot::Sender<Result<SearchOutcome, Failure>>);
 
@@ -217,8 +223,8 @@ pub(super) async fn run_with_profile_file(
         delete_old(&options.folder, kept, bailiwick_client::now());
         delete_unfinished(&options.folder);
         tokio::select! {
-            Some((asked, done)) = waiting.recv() => {
-                let opened = open(&caller, &options.folder, &asked).await;
+            Some((asked, case, done)) = waiting.recv() => {
+                let opened = open(&caller, &options.folder, &asked, case).await;
                 let acknowledged = acknowledge_noted(&options.folder, &acknowledge);
                 let _ = tokio::time::timeout(ACKNOWLEDGEMENT_TIMEOUT, acknowledged).await;
                 // Sending the result fails if the clerk has closed the page. The package still
@@ -253,7 +259,7 @@ fn reload_seeds(cluster: &Cluster, profile_file: &Path) {
 }
 
 /// Opens a request and writes its package, unless that was done before.
-async fn open(caller: &Caller, folder: &Path, asked: &ToOpen) -> Result<(), Failure> {
+async fn open(caller: &Caller, folder: &Path, asked: &ToOpen, case: OfCase) -> Result<(), Failure> {
     let package = folder.join(asked.request.to_string());
     let manifest = package.join(MANIFEST);
     if manifest.try_exists().for_file(&manifest)? {
@@ -314,7 +320,7 @@ async fn open(caller: &Caller, folder: &Path, asked: &ToOpen) -> Result<(), Fail
         no_acknowledgement: true,
     };
     // The HTTP handler has already written to the access log which person asked for the records.
-    let opened = super::open(caller, &options, |_| Ok(())).await;
+    let opened = super::open(caller, &options, case.arrival, |_| Ok(())).await;
     for beside in kept.into_iter().flatten() {
         std::fs::remove_file(&beside).for_file(&beside)?;
     }
@@ -474,6 +480,7 @@ async fn list(
 async fn ask(
     State(state): State<Arc<ServerState>>,
     Extension(caller): Extension<Arc<Identity>>,
+    Query(case): Query<OfCase>,
     Json(asked): Json<ToOpen>,
 ) -> Result<Json<PackageList>, Problem> {
     let jurisdiction = asked.jurisdiction;
@@ -496,7 +503,7 @@ async fn ask(
     let (done, opened) = oneshot::channel();
     state
         .asked
-        .send((asked, done))
+        .send((asked, case, done))
         .await
         .map_err(|_| stopping())?;
     opened

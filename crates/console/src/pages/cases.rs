@@ -81,7 +81,7 @@ struct ArrivalRow {
     state: &'static str,
 }
 
-/// Returns a request's case number, which letters quote: the first eight digits of its id.
+/// Returns the first eight digits of a request's id. They are its case number unless it has an arrival.
 pub(super) fn case_number(id: RequestId) -> String {
     hex::encode(&id.0[..4])
 }
@@ -228,6 +228,11 @@ fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage 
     for detail in &list.requests {
         let part = list.arrivals.iter().find(|part| part.request == detail.id);
         add_row(visit, &mut rows, detail, part.map(|part| part.arrival));
+    }
+    // An approver knows no arrivals, so its list has a row for each request.
+    for ((row, detail), number) in rows.iter_mut().zip(&list.requests).zip(&list.case_numbers) {
+        let number = if number.is_empty() { "?" } else { number.as_str() };
+        row.number = format!("{number} · {}", detail.jurisdiction);
     }
     let waiting = list.waiting_arrivals.iter().map(|arrival| (arrival, true));
     let closed = list.closed_arrivals.iter().map(|arrival| (arrival, false));

@@ -173,7 +173,8 @@ impl Listing<'_> {
             ..CaseStanding::default()
         };
         let mut listed = self.listed(&standing, &[request], request.received_at.0);
-        listed.number = Digest(id.0).short();
+        let arrival = self.inbox.entered_from(id).into_iter().next();
+listed.number = arrival.unwrap_or(Digest(id.0)).short();
         if !self.viewer.is_clerk_in(jurisdiction) {
             let is_on_panel = self.viewer.on_panel.covers(jurisdiction);
             listed

@@ -10,6 +10,7 @@ use bailiwick_api::packages::{PackageLine, PackageList, ToOpen};
 use bailiwick_types::RequestId;
 
 use super::office::mailbox;
+use super::request::kept_order;
 use super::upload::{is_form, receive};
 use crate::Console;
 use crate::page_error::PageError;
@@ -99,8 +100,12 @@ pub(super) async fn try_open(
     if let Some(refusal) = mailbox::refuse_while_held_back(visit, &of).await? {
         return Ok(Err(refusal));
     }
+    let path = match kept_order(visit, &of).await? {
+        Some(kept) => format!("/v1/packages?arrival={}", kept.arrival),
+        None => "/v1/packages".to_owned(),
+    };
     upstream
-        .post(&visit.person, "/v1/packages", asked)
+        .post(&visit.person, &path, asked)
         .await
         .map(Ok)
 }
