@@ -18,7 +18,7 @@
 //! calls     accounts arrivals assignments authorities call_backs cases erasures found holds mail
 //!           objections office order_case orders pending preservations reports requests signers
 //!           todo user_notice yearly_report
-//! shared    access entry_reply inbox_keys last_views others_requests own_register
+//! shared    access entry_reply inbox_keys last_views others_requests own_register voided
 //! store     inbox
 //! case      case part
 //! base      compat config texts
@@ -63,6 +63,7 @@ mod signers;
 mod texts;
 mod todo;
 mod user_notice;
+mod voided;
 mod yearly_report;
 
 use std::collections::{BTreeMap, BTreeSet};

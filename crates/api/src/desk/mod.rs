@@ -332,7 +332,7 @@ shapes! {
         pub refusal: Option<String>,
         /// Whether approvers refused the request because of a mistake in entering it, and not
         /// because of the order. The request must then be entered again, and there is no letter to
-        /// the authority.
+        /// the authority. A desk also sets this for an open request from its inbox that a change of policy has voided.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub wrongly_entered: Option<bool>,
         /// The order's details, assessments and statements, if its officer signed a ticket.

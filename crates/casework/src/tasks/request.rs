@@ -29,7 +29,7 @@ pub struct RequestStanding {
     pub steps: Vec<PendingStep>,
     /// Whether its reply has yet to be sent, if a desk knows that.
     pub unsent: Option<bool>,
-    /// Whether the approvers refused how it was entered, and not its order.
+    /// Whether the approvers refused how it was entered, and not its order, or will do so.
     pub is_wrongly_entered: bool,
     /// Whether the approvers lack a clerk's finding, so that the authority has nothing to correct.
     pub lacks_findings: bool,
@@ -167,6 +167,9 @@ impl RequestStanding {
 
 /// Lists a request's tasks, with each duty at most once. The first is the one to do next.
 pub fn request_tasks(request: &RequestStanding, now: Timestamp) -> Vec<CaseTask> {
+    if request.is_wrongly_entered && request.state.is_open() {
+        return vec![request.task(Duty::EnterAgain, None)];
+    }
     let after_review = request.duty_after_review(now);
     let mut tasks = Vec::from_iter(after_review.map(|duty| request.task(duty, None)));
     for step in &request.steps {

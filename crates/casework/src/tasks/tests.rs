@@ -46,6 +46,13 @@ fn duties(tasks: &[CaseTask]) -> Vec<Duty> {
 }
 
 #[test]
+fn a_voided_request_waits_only_to_be_entered_again() {
+    let mut voided = request(RequestState::InReview, &[PendingStep::Comparison]);
+    voided.is_wrongly_entered = true;
+    assert_eq!(duties(&request_tasks(&voided, NOW)), [Duty::EnterAgain]);
+}
+
+#[test]
 fn a_request_has_one_task_after_its_review_until_its_reply_is_sent() {
     for state in RequestState::ALL {
         let [in_time, late] = match state {
