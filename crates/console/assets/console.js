@@ -234,10 +234,11 @@
     return true;
   };
 
-  // A step replaces only the form, so that the scan beside it stays at the page that the clerk is reading.
+  // Saving replaces only the form, so that the scan beside it stays at the page that the clerk is reading.
   const keepScan = (form) => {
     const typing = form.closest("#typing");
     const button = form.querySelector("[name=step]");
+    const authority = form.elements.authority?.value;
     const save = async (link) => {
       const body = new URLSearchParams(new FormData(form));
       if (!link) body.set(button.name, button.value);
@@ -262,7 +263,7 @@
     };
     form.addEventListener("submit", (event) => {
       // The choice of the authority changes the whole page.
-      if (["start", "authority"].includes(button.value)) return;
+      if (button.value === "start" || form.elements.authority?.value !== authority) return;
       event.preventDefault();
       save();
     });

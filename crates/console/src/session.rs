@@ -43,6 +43,8 @@ pub(crate) enum SignedAction {
     DecidedForPanel,
     /// A statement of fact about a request.
     Stated,
+    /// The user stated that a typed order matches its original.
+    Transcribed,
     /// A statement of what an authority said in a call-back.
     CalledBack,
 }
@@ -77,7 +79,7 @@ pub(crate) struct Session {
     /// The request for which the user has just signed, and the kind of statement.
     done: Mutex<Option<(RequestId, SignedAction)>>,
     /// The request that opens after a decision, and the case that was decided.
-    previous: Mutex<Option<(RequestId, PreviousCase)>>,
+    previous: Mutex<Option<(Option<RequestId>, PreviousCase)>>,
     drafts: Arc<Drafts>,
 }
 
@@ -173,14 +175,15 @@ impl Session {
     }
 
     /// Records the decided case, so that the page of the request `next` names it once.
-    pub(crate) fn note_previous(&self, next: RequestId, previous: PreviousCase) {
+    pub(crate) fn note_previous(&self, next: Option<RequestId>, previous: PreviousCase) {
         *lock(&self.previous) = Some((next, previous));
     }
 
-    /// Returns and clears the case that the user decided just before `request` opened.
-    pub(crate) fn previous(&self, request: RequestId) -> Option<PreviousCase> {
+    /// Returns and clears the case that the user decided just before `request` opened. `None` stands for
+    /// an order that has no request yet.
+    pub(crate) fn previous(&self, request: impl Into<Option<RequestId>>) -> Option<PreviousCase> {
         lock(&self.previous)
-            .take_if(|(next, _)| *next == request)
+            .take_if(|(next, _)| *next == request.into())
             .map(|(_, previous)| previous)
     }
 

@@ -147,7 +147,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfOrderCase) -> Result<OrderCa
         let (view, is_unread) = wait_for_reading(&desk.cluster, view).await;
         let mut detail = views::unsignable(&view);
         desk.add_own_facts(&mut detail);
-desk.mark_voided(&view, &mut detail);
+        desk.mark_voided(&view, &mut detail);
         case.requests.push(detail);
         requests.push(OrderRequest {
             key: &desk.custody(entry.jurisdiction)?.pseudonyms,

@@ -105,7 +105,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: WatchRequest) -> Result<Reques
     let mut detail = views::detail(&view);
     detail.contact = desk.contact_to_call(&view);
     desk.add_own_facts(&mut detail);
-desk.mark_voided(&view, &mut detail);
+    desk.mark_voided(&view, &mut detail);
     Ok(detail)
 }
 

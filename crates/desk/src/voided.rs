@@ -13,7 +13,10 @@ use crate::Desk;
 fn is_voided(view: &RequestView, current: impl Fn(Jurisdiction) -> Option<Digest>) -> bool {
     let request = &view.request;
     let differs = |place, named| current(place).is_some_and(|digest| digest != named);
-    let reviews = view.decisions.iter().map(|approval| approval.statement.decision);
+    let reviews = view
+        .decisions
+        .iter()
+        .map(|approval| approval.statement.decision);
     let votes = view.case.iter().flat_map(|case| &case.panel);
     let mut decisions = reviews.chain(votes.map(|vote| vote.decision));
     view.state.is_open()
@@ -25,8 +28,9 @@ fn is_voided(view: &RequestView, current: impl Fn(Jurisdiction) -> Option<Digest
 impl Desk {
     /// Marks a voided request as one to enter again, unless its order was withdrawn or corrected.
     pub(crate) fn mark_voided(&self, view: &RequestView, detail: &mut RequestDetail) {
-        if is_voided(view, |place| Some(self.policies.get(&place)?.policy.digest()))
-            && let Some((_, case, _)) = self.inbox.of_request(detail.jurisdiction, view.id)
+        if is_voided(view, |place| {
+            Some(self.policies.get(&place)?.policy.digest())
+        }) && let Some((_, case, _)) = self.inbox.of_request(detail.jurisdiction, view.id)
             && !case.mail.versions.is_withdrawn()
             && !case.mail.versions.is_replaced(view.id)
         {

@@ -100,6 +100,7 @@ impl Story<'_> {
         let request = request[0].as_str().context("a request's address")?;
         self.inspect("transcription to sign").await?;
         self.state(request, TRANSCRIBED).await?;
+        browser.open(request).await?;
         let offered = browser.script(ADDRESSES, json!([CONFIRMED])).await?;
         ensure!(offered == json!([]), "the clerk is offered the call");
 
@@ -110,6 +111,7 @@ impl Story<'_> {
         self.wait_for(&colleague, TASK).await?;
         self.state(&request.replace(&console, &colleague), CONFIRMED)
             .await?;
+        browser.open(&request.replace(&console, &colleague)).await?;
         self.shows(&original).await?;
 
         let clerks = format!("/{CLERK}/requests/");
@@ -218,7 +220,7 @@ impl Story<'_> {
         pdf_text(&package, &cluster.layout.root().join("answer.pdf"))
     }
 
-    /// Chooses an order's authority unless the form has it already, and waits for the next step.
+    /// Chooses an order's authority unless the form has it already, and waits for the other fields.
     async fn choose_authority(&self, authority: &str) -> anyhow::Result<()> {
         let browser = self.browser;
         browser.find(CHECK).await?;
@@ -237,7 +239,7 @@ impl Story<'_> {
             [order.window.from, order.window.to].map(|at| at.to_string()[..16].to_owned());
         let typed = json!({
             "officer": "not-listed", "reference": order.reference, "legal_basis": "Regulation (EU) 2023/1543", "issued_at": to,
-            "scope.subjects": order.accounts.join("\n"), "scope.kinds": ["phone", "ip"], "scope.purpose": "identify",
+            "scope.subjects": order.accounts.join("\n"), "asked": "number-period",
             "scope.from": from, "scope.to": to, "offence.label": "sold goods that never existed", "offence.code": offence,
             "offence.maximum_years": "5", "subject_role": "suspect", "terms_violation": "true",
         });
@@ -265,8 +267,8 @@ impl Story<'_> {
     /// Clicks a statement's button on a request's page, and signs the statement.
     pub(crate) async fn state(&self, request: &str, button: &str) -> anyhow::Result<()> {
         self.wait_for(request, button).await?;
-        // A transcription is signed on the case's own page.
-        if button != TRANSCRIBED {
+        // A transcription and a confirmation are signed on the case's own page.
+        if ![TRANSCRIBED, CONFIRMED].contains(&button) {
             self.use_by_keys(button).await?;
         }
         self.use_by_keys(DEVELOPMENT).await?;

@@ -76,8 +76,8 @@ def offence(code: str, label: str) -> Fields:
     return {"offence.code": code, "offence.label": label}
 
 
-NUMBER: Fields = {"scope.kinds": "phone"}
-HISTORY: Fields = {"scope.kinds": ["phone", "ip"], "scope.purpose": "history"}
+NUMBER: Fields = {"asked": "number"}
+HISTORY: Fields = {"asked": "number-history"}
 EVERYTHING = HISTORY | {"scope.extent": "all"}
 SUBPOENA: Fields = {
     "authority": "grand-jury-sdny",
@@ -153,8 +153,8 @@ ORDERS = [
         "téléphone de {account}, soupçonné d'escroquerie, et l'adresse IP de ses 30 connexions les plus récentes.",
         REQUISITION
         | offence("fraud", "escroquerie")
-        | {"scope.kinds": ["phone", "ip"], "scope.purpose": "identify", "scope.extent": "other"},
-        instead={"scope.last_address": "true"},
+        | {"asked": "number-period", "scope.extent": "other"},
+        instead={"asked": "number-last"},
         logins=[5],
         letter_says=["last on record in FR", "We give only the last address"],
     ),

@@ -1,4 +1,4 @@
-"""Types an order into the clerk's form, one step at a time. It uses only the fields and choices that a step shows."""
+"""Types an order into the clerk's form. It uses only the fields and choices that the form shows."""
 
 import html
 import re
@@ -33,9 +33,9 @@ class Typist:
         return self.browser.post(form["action"].removeprefix(self.browser.home), fields)
 
     def type_order(self, path: str, order: Order) -> Page:
-        """Returns the page on which the clerk checks the answers, or the step for which the order says too little."""
+        """Returns the page on which the clerk checks the answers, or the form if the order says too little."""
         page, left, instead = self.open(path, order.name), order.typed(), order.instead
-        while step := re.search(r'id="open-step">(.*?)(<div hidden>|<button)', page.source, re.DOTALL):
+        while step := re.search(r'id="open-step">(.*?)<button', page.source, re.DOTALL):
             given = {name: left.pop(name) for name in list(left) if f'name="{name}"' in step[1]}
             if not given and "We can select only a period or the last address" in step[1]:
                 given, instead = instead, {}

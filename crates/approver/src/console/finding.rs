@@ -27,9 +27,14 @@ pub(super) async fn search_cases(
         .map(|entry| (entry.authority, entry.title))
         .collect();
     let mut list = search.run(&cluster, &places, &titles).await;
-    let reads: Vec<_> = list.requests.iter().map(|detail| MailNote::read_number(&cluster, detail.jurisdiction, detail.id)).collect();
+    let reads: Vec<_> = list
+        .requests
+        .iter()
+        .map(|detail| MailNote::read_number(&cluster, detail.jurisdiction, detail.id))
+        .collect();
     for number in join_all(reads).await {
-        list.case_numbers.push(number.map(hex::encode).unwrap_or_default());
+        list.case_numbers
+            .push(number.map(hex::encode).unwrap_or_default());
     }
     Ok(list)
 }

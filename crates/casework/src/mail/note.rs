@@ -86,12 +86,20 @@ impl MailNote {
 
     /// Reads a request's case number as an approver. Without a note, that is the start of the request's id.
     /// Returns `None` if the vaults do not answer.
-    pub async fn read_number(cluster: &Cluster, jurisdiction: Jurisdiction, request: RequestId) -> Option<[u8; 4]> {
+    pub async fn read_number(
+        cluster: &Cluster,
+        jurisdiction: Jurisdiction,
+        request: RequestId,
+    ) -> Option<[u8; 4]> {
         let note = Self::fetch(cluster, jurisdiction, request).await?;
         note.case_number.or(request.0.first_chunk().copied())
     }
 
-    async fn fetch(cluster: &Cluster, jurisdiction: Jurisdiction, request: RequestId) -> Option<Self> {
+    async fn fetch(
+        cluster: &Cluster,
+        jurisdiction: Jurisdiction,
+        request: RequestId,
+    ) -> Option<Self> {
         let shard = ShardId::home(jurisdiction);
         let message = ReadFilePart::new(ReadOrder { shard, request }, 0, NOTE_PART);
         let reading = cluster.send(shard, calls::READ_FILE_PART, &message);

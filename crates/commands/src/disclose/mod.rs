@@ -194,8 +194,8 @@ async fn open(
     };
     let mut answer = Answer::load(&caller.profile, &caller.cluster, &view, &wanted).await?;
     if let Some(arrival) = arrival {
- answer.set_case(arrival);
-}
+        answer.set_case(arrival);
+    }
     // With a package, the warning comes when that is written.
     if options.package.is_none() {
         answer.warnings().for_each(output::note);

@@ -231,7 +231,11 @@ fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage 
     }
     // An approver knows no arrivals, so its list has a row for each request.
     for ((row, detail), number) in rows.iter_mut().zip(&list.requests).zip(&list.case_numbers) {
-        let number = if number.is_empty() { "?" } else { number.as_str() };
+        let number = if number.is_empty() {
+            "?"
+        } else {
+            number.as_str()
+        };
         row.number = format!("{number} · {}", detail.jurisdiction);
     }
     let waiting = list.waiting_arrivals.iter().map(|arrival| (arrival, true));

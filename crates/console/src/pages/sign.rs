@@ -20,7 +20,7 @@ use bailiwick_types::{Digest, Name, RequestId};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::desk::{next_for_panel, next_in_call};
+use super::desk::{next_for_clerk, next_for_panel, next_in_call};
 use super::queue::next_for_reviewer;
 use super::{Shell, page, signed_answers};
 use crate::ceremony::{PasskeyForm, PasskeyUse, SignedForm};
@@ -53,6 +53,7 @@ impl Statement {
             Self::Panel(_) => SignedAction::DecidedForPanel,
             Self::Case(unsigned) => match unsigned.what {
                 Stated::CalledBack { .. } => SignedAction::CalledBack,
+                Stated::Transcribed => SignedAction::Transcribed,
                 _ => SignedAction::Stated,
             },
         }
@@ -236,7 +237,7 @@ pub(super) fn path_of(deed: SignedAction) -> &'static str {
         SignedAction::Decided | SignedAction::ObjectedWithoutReason => "decisions",
         SignedAction::TakenBack => "second-look",
         SignedAction::DecidedForPanel => "panel-decisions",
-        SignedAction::Stated | SignedAction::CalledBack => "statements",
+        SignedAction::Stated | SignedAction::Transcribed | SignedAction::CalledBack => "statements",
     }
 }
 
@@ -254,7 +255,7 @@ pub(super) fn confirmation_texts(visit: &Visit, request: RequestId) -> Option<[&
             visit.say(case::TAKEN_BACK_HINT),
         ],
         SignedAction::DecidedForPanel => [visit.say(case::LOGGED), visit.say(desk::LOOK_AGAIN)],
-        SignedAction::Stated | SignedAction::CalledBack => {
+        SignedAction::Stated | SignedAction::Transcribed | SignedAction::CalledBack => {
             [visit.say(desk::STATED), visit.say(desk::STATED_HINT)]
         }
     })
@@ -281,13 +282,23 @@ async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, Pag
         .map_or(SignedAction::ObjectedWithoutReason, |()| signed.deed);
     visit.session.note_done(of.request, deed);
     let here = console.address(&visit.path);
+    let page_of = |next: OfRequest| {
+        (
+            Some(next.request),
+            visit.case_link(next.jurisdiction, next.request),
+        )
+    };
     let next = match in_call {
-        Some((next, sentence)) => Some((next, [desk::STATED, sentence])),
+        Some((next, sentence)) => Some((page_of(next), [desk::STATED, sentence])),
+        None if matches!(deed, SignedAction::Transcribed | SignedAction::CalledBack) => {
+            let next = next_for_clerk(visit, of.request).await;
+            next.map(|next| (next, [desk::STATED, team::NEXT_TASK]))
+        }
         None => next_case(visit, of.request, deed)
             .await
-            .map(|next| (next, [team::PREVIOUS_LOGGED, team::NEXT_IS_OPEN])),
+            .map(|next| (page_of(next), [team::PREVIOUS_LOGGED, team::NEXT_IS_OPEN])),
     };
-    let Some((next, texts)) = next else {
+    let Some(((request, link), texts)) = next else {
         return Ok(Redirect::to(&here).into_response());
     };
     let authority = console.authority(&detail.authority);
@@ -296,8 +307,8 @@ async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, Pag
         link: here,
         title: format!("{authority}, {}", detail.reference),
     };
-    visit.session.note_previous(next.request, previous);
-    Ok(Redirect::to(&visit.case_link(next.jurisdiction, next.request)).into_response())
+    visit.session.note_previous(request, previous);
+    Ok(Redirect::to(&link).into_response())
 }
 
 /// Returns the case to open after a decision. The decision is logged, so a failure to find the next
@@ -309,6 +320,7 @@ async fn next_case(visit: &Visit, decided: RequestId, deed: SignedAction) -> Opt
         SignedAction::ObjectedWithoutReason
         | SignedAction::TakenBack
         | SignedAction::Stated
+        | SignedAction::Transcribed
         | SignedAction::CalledBack => None,
     }
 }

@@ -316,6 +316,11 @@ fn label(reader: &Reader<'_>, detail: &RequestFacts<'_>) -> codes::State {
             reader.language.of(cases::MISSED_MEANING),
             "no",
         ),
+        _ if standing.is_wrongly_entered && state.is_open() => (
+            reader.language.of(cases::VOIDED),
+            reader.language.of(cases::VOIDED_MEANING),
+            "open",
+        ),
         RequestState::Refused if standing.is_wrongly_entered => (
             reader.language.of(cases::WRONGLY_ENTERED),
             reader.language.of(cases::WRONGLY_ENTERED_MEANING),

@@ -409,6 +409,12 @@ async fn read(State(desk): State<Arc<Desk>>, Path(of): Path<OfRequest>) -> Json<
             unsent: Some(true),
             ..request()
         },
+        VOIDED => RequestDetail {
+            id: VOIDED,
+            wrongly_entered: Some(true),
+            unsent: Some(true),
+            ..request()
+        },
         IN_REVIEW => RequestDetail {
             id: IN_REVIEW,
             ..request()
@@ -416,6 +422,9 @@ async fn read(State(desk): State<Arc<Desk>>, Path(of): Path<OfRequest>) -> Json<
         id => RequestDetail { id, ..incomplete() },
     })
 }
+
+/// A request that is in review under an earlier policy.
+pub(crate) const VOIDED: RequestId = RequestId([28; 32]);
 
 fn disclosed() -> RequestDetail {
     RequestDetail {

@@ -87,7 +87,7 @@ impl Desk {
     pub(super) fn whole_request(&self, view: &RequestView) -> OpenRequest {
         let mut detail = views::unsignable(view);
         self.add_own_facts(&mut detail);
-self.mark_voided(view, &mut detail);
+        self.mark_voided(view, &mut detail);
         OpenRequest {
             standing: RequestStanding::from(&detail),
             detail: Some(detail),

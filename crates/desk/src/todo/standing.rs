@@ -174,7 +174,7 @@ impl Listing<'_> {
         };
         let mut listed = self.listed(&standing, &[request], request.received_at.0);
         let arrival = self.inbox.entered_from(id).into_iter().next();
-listed.number = arrival.unwrap_or(Digest(id.0)).short();
+        listed.number = arrival.unwrap_or(Digest(id.0)).short();
         if !self.viewer.is_clerk_in(jurisdiction) {
             let is_on_panel = self.viewer.on_panel.covers(jurisdiction);
             listed

@@ -53,7 +53,7 @@ arrival-authority-hint = Fehlt sie im Register, wählen Sie den letzten Eintrag.
 arrival-other-officer = Eine Person, die nicht im Register steht
 arrival-legal-basis-hint = Geben Sie sie so ein, wie die Anordnung sie zitiert. Unsere Schreiben übernehmen diesen Wortlaut.
 arrival-other-offence = Eine andere Straftat
-arrival-offence-hint = Wählen Sie den ersten passenden Eintrag. Für die Straftaten am Anfang der Liste gelten besondere Regeln.
+arrival-offence-hint = Passt eine Straftat der ersten Gruppe zum Verhalten, wählen Sie diese, auch wenn die Anordnung es anders nennt.
 arrival-optional = Nur wenn die Anordnung das angibt.
 arrival-period = Zeitraum
 arrival-current-number = Keiner: Die Anordnung verlangt die aktuelle Telefonnummer.
@@ -137,7 +137,6 @@ case_review-all-yes = Alles mit Ja beantworten (nur in einem Entwicklungscluster
 
 ## typing: The steps of the order's form, and the page with its answers.
 
-typing-steps = Schritte
 typing-authority = Behörde
 typing-order = Anordnung
 typing-data = Daten
@@ -149,6 +148,19 @@ typing-change = Ändern
 typing-not-given = Keine Angabe
 typing-implied-end = Die Anordnung nennt kein Ende, daher gilt dieses.
 typing-both = Beides
+typing-title = Anordnung erfassen
+typing-asked = Was wird verlangt?
+typing-asked-hint = Adressen zu einer bestimmten Zeit identifizieren eine Person, ein Verlauf zeigt ihre Aktivität. Beide brauchen einen Zeitraum. Die letzte Adresse hat keinen.
+typing-number = Nur die Telefonnummer
+typing-number-last = Die Telefonnummer und die letzte IP-Adresse
+typing-number-period = Die Telefonnummer und die IP-Adressen zu einer bestimmten Zeit
+typing-number-history = Die Telefonnummer und der Verlauf der IP-Adressen
+typing-last = Nur die letzte IP-Adresse
+typing-period = Nur die IP-Adressen zu einer bestimmten Zeit
+typing-history = Nur der Verlauf der IP-Adressen
+typing-speech-offences = Äußerungen, Politik und Glaube
+typing-ordinary-offences = Andere Straftaten
+typing-listed-offences = Die Anordnung nennt eine Katalogtat, für die keine Strafschwelle gilt
 typing-law-hint = Wählen Sie die Vorschrift, die das Zitat meint, unabhängig von der Schreibweise.
 typing-other-law = Eine andere Vorschrift
 typing-issued-hint = Nennt die Anordnung nur ein Datum, geben Sie 00:00 als Uhrzeit ein.
@@ -178,6 +190,7 @@ call_back-confirmed-to-colleague = Die Behörde hat dieselbe Anordnung schon geg
 call_back-denied = Diese Anordnung ist möglicherweise gefälscht. Am { $time } hat { $person } unterschrieben, dass die Behörde sie nicht bestätigt hat.
 call_back-next-part = Diese Seite zeigt ein weiteres Ersuchen derselben Anordnung. Unterschrieben haben Sie für:
 call_back-next-order = Diese Seite zeigt eine andere Anordnung derselben Behörde. Fragen Sie danach, bevor Sie auflegen. Unterschrieben haben Sie für:
+call_back-other-contact = Kontakt ändern oder auf einer eigenen Seite unterschreiben
 
 ## case: The texts of a case's page.
 
@@ -534,6 +547,8 @@ cases-missed = Nicht rechtzeitig geöffnet
 cases-missed-meaning = Das Ersuchen wurde genehmigt, ist aber abgelaufen, bevor der Empfänger es genutzt hat.
 cases-wrongly-entered = Falsch eingetragen
 cases-wrongly-entered-meaning = Das Ersuchen wurde wegen seiner Eintragung abgelehnt. Die Anordnung selbst wurde nicht abgelehnt.
+cases-voided = Regeln geändert
+cases-voided-meaning = Das Ersuchen wurde nach früheren Regeln eingetragen, daher können seine Daten nicht freigegeben werden.
 cases-answer-sent = Antwort versandt
 cases-answer-sent-meaning = Die Datensätze wurden geöffnet und an die Behörde gesandt.
 cases-no-objection = Keine Regel steht dem Ersuchen entgegen.
@@ -896,6 +911,7 @@ desk-send-answer = Antwort versenden
 desk-send-answer-hint = Laden Sie die Antwort herunter, senden Sie sie an die Behörde und markieren Sie sie dann als gesendet.
 desk-enter-again = Anordnung noch einmal eintragen
 desk-enter-again-hint = Die Ausschussmitglieder beanstanden, wie dieses Ersuchen eingetragen wurde, und nicht die Anordnung: Der Behörde ist nichts mitzuteilen. Berichtigen Sie, was sie beanstanden, und legen Sie die Anordnung noch einmal ab.
+desk-voided-hint = Die Regeln haben sich geändert, und die Behörde wartet noch. Die nächste Seite enthält die ganze Anordnung und die früheren Feststellungen. Hat dieses Ersuchen weniger verlangt, schränken Sie es wieder ein. Danach unterschreiben alle das neue Ersuchen.
 desk-done = Als erledigt vermerken
 desk-replace = Weniger verlangen oder berichtigen
 desk-replace-hint = Ein neues Ersuchen tritt an die Stelle dieses Ersuchens, und alle entscheiden neu.
@@ -1925,7 +1941,7 @@ service_error-invalid-account = Der Name eines Kontos muss 1 bis 128 Bytes lang 
 service_error-duplicate-subject = Ein Konto ist doppelt genannt. Entfernen Sie eine der Nennungen.
 service_error-missing = Diese Angabe fehlt. Fragen Sie die Behörde danach.
 service_error-code-invalid-file = Die Datei ist keine gültige Anordnung. Senden Sie der Behörde die technischen Einzelheiten, und bitten Sie um eine berichtigte Datei.
-service_error-code-invalid-last-address = Für die letzte Adresse lassen Sie den Zeitraum leer, kreuzen IP-Adressen an und nennen nur Konten oder Telefonnummern. Wählen Sie sonst die Adressen eines Zeitraums.
+service_error-code-invalid-last-address = Für die letzte Adresse lassen Sie den Zeitraum leer, wählen IP-Adressen und nennen nur Konten oder Telefonnummern. Wählen Sie sonst die Adressen eines Zeitraums.
 service_error-code-invalid-connections = Nennen Sie höchstens 256 Nutzungen von Adressen. Jeder Port muss zwischen 1 und 65535 liegen, und jede Zeit muss gültig sein.
 service_error-code-shorten = Dieser Text hat mehr als 1.024 Bytes. Kürzen Sie ihn. Bei der Prüfung liegt auch das Original vor.
 service_error-unusable-certificate = Das Zertifikat der Behörde ist nicht verwendbar, deshalb wurde nichts geöffnet. Bitten Sie um ein anderes, und fügen Sie dessen Datei hinzu.
@@ -2027,6 +2043,7 @@ team-order-changed = Es wurde nichts eingetragen, denn die Anordnung wurde geän
 team-differs-from-entered = Diese Anordnung wurde nach dem Eintragen geändert, und ihr Ersuchen enthält die Änderungen nicht. Tragen Sie sie erneut ein, um sie zu übernehmen. Das beendet ihre früheren Ersuchen.
 team-previous-logged = Ihre Entscheidung zum vorigen Vorgang ist protokolliert
 team-next-is-open = Diese Seite zeigt Ihren nächsten Vorgang. Entschieden haben Sie über:
+team-next-task = Diese Seite zeigt Ihre nächste Aufgabe. Unterschrieben haben Sie für:
 
 ## todo
 

@@ -55,7 +55,7 @@ arrival-authority-hint = If the register does not have it, choose the last entry
 arrival-other-officer = Somebody who is not in the register
 arrival-legal-basis-hint = Type it as the order cites it. Our letters repeat these words.
 arrival-other-offence = Another offence
-arrival-offence-hint = Choose the first that fits. The policy has special rules for the offences at the top of the list.
+arrival-offence-hint = If an offence of the first group fits the conduct, choose it, whatever the order calls it.
 arrival-optional = Only if the order says so.
 arrival-period = Period
 arrival-current-number = None: the order asks for the current phone number.
@@ -194,7 +194,6 @@ case_review-all-yes = Answer yes to all (only in a development cluster)
 
 ## typing: The steps of the order's form, and the page with its answers.
 
-typing-steps = Steps
 typing-authority = Authority
 typing-order = Order
 typing-data = Data
@@ -206,13 +205,26 @@ typing-change = Change
 typing-not-given = Not given
 typing-implied-end = The order names no end, so this one applies.
 typing-both = Both
+typing-title = Type the order
+typing-asked = What is asked for?
+typing-asked-hint = Addresses at a given time identify a person, and a history shows their activity. Both need a period. The last address has none.
+typing-number = Only the phone number
+typing-number-last = The phone number and the last IP address
+typing-number-period = The phone number and the IP addresses at a given time
+typing-number-history = The phone number and the history of IP addresses
+typing-last = Only the last IP address
+typing-period = Only the IP addresses at a given time
+typing-history = Only the history of IP addresses
+typing-speech-offences = Speech, politics and belief
+typing-ordinary-offences = Other offences
+typing-listed-offences = The order names an offence that the law exempts from the minimum sentence
 typing-law-hint = Choose the law that the citation means, however it is spelt.
 typing-other-law = Another law
 typing-issued-hint = If the order has only a date, type 00:00 (12:00 AM) as its time.
 typing-local-answer-by = The order's own deadline
 typing-answer-by-hint = Only if the order sets one. Count “within 48 hours” from its arrival. The case shows the policy's deadline if that is earlier.
 typing-closed-account = A closed or banned account has no current number. An order with a period also gets the earlier numbers that are still on record, so you can ask the authority for a period.
-typing-inexpressible = We can select only a period or the last address. Choose “Only the last address” if the order covers it, or ask the authority for a period with the link below.
+typing-inexpressible = We can select only a period or the last address. Choose the last IP address if the order covers it, or ask the authority for a period with the link below.
 typing-do-not-guess = If the order lacks a required detail, do not guess.
 typing-date-order = Which date does the order mean?
 typing-date-order-hint = The wrong day can lead to a stranger, so ask the authority if you are unsure. If the lines differ, type their dates as 2026-12-31.
@@ -248,6 +260,7 @@ call_back-denied = This order may be forged. On { $time }, { $person } signed th
 
 call_back-next-part = This page shows another request of the same order. You have signed for:
 call_back-next-order = This page shows a different order of the same authority. Ask about it before you hang up. You have signed for:
+call_back-other-contact = Change the contact, or sign on a separate page
 
 ## case: The texts of a case's page.
 
@@ -699,6 +712,8 @@ cases-missed = Not opened in time
 cases-missed-meaning = The request was approved, but it expired before the recipient used it.
 cases-wrongly-entered = Entered incorrectly
 cases-wrongly-entered-meaning = The request was refused because of how it was entered. The order itself was not refused.
+cases-voided = Policy changed
+cases-voided-meaning = The request was entered under an earlier policy, so its records cannot be released.
 cases-answer-sent = Answer sent
 cases-answer-sent-meaning = The records were opened and sent to the authority.
 cases-no-objection = No rule stands against the request.
@@ -1143,6 +1158,7 @@ desk-send-answer-hint = Download the answer, send it to the authority, and then 
 desk-enter-again = Enter the order again
 
 desk-enter-again-hint = The committee members refused how this request was entered, and not the order: there is nothing to tell the authority. Correct what they object to, and drop the order again.
+desk-voided-hint = The policy has changed, and the authority still waits. The next page has the whole order and the earlier findings. If this request asked for less, narrow it again. Everybody then signs the new request.
 desk-done = Mark as done
 desk-replace = Ask for less, or correct it
 desk-replace-hint = A new request takes the place of this one, and everybody decides again.
@@ -2293,7 +2309,7 @@ service_error-invalid-account = An account's name must have 1 to 128 bytes, with
 service_error-duplicate-subject = An account is named twice. Remove one of the two.
 service_error-missing = This detail is missing. Ask the authority for it.
 service_error-code-invalid-file = The file is not a valid order. Send the technical details to the authority, and ask for a corrected file.
-service_error-code-invalid-last-address = For the last address, leave the period empty, tick IP addresses as records, and name only accounts or phone numbers. Otherwise choose the addresses of a period.
+service_error-code-invalid-last-address = For the last address, leave the period empty, ask for IP addresses, and name only accounts or phone numbers. Otherwise choose the addresses of a period.
 service_error-code-invalid-connections = Name at most 256 uses of addresses. Each port must be from 1 to 65535, and each time must be real.
 service_error-code-shorten = This text has more than 1,024 bytes. Shorten it. The reviewers also see the original.
 service_error-unusable-certificate = The authority's certificate cannot be used, so nothing was opened. Ask for another one, and add its file.
@@ -2398,6 +2414,7 @@ team-order-changed = Nothing was entered, because the order was changed after yo
 team-differs-from-entered = This order was changed after it was entered, and its request does not have the changes. Enter it again to apply them. That ends its earlier requests.
 team-previous-logged = Your decision on the previous case is logged
 team-next-is-open = This page shows your next case. You have decided on:
+team-next-task = This page shows your next task. You have signed for:
 
 ## todo: The texts of the to-do list.
 

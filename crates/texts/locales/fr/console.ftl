@@ -53,7 +53,7 @@ arrival-authority-hint = Si elle ne figure pas au registre, choisissez la derni�
 arrival-other-officer = Une personne qui ne figure pas au registre
 arrival-legal-basis-hint = Saisissez-la telle que l'injonction la cite. Nos lettres reprennent ces termes.
 arrival-other-offence = Une autre infraction
-arrival-offence-hint = Choisissez la première qui convient. Les règles traitent à part les infractions en tête de liste.
+arrival-offence-hint = Si une infraction du premier groupe correspond aux faits, choisissez-la, quel que soit le nom que l'injonction leur donne.
 arrival-optional = Seulement si l'injonction l'indique.
 arrival-period = Période
 arrival-current-number = Aucune : l'injonction demande le numéro de téléphone actuel.
@@ -137,7 +137,6 @@ case_review-all-yes = Répondre oui à tout (seulement dans un cluster de dével
 
 ## typing: The steps of the order's form, and the page with its answers.
 
-typing-steps = Étapes
 typing-authority = Autorité
 typing-order = Injonction
 typing-data = Données
@@ -149,6 +148,19 @@ typing-change = Modifier
 typing-not-given = Non indiqué
 typing-implied-end = L'injonction n'indique pas de fin, celle-ci s'applique donc.
 typing-both = Les deux
+typing-title = Saisir le texte de l'injonction
+typing-asked = Que demande l'autorité ?
+typing-asked-hint = Les adresses à un moment donné identifient une personne, et un historique montre son activité. Les deux exigent une période. La dernière adresse n'en a pas.
+typing-number = Seulement le numéro de téléphone
+typing-number-last = Le numéro de téléphone et la dernière adresse IP
+typing-number-period = Le numéro de téléphone et les adresses IP à un moment donné
+typing-number-history = Le numéro de téléphone et l'historique des adresses IP
+typing-last = Seulement la dernière adresse IP
+typing-period = Seulement les adresses IP à un moment donné
+typing-history = Seulement l'historique des adresses IP
+typing-speech-offences = Expression, politique et convictions
+typing-ordinary-offences = Autres infractions
+typing-listed-offences = L'injonction cite une infraction que la loi dispense du seuil de peine
 typing-law-hint = Choisissez le texte que vise la citation, quelle que soit sa graphie.
 typing-other-law = Un autre texte
 typing-issued-hint = Si l'injonction ne porte qu'une date, saisissez 00:00 comme heure.
@@ -178,6 +190,7 @@ call_back-confirmed-to-colleague = L'autorité a déjà confirmé cette même in
 call_back-denied = Cette injonction est peut-être falsifiée. Le { $time }, { $person } a attesté que l'autorité ne l'a pas confirmée.
 call_back-next-part = Cette page montre une autre demande de la même injonction. Vous avez signé pour :
 call_back-next-order = Cette page montre une autre injonction de la même autorité. Demandez sa confirmation avant de raccrocher. Vous avez signé pour :
+call_back-other-contact = Modifier les coordonnées, ou signer sur une page à part
 
 ## case: The texts of a case's page.
 
@@ -530,6 +543,8 @@ cases-missed = Non ouvert à temps
 cases-missed-meaning = La demande a été approuvée, mais elle a expiré avant que le destinataire ne l'utilise.
 cases-wrongly-entered = Saisie incorrecte
 cases-wrongly-entered-meaning = La demande a été refusée en raison de sa saisie. L'injonction elle-même n'a pas été refusée.
+cases-voided = Règles modifiées
+cases-voided-meaning = La demande a été saisie selon des règles antérieures, et ses données ne peuvent donc pas être libérées.
 cases-answer-sent = Réponse envoyée
 cases-answer-sent-meaning = Les données ont été ouvertes et envoyées à l'autorité.
 cases-no-objection = Aucune règle ne s'oppose à la demande.
@@ -892,6 +907,7 @@ desk-send-answer = Envoyer la réponse
 desk-send-answer-hint = Téléchargez la réponse, envoyez-la à l'autorité, puis marquez-la comme envoyée.
 desk-enter-again = Saisir à nouveau l'injonction
 desk-enter-again-hint = Les membres des comités ont refusé la manière dont cette demande a été saisie, et non l'injonction : il n'y a rien à écrire à l'autorité. Corrigez ce qu'ils contestent, puis déposez à nouveau l'injonction.
+desk-voided-hint = Les règles ont changé, et l'autorité attend toujours. La page suivante reprend toute l'injonction et les constats antérieurs. Si cette demande était plus restreinte, restreignez-la à nouveau. Chacun signe ensuite la nouvelle demande.
 desk-done = Marquer comme fait
 desk-replace = Demander moins ou corriger
 desk-replace-hint = Une nouvelle demande remplace celle-ci, et tout le monde décide à nouveau.
@@ -1921,7 +1937,7 @@ service_error-invalid-account = Le nom d'un compte doit avoir de 1 à 128 octets
 service_error-duplicate-subject = Un compte est cité deux fois. Supprimez l'une des mentions.
 service_error-missing = Cette mention manque. Demandez-la à l'autorité.
 service_error-code-invalid-file = Le fichier n'est pas une injonction valide. Envoyez les détails techniques à l'autorité, et demandez un fichier corrigé.
-service_error-code-invalid-last-address = Pour la dernière adresse, laissez la période vide, cochez les adresses IP et ne citez que des comptes ou des numéros. Sinon, choisissez les adresses d'une période.
+service_error-code-invalid-last-address = Pour la dernière adresse, laissez la période vide, demandez les adresses IP et ne citez que des comptes ou des numéros. Sinon, choisissez les adresses d'une période.
 service_error-code-invalid-connections = Citez au plus 256 utilisations d'adresses. Chaque port doit être compris entre 1 et 65535, et chaque heure doit être valide.
 service_error-code-shorten = Ce texte dépasse 1 024 octets. Abrégez-le. L'original est aussi présenté lors de l'examen.
 service_error-unusable-certificate = Le certificat de l'autorité est inutilisable, et rien n'a été ouvert. Demandez-en un autre et ajoutez son fichier.
@@ -2023,6 +2039,7 @@ team-order-changed = Rien n'a été saisi, car l'injonction a été modifiée ap
 team-differs-from-entered = Cette injonction a été modifiée après sa saisie, et sa demande ne contient pas les modifications. Saisissez-la de nouveau pour les appliquer. Cela met fin à ses demandes antérieures.
 team-previous-logged = Votre décision sur le dossier précédent est inscrite au journal
 team-next-is-open = Cette page montre votre dossier suivant. Vous avez statué sur :
+team-next-task = Cette page montre votre tâche suivante. Vous avez signé pour :
 
 ## todo
 

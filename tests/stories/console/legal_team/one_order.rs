@@ -194,9 +194,9 @@ impl Story<'_> {
     /// Keys can be lost while the scan beside the form is loading, so this clicks.
     pub(crate) async fn sign_statement(&self, page: &str, button: &str) -> anyhow::Result<()> {
         self.wait_for(page, button).await?;
-        // A transcription is signed on the case's own page.
-        if button != TRANSCRIBED {
-            self.click(button).await?;
+        // A transcription and a confirmation are signed on the case's own page.
+        if ![TRANSCRIBED, CONFIRMED].contains(&button) {
+            self.submit(button).await?;
         }
         self.sign_here().await
     }

@@ -295,11 +295,12 @@ impl Story<'_> {
                 "{sender}"
             );
             if let Some(contact) = called {
+                self.click(".other-contact summary").await?;
                 browser
                     .script(FILL_IN, json!([{"contact": contact}]))
                     .await?;
+                self.submit(CONFIRMED).await?;
             }
-            self.click(CONFIRMED).await?;
             self.sign_here().await?;
             if page == &urgent {
                 self.inspect("next order of a call").await?;

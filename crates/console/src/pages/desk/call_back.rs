@@ -4,6 +4,7 @@
 use bailiwick_api::desk::OfRequest;
 use bailiwick_casework::call_back::{CallPlan, EarlierCall};
 
+use super::request::kept_order;
 use crate::moments;
 use crate::pages::cases::case_number;
 use crate::visit::Visit;
@@ -16,6 +17,8 @@ pub(super) struct CallNotes {
     pub(super) earlier: Option<(&'static str, String)>,
     /// Whether the visitor made that call, and need not repeat it.
     pub(super) is_made: bool,
+    /// Whether the authority denied the order in that call.
+    pub(super) is_denied: bool,
     /// The URL and the label of each request that the same call can cover.
     pub(super) waiting: Vec<(String, String)>,
 }
@@ -38,21 +41,32 @@ pub(super) async fn notes(visit: &Visit, of: &OfRequest) -> CallNotes {
             true => ("note", w::confirmed_to_colleague(language, person, &time)),
         }
     };
-    let waiting = waiting.into_iter().map(|call| {
-        let mut details = vec![format!(
-            "{} {}",
-            call.jurisdiction,
-            case_number(call.request)
-        )];
+    let mut links = Vec::new();
+    for call in waiting {
+        let (jurisdiction, request) = (call.jurisdiction, call.request);
+        let kept = kept_order(
+            visit,
+            &OfRequest {
+                jurisdiction,
+                request,
+            },
+        )
+        .await;
+        let number = visit
+            .optional(kept)
+            .map(|kept| kept.map_or_else(|| case_number(request), |kept| kept.arrival.short()));
+        let mut details = Vec::from_iter(number);
+        details.push(jurisdiction.to_string());
         details.extend((call.is_same_order).then(|| visit.say(w::SAME_ORDER).to_owned()));
         details.extend((call.is_emergency).then(|| visit.say(queue::EMERGENCY).to_owned()));
         let label = format!("{} ({})", call.reference, details.join(", "));
-        (visit.case_link(call.jurisdiction, call.request), label)
-    });
+        links.push((visit.case_link(jurisdiction, request), label));
+    }
     CallNotes {
         is_made: earlier.as_ref().is_some_and(is_own),
         earlier: earlier.as_ref().map(note),
-        waiting: waiting.collect(),
+        is_denied: earlier.as_ref().is_some_and(|call| !call.confirmed),
+        waiting: links,
     }
 }
 
@@ -170,8 +184,8 @@ mod tests {
             let page = &shown.text;
             assert!(page.contains(note), "{page}");
             assert_eq!(page.contains("Take the number from"), must_call, "{note}");
-            assert_eq!(page.contains("data-passkey"), !must_call, "{note}");
-            if !must_call {
+            assert_eq!(page.contains("data-passkey"), confirmed, "{note}");
+            if confirmed {
                 world.sign_here(&path(1), &shown, &ada).await;
                 let taken = desk.statements.lock().expect("unpoisoned").pop();
                 let contact = typed_contact_digest("+49 30 1234567");

@@ -79,7 +79,7 @@ pub(crate) struct OrderDraft {
     /// The results of searches for the order's phone numbers and IP addresses: each jurisdiction
     /// with the text of its result file.
     pub(super) found: Arc<Vec<(Jurisdiction, String)>>,
-    /// The findings with which those searches were entered.
+    /// The findings with which those searches, or the voided request, were entered.
     pub(super) findings: IntakeFindings,
 }
 
@@ -89,6 +89,8 @@ pub(super) struct ReplacedRequest {
     pub(super) of: OfRequest,
     pub(super) generation: u32,
     pub(super) reference: String,
+    /// Whether a change of policy is the reason.
+    pub(super) is_voided: bool,
 }
 
 /// The format in which an order arrived.
@@ -291,6 +293,12 @@ impl OrderDraft {
             targets,
             ends_now,
         }
+    }
+
+    /// Returns the voided request that this order will replace.
+    pub(super) fn voided(&self) -> Option<OfRequest> {
+        let earlier = self.replaces.as_ref()?;
+        earlier.is_voided.then_some(earlier.of)
     }
 
     /// Returns the deadline that the order sets itself. A day alone means its last minute.

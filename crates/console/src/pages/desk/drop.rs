@@ -153,6 +153,7 @@ fn follows(fields: &BTreeMap<String, String>) -> Result<Option<OfHold>, PageErro
 async fn earlier(visit: &Visit, of: OfRequest) -> Result<ReplacedRequest, PageError> {
     let detail: RequestDetail = visit.read(&of).await?;
     Ok(ReplacedRequest {
+        is_voided: false,
         of,
         generation: detail.generation,
         reference: detail.reference,

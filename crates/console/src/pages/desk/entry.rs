@@ -28,7 +28,7 @@ use super::over_cap::{
 };
 use super::plan::search_findings;
 use super::until;
-use super::{arrival, case_page};
+use super::{arrival, case_page, voided};
 use crate::page_error::PageError;
 use crate::pages::case::facts::describe_selection;
 use crate::pages::standing::{Reader, RequestStatus};
@@ -148,6 +148,14 @@ pub(super) fn entry_form(
         let (label, hint) = (language.of(desk::PLACE), language.of(desk::PLACE_HINT));
         let options = places.iter().map(place);
         fields.push(Field::chosen("place", label, hint, options, true));
+    } else if let Some(of) = draft.voided() {
+        // The session forgets the voided request after the entry, but the form can be sent twice.
+        let place = Choice::new(of.jurisdiction, of.jurisdiction, true);
+        let field = Field::chosen("place", language.of(desk::PLACE), "", [place], true);
+        fields.push(Field {
+            is_hidden: true,
+            ..field
+        });
     }
     let [label, hint] = if is_search {
         [desk::SEARCHER, desk::SEARCHER_HINT]
@@ -511,6 +519,9 @@ pub(crate) async fn enter(
     let outcomes: Vec<Attempt> = join_all(entries).await.into_iter().flatten().collect();
     let is_entered = outcomes.iter().any(|attempt| attempt.outcome.is_ok());
     let has_failure = outcomes.iter().any(|attempt| attempt.outcome.is_err());
+    if is_entered && !has_failure {
+        visit.optional(Box::pin(voided::finish(&visit, id, &draft)).await);
+    }
     let allowed = policy.map_or(u32::MAX, |policy| policy.limits().max_records);
     let mut requests = Vec::new();
     let mut raisable = Vec::new();

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use bailiwick_answer::Language;
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_intake::{Input, input};
-use bailiwick_policy::vocabulary::{CaseType, Extent, IssuerKind, Priority};
+use bailiwick_policy::vocabulary::{Extent, IssuerKind, Priority};
 use bailiwick_types::{Name, Timestamp};
 
 use super::authority_search::{AUTHORITY_NAME, SEARCHES, label};
@@ -14,15 +14,15 @@ use super::draft::{AIM, ANSWER_BY, DraftStatus, LAST_ADDRESS, OrderDraft, PRESER
 use super::extent::EXTENT;
 use super::lists::asks_for_numbers_only;
 use super::targets::{DATE_ORDER, DATE_ORDERS};
-use super::{preservation, until};
+use super::{asked, offences, preservation, until};
 use crate::pages::case::facts::{NOT_LISTED, OTHER_LAW};
 use crate::words::desk::tables;
 use crate::words::office::waiting;
-use crate::words::{arrival, cases, codes, errors, offences, typing};
+use crate::words::{arrival, cases, codes, errors, typing};
 use crate::{capitalised, moments};
 
 /// The kind of a field whose options are radio buttons.
-const RADIO: &str = "radio";
+pub(super) const RADIO: &str = "radio";
 /// The maximum number of radio buttons in a field.
 const MAX_RADIO_BUTTONS: usize = 30;
 
@@ -43,6 +43,18 @@ pub(super) struct Field {
     /// Whether the field takes one value per line.
     pub(super) is_list: bool,
     pub(super) error: Option<String>,
+    /// Whether the form sends the field without showing it.
+    pub(super) is_hidden: bool,
+    /// The groups in which the radio buttons are shown, if any.
+    pub(super) groups: Vec<OptionGroup>,
+}
+
+/// Some of a field's options under a title of their own.
+pub(super) struct OptionGroup {
+    pub(super) title: &'static str,
+    pub(super) words: Vec<String>,
+    /// Whether the group is folded away unless it has the chosen option.
+    pub(super) is_folded: bool,
 }
 
 /// An option of a selection field.
@@ -82,6 +94,8 @@ impl Field {
             is_many: false,
             is_list: false,
             error: None,
+            is_hidden: false,
+            groups: Vec::new(),
         }
     }
 
@@ -98,6 +112,18 @@ impl Field {
             is_many,
             ..Self::typed(name, label, hint, "text", String::new())
         }
+    }
+
+    /// Returns each group's title and options, and whether it is folded away.
+    pub(super) fn grouped(&self) -> Vec<(&'static str, Vec<&Choice>, bool)> {
+        let mut groups = Vec::new();
+        for group in &self.groups {
+            let mut options: Vec<&Choice> = self.options.iter().collect();
+            options.retain(|option| group.words.contains(&option.word));
+            let is_folded = group.is_folded && !options.iter().any(|option| option.is_chosen);
+            groups.push((group.title, options, is_folded));
+        }
+        groups
     }
 
     /// Returns whether the field is a time that can be typed to the second.
@@ -172,8 +198,6 @@ const ASKED: [&str; 30] = [
 ];
 /// The name of the order form's last field, the date until which the order must stay secret.
 const GAG: &str = "gag_until";
-/// The code of an offence for which the policy has no rule of its own.
-const OTHER_OFFENCE: &str = "other";
 
 /// The form for completing an order, which is shown next to the original document.
 pub(super) struct OrderForm<'a> {
@@ -216,6 +240,9 @@ impl OrderForm<'_> {
                 }
             }
             fields.insert(first, self.zone_field());
+        }
+        if is_paper && !preserves {
+            asked::offer(self.language, &self.draft.typed, &mut fields);
         }
         fields
     }
@@ -396,7 +423,7 @@ impl OrderForm<'_> {
             )
         };
         let not_listed = |text| (NOT_LISTED.to_owned(), self.language.of(text).to_owned());
-        match (key, lists.authority(order.value("authority")), lists.law()) {
+        match (key, lists.authority(order.value("authority"))) {
             ("authority" | "validator.authority", ..) if !lists.authorities.is_empty() => {
                 let cards = lists.offered(key, order.value(key)).into_iter();
                 let missing = (key == "authority").then(|| not_listed(waiting::NOT_REGISTERED));
@@ -404,10 +431,10 @@ impl OrderForm<'_> {
                     .chain(missing)
                     .collect()
             }
-            ("officer", Some(card), _) => (card.officers.iter().map(in_words))
+            ("officer", Some(card)) => (card.officers.iter().map(in_words))
                 .chain([not_listed(arrival::OTHER_OFFICER)])
                 .collect(),
-            ("officer", None, _) if self.stand.is_unregistered() => {
+            ("officer", None) if self.stand.is_unregistered() => {
                 vec![not_listed(arrival::OTHER_OFFICER)]
             }
             ("law", ..) => {
@@ -424,33 +451,6 @@ impl OrderForm<'_> {
                     None => (name.to_string(), instrument.label.clone()),
                 })
                 .collect(),
-            ("offence.code", _, Some(law)) => {
-                let special: BTreeSet<&Name> = lists
-                    .terms(order)
-                    .flat_map(|terms| &terms.listed_offences)
-                    .chain(&law.safeguards.speech_offences)
-                    .chain(law.safeguards.refused_offences.keys())
-                    .collect();
-                let other = (
-                    OTHER_OFFENCE.to_owned(),
-                    self.language.of(arrival::OTHER_OFFENCE).to_owned(),
-                );
-                let offence = |code: &Name| match offences::translate(self.language, code.as_str())
-                {
-                    Some(name) => (code.to_string(), capitalised(name)),
-                    None => in_words(code),
-                };
-                let ordinary = CaseType::ALL
-                    .iter()
-                    .filter(|kind| !matches!(kind, CaseType::Other | CaseType::NotSpecified))
-                    .filter(|kind| special.iter().all(|code| code.as_str() != kind.as_str()))
-                    .map(|kind| {
-                        let name = codes::case_type(self.language, *kind);
-                        (kind.to_string(), name.to_owned())
-                    });
-                let listed = special.iter().copied().map(offence);
-                listed.chain(ordinary).chain([other]).collect()
-            }
             _ => Vec::new(),
         }
     }
@@ -513,6 +513,14 @@ impl OrderForm<'_> {
             .iter()
             .map(|(word, text)| choice(word, text))
             .collect();
+        if let Some(law) = self.draft.lists.law().filter(|_| key == "offence.code") {
+            field.kind = RADIO;
+            field.groups = offences::groups(language, law);
+            let codes = field.groups.iter().flat_map(|group| &group.words);
+            field.options = codes
+                .map(|code| choice(code, &offences::label(language, code)))
+                .collect();
+        }
         match input(key).or((key == ANSWER_BY).then_some(Input::Instant))? {
             Input::Choice(words) => field.options = options(words),
             Input::Choices(words) => {

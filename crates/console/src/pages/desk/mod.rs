@@ -12,6 +12,7 @@
 //! intake desk stores them in its inbox.
 
 mod arrival;
+mod asked;
 mod assignment;
 mod authority_search;
 mod call_back;
@@ -30,6 +31,7 @@ pub(super) mod lookup;
 mod lower_case;
 mod merge;
 mod objections;
+mod offences;
 pub(crate) mod office;
 mod order;
 mod over_cap;
@@ -47,6 +49,7 @@ mod tasks;
 mod typing;
 mod until;
 mod upload;
+mod voided;
 
 #[cfg(test)]
 mod arrival_tests;
@@ -68,7 +71,7 @@ use axum::routing::{get, post};
 
 pub(super) use call_back::next_in_call;
 pub(crate) use draft::OrderDraft;
-pub(super) use tasks::next_for_panel;
+pub(super) use tasks::{next_for_clerk, next_for_panel};
 
 use super::{case, original, sign, signed_answers};
 use crate::Console;
@@ -99,6 +102,7 @@ pub(crate) fn routes() -> Router<Arc<Console>> {
         .route(&request(""), get(case_page::show_request))
         .route(&request("/send"), post(case_page::open_and_send))
         .route(&request("/withdraw"), post(request::withdraw))
+        .route(&request("/renew"), post(voided::renew))
         .route(&request("/letter"), post(letter::write))
         .route("/letter.pdf", post(letter::download))
         .route(&request("/sent"), post(letter::mark_sent))

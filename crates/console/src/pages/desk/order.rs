@@ -22,6 +22,7 @@ use bailiwick_types::seal::SealFailure;
 use bailiwick_types::{Digest, Jurisdiction, Timestamp};
 
 use super::arrival;
+use super::asked::{self, ASKED};
 use super::case_page::{self, OrderHead};
 use super::draft::{DraftStatus, OrderDraft, ReplacedRequest, is_only_in_form};
 use super::entry::{EntryForm, HiddenFields, accounts_of};
@@ -118,7 +119,7 @@ impl OrderSection {
         self.typing.as_ref()?.link(field)
     }
 
-    /// Returns whether the page shows a step of the form.
+    /// Returns whether the page shows the form for typing the order.
     fn is_typing(&self) -> bool {
         self.typing.as_ref().is_some_and(TypingForm::is_open)
     }
@@ -569,9 +570,13 @@ pub(crate) async fn fill_in(
     };
     let seen = typed.iter().find(|(key, _)| key == merge::SEEN).cloned();
     let query = typing::after_saving(&typed);
-    let submitted: Vec<_> = typed.into_iter().filter(is_given).collect();
+    let choice = typed.iter().find(|(key, _)| key == ASKED).cloned();
+    let mut submitted: Vec<_> = typed.into_iter().filter(is_given).collect();
     let unsaved = arrival::retype(&visit, id, |saved| {
         let seen = seen.map_or_else(|| merge::fingerprints(saved), |(_, it)| it);
+        if let Some((_, word)) = &choice {
+            asked::apply(word, saved, &mut submitted);
+        }
         let Merged { typed, unsaved } = merge::merge(&seen, saved, &submitted);
         *saved = typed;
         unsaved

@@ -104,10 +104,7 @@ pub(super) async fn try_open(
         Some(kept) => format!("/v1/packages?arrival={}", kept.arrival),
         None => "/v1/packages".to_owned(),
     };
-    upstream
-        .post(&visit.person, &path, asked)
-        .await
-        .map(Ok)
+    upstream.post(&visit.person, &path, asked).await.map(Ok)
 }
 
 /// Returns whether a file looks like a DER or PEM certificate. The recipient's machine does the

@@ -26,6 +26,8 @@ use crate::words::desk::facts::Fact;
 pub(super) struct StateForm {
     /// The authority's contact, if the form is about a call-back.
     pub(super) contact: Option<String>,
+    /// Whether the page offers the first fact for a signature, so that its button is folded away.
+    pub(super) is_offered: bool,
     /// Whether the form needs a file upload with another authority's validation.
     pub(super) has_file: bool,
     /// The value and the label of the button for a validation on paper, which has a form of its own.
@@ -59,6 +61,7 @@ pub(super) fn state_form(
     let button = |fact: &Fact| (fact.value(), fact.text(visit.language));
     (!facts.is_empty()).then(|| StateForm {
         contact: is_call.then(|| detail.contact.clone().unwrap_or_default()),
+        is_offered: false,
         has_file,
         on_paper: has_file.then(|| button(&Fact::ValidatedOnPaper)),
         buttons: facts.iter().map(button).collect(),
@@ -327,9 +330,11 @@ mod tests {
         let page = world.upload(&form, &fields, &[], &ada).await;
         let sentence = "For the request from Amtsgericht Berlin (2026/4711), you state: “The authority has confirmed the order by phone (+49 30 1234567).”";
         assert!(page.text.contains(sentence), "{}", page.text);
-        assert_eq!(
-            world.sign_here(REQUEST, &page, &ada).await.location(),
-            REQUEST
+        let signed = world.sign_here(REQUEST, &page, &ada).await;
+        let next = world.get(signed.location(), &ada).await.text;
+        assert!(
+            signed.location() != REQUEST && next.contains("your next task"),
+            "{next}"
         );
         let taken = desk.statements.lock().expect("unpoisoned").clone();
         let [statement] = &taken[..] else {

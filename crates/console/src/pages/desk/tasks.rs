@@ -152,6 +152,48 @@ pub(in crate::pages) async fn next_for_panel(
         .and_then(|(task, _)| task.request))
 }
 
+/// Returns the request and the URL of the clerk's next task after a signature for `signed`. Tasks of the
+/// same case come first. Returns `None` unless that task is on another request or enters an order.
+pub(in crate::pages) async fn next_for_clerk(
+    visit: &Visit,
+    signed: RequestId,
+) -> Option<(Option<RequestId>, String)> {
+    let list: TodoList = visit.get("/v1/todo").await.ok()?;
+    let lister = Lister {
+        visit,
+        seats: Seats::new(),
+        is_panel: false,
+    };
+    let mut tasks = Vec::new();
+    for case in &list.cases {
+        let is_other = case.requests.iter().all(|detail| detail.id != signed);
+        for (task, step) in lister.steps(case) {
+            let request = task.request.map(|of| of.request);
+            let is_ready = match task.duty {
+                // These last until an authority replies.
+                Duty::Clearance | Duty::Validation | Duty::Correction | Duty::Signature => false,
+                // The approvers may not have seen the signature yet.
+                Duty::Transcription | Duty::CallBack => request != Some(signed),
+                _ => true,
+            };
+            if is_ready && lister.is_mine(case, &step) {
+                let (urgency, due) = task.rank();
+                tasks.push((
+                    (urgency, is_other, !is_other && task.duty.is_reply(), due),
+                    case,
+                    task,
+                    request,
+                ));
+            }
+        }
+    }
+    let (_, case, task, request) = tasks.into_iter().min_by_key(|(rank, ..)| *rank)?;
+    let enters = matches!(task.duty, Duty::Enter | Duty::Preserve);
+    request
+        .map_or(enters, |id| id != signed)
+        .then(|| (request, task_link(visit, case, task)))
+}
+
 /// Returns the user's seat on each rights panel for which a request waits. After a failure,
 /// the to-do list is still shown.
 async fn seats(visit: &Visit, list: &TodoList) -> Seats {

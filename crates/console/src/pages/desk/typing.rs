@@ -1,12 +1,13 @@
-//! Shows the order's form in short steps, followed by a page on which the clerk checks the answers.
+//! Shows the order's one form, followed by a page on which the clerk checks the answers.
 //!
-//! The page always has one form with all fields, and hides those of the other steps. Each step
-//! therefore saves the whole order, and `merge` can compare it with a colleague's changes.
+//! The form's sections are called steps. Until the authority is known it has only the first, because
+//! the choices in the others depend on that authority.
 
 use bailiwick_answer::Language;
 use bailiwick_policy::vocabulary::Extent;
 use bailiwick_types::Timestamp;
 
+use super::asked::{self, ASKED};
 use super::authority_search::{AUTHORITY_NAME, is_search};
 use super::draft::{AIM, DraftStatus, OrderDraft};
 use super::extent::EXTENT;
@@ -18,9 +19,9 @@ use crate::moments;
 use crate::visit::Visit;
 use crate::words::{arrival, cases, desk, typing as w};
 
-/// The query parameter that opens a step, and the name of the button that leaves one.
+/// The query parameter that opens the form, and the name of the button that saves it.
 const STEP: &str = "step";
-/// The query parameter with the step that the clerk has just saved.
+/// The query parameter with the last step of the form that the clerk has just saved.
 const AFTER: &str = "after";
 /// The button's value while no authority is chosen. The choice can add fields to the same step,
 /// which must not be called missing before the clerk has seen them.
@@ -44,7 +45,7 @@ impl Step {
         match field.split('.').next().unwrap_or_default() {
             "authority" | AUTHORITY_NAME | "forum" | "issuer" => Self::Authority,
             AIM | "priority" if lacks_authority => Self::Authority,
-            "scope" | "subject_role" | DATE_ORDER => Self::Data,
+            "scope" | "subject_role" | ASKED | DATE_ORDER => Self::Data,
             "offence" | "case_type" | "terms_violation" | "threat" => Self::Offence,
             _ => Self::Order,
         }
@@ -80,9 +81,9 @@ pub(super) struct TypingForm {
     /// The fingerprints of the saved fields, which the form sends back.
     pub(super) seen: String,
     pub(super) steps: Vec<StepFields>,
-    /// The heading of the step that is shown, or `None` on the page with the answers.
+    /// The heading of the form, or `None` on the page with the answers.
     pub(super) heading: Option<&'static str>,
-    /// The value of the button that saves the step.
+    /// The value of the button that saves the form.
     pub(super) button: &'static str,
     pub(super) errors: Vec<FieldError>,
     /// The sentence that says that the authority was taken from the e-mail's verified sender.
@@ -93,8 +94,6 @@ pub(super) struct TypingForm {
 pub(super) struct StepFields {
     pub(super) title: &'static str,
     pub(super) link: String,
-    pub(super) is_open: bool,
-    pub(super) is_done: bool,
     pub(super) fields: Vec<Field>,
     pub(super) answers: Vec<Answer>,
 }
@@ -131,11 +130,11 @@ impl TypingForm {
             stand,
         };
         let mut fields = form.fields();
-        let first = fields.first()?.name.clone();
         let id = draft.arrival.as_ref()?.arrival;
         let action = visit.console.address(&format!("/orders/{id}"));
         let lacks_authority = form.lacks_authority();
         let step_of = |field: &str| Step::of(field, lacks_authority);
+        let last = fields.iter().map(|field| step_of(&field.name)).max()?;
 
         let after = match parameter(query, AFTER) {
             Some(START) => lacks_authority.then_some(Step::Authority),
@@ -143,41 +142,27 @@ impl TypingForm {
         };
         let gaps = gaps(&form, &fields);
         for field in &mut fields {
-            if Some(step_of(&field.name)) == after && gaps.contains(&field.name) {
+            if Some(step_of(&field.name)) <= after && gaps.contains(&field.name) {
                 let advice = missing_advice(language, field);
                 field.error.get_or_insert_with(|| advice.to_owned());
             }
         }
-        let unfinished: Vec<Step> = gaps.iter().map(|name| step_of(name)).collect();
-        // A preservation is complete without the fields for a search, but the clerk is led through them.
+        // A preservation is complete without the fields for a search, but the clerk sees them once.
         let unanswered = stand.filled.missing();
-        let later = fields
+        let has_new_step = fields
             .iter()
             .filter(|field| unanswered.iter().any(|gap| gap.field == field.name))
-            .map(|field| step_of(&field.name))
-            .filter(|step| after.is_some_and(|after| *step > after))
-            .min();
-        let open = unsaved
-            .first()
-            .map(|(name, _)| step_of(name))
-            .or(parameter(query, STEP).and_then(Step::from_word))
-            .or(after.filter(|step| unfinished.contains(step)))
-            .or(later)
-            .or(unfinished.iter().min().copied())
-            .map(|step| {
-                let has_fields = fields.iter().any(|field| step_of(&field.name) == step);
-                if has_fields { step } else { step_of(&first) }
-            });
-
-        let step_link = |step: Step| format!("{action}?{STEP}={}", step.word());
+            .any(|field| after.is_some_and(|after| step_of(&field.name) > after));
+        let is_open = has_new_step
+            || !gaps.is_empty()
+            || !unsaved.is_empty()
+            || parameter(query, STEP).is_some();
         let errors = error_texts(&form, &fields, unsaved)
             .into_iter()
-            .map(|(name, text)| FieldError {
-                link: match step_of(&name) {
-                    step if Some(step) == open => format!("#{name}"),
-                    step => format!("{}#{name}", step_link(step)),
-                },
-                text,
+            .map(|(name, text)| {
+                let field = fields.iter().find(|field| field.name == name);
+                let link = format!("#{}", field.map_or(name.as_str(), anchor));
+                FieldError { link, text }
             })
             .collect();
         let mut steps = Vec::new();
@@ -185,16 +170,15 @@ impl TypingForm {
             let own: Vec<Field> = fields
                 .extract_if(.., |field| step_of(&field.name) == step)
                 .collect();
-            if own.is_empty() && !lacks_authority {
+            if own.is_empty() {
                 continue;
             }
             steps.push(StepFields {
                 title: step.title(language),
-                link: step_link(step),
-                is_open: Some(step) == open,
-                is_done: !own.is_empty() && !unfinished.contains(&step),
+                link: format!("{action}?{STEP}={}", step.word()),
                 answers: own
                     .iter()
+                    .filter(|field| !field.is_hidden)
                     .filter_map(|field| answer(&form, field))
                     .collect(),
                 fields: own,
@@ -203,11 +187,8 @@ impl TypingForm {
         Some(Self {
             seen: merge::fingerprints(&draft.typed),
             steps,
-            heading: open.map(|step| step.title(language)),
-            button: match open {
-                Some(step) if !lacks_authority => step.word(),
-                _ => START,
-            },
+            heading: is_open.then(|| language.of(w::TITLE)),
+            button: if lacks_authority { START } else { last.word() },
             errors,
             sender: draft
                 .sender()
@@ -219,14 +200,13 @@ impl TypingForm {
 
     /// Returns the address at which a field can be changed, if the form has that field.
     pub(super) fn link(&self, name: &str) -> Option<String> {
-        let has_field = |step: &&StepFields| step.fields.iter().any(|field| field.name == name);
-        Some(format!(
-            "{}#{name}",
-            self.steps.iter().find(has_field)?.link
-        ))
+        self.steps.iter().find_map(|step| {
+            let field = step.fields.iter().find(|field| field.name == name)?;
+            Some(format!("{}#{}", step.link, anchor(field)))
+        })
     }
 
-    /// Returns whether the page shows a step, and not the answers.
+    /// Returns whether the page shows the form, and not the answers.
     pub(super) fn is_open(&self) -> bool {
         self.heading.is_some()
     }
@@ -238,6 +218,11 @@ pub(super) fn after_saving(form: &[(String, String)]) -> String {
         .find(|(name, word)| name == STEP && (word == START || Step::from_word(word).is_some()))
         .map(|(_, word)| format!("?{AFTER}={word}"))
         .unwrap_or_default()
+}
+
+/// Returns the id of the element in which the clerk changes a field.
+fn anchor(field: &Field) -> &str {
+    if field.is_hidden { ASKED } else { &field.name }
 }
 
 fn parameter<'a>(query: &'a str, name: &str) -> Option<&'a str> {
@@ -255,6 +240,7 @@ fn gaps(form: &OrderForm<'_>, fields: &[Field]) -> Vec<String> {
     let is_gap = |name: &str| match name {
         "authority" if form.lacks_authority() => true,
         "priority" => form.draft.awaits_urgency(form.stand),
+        ASKED => asked::FIELDS.into_iter().any(is_missing),
         "valid_until" if is_missing("issued_at") => false,
         "scope.purpose" | "scope.from" | "scope.to" if is_missing("scope.kinds") => false,
         PERIOD_START if matches!(extent, Extent::All | Extent::Other) => false,
@@ -263,7 +249,7 @@ fn gaps(form: &OrderForm<'_>, fields: &[Field]) -> Vec<String> {
     };
     fields
         .iter()
-        .filter(|field| field.error.is_some() || is_gap(&field.name))
+        .filter(|field| field.error.is_some() || (!field.is_hidden && is_gap(&field.name)))
         .map(|field| field.name.clone())
         .collect()
 }

@@ -1,4 +1,4 @@
-//! Tests the steps of the order's form, its errors, and the page with the answers.
+//! Tests the order's form, its errors, and the page with the answers.
 
 use bailiwick_api::desk::AuthorityCard;
 
@@ -6,7 +6,9 @@ use super::arrival_tests::{desk, type_in};
 use super::tests::{assert_says, dropped};
 use crate::testing::{Page, World, name};
 
-/// Returns the heading of the step that is shown, which is empty on the page with the answers.
+const FORM: &str = "Type the order";
+
+/// Returns the heading of the form, which is empty on the page with the answers.
 fn step(page: &Page) -> &str {
     let (_, rest) = page
         .text
@@ -15,7 +17,7 @@ fn step(page: &Page) -> &str {
     rest.split('<').next().unwrap_or_default()
 }
 
-/// Presses the button of the step on `page`, and returns the next page.
+/// Presses the button of the form on `page`, and returns the next page.
 async fn save(world: &World, order: &str, page: &Page, typed: &[(&str, &str)]) -> Page {
     let cookie = world.cookie();
     let button = page.value("name=\"step\" value");
@@ -25,40 +27,32 @@ async fn save(world: &World, order: &str, page: &Page, typed: &[(&str, &str)]) -
 }
 
 #[tokio::test]
-async fn the_steps_lead_to_the_answers_and_stop_at_a_missing_field() {
+async fn one_form_leads_to_the_answers_and_names_every_missing_field() {
     let world = World::at(&desk("accepts_call_backs = true"));
     let (order, mut page) = dropped(&world, &[b"%PDF-1.7"], &world.cookie()).await;
-    assert!(step(&page) == "Authority" && !page.text.contains("id=\"errors\""));
+    assert!(step(&page) == FORM && !page.text.contains("id=\"errors\""));
     let mut typed = Vec::new();
     for (more, next, errors) in [
-        (&[][..], "Authority", &["authority"][..]),
-        (&[("authority", "amtsgericht-berlin")], "Order", &[]),
+        (&[][..], FORM, &["authority"][..]),
+        (&[("authority", "amtsgericht-berlin")], FORM, &[]),
         (
-            &[("officer", "judge-weber"), ("legal_basis", "Article 5")],
-            "Order",
-            &["reference", "law", "issued_at"],
+            &[
+                ("officer", "judge-weber"),
+                ("legal_basis", "Article 5"),
+                ("scope.subjects", "Иван"),
+                ("subject_role", "suspect"),
+                ("offence.label", "sold goods that never existed"),
+                ("offence.code", "fraud"),
+            ],
+            FORM,
+            &["reference", "law", "issued_at", "asked", "terms_violation"],
         ),
         (
             &[
                 ("reference", "1 Gs <7>"),
                 ("law", "Regulation (EU) 2023/1543"),
                 ("issued_at", "2021-03-02T08:00"),
-            ],
-            "Data",
-            &[],
-        ),
-        (
-            &[("scope.subjects", "Иван"), ("subject_role", "suspect")],
-            "Data",
-            &["scope.kinds"],
-        ),
-        (&[("scope.kinds", "phone")], "Offence", &[]),
-        (
-            &[
-                ("offence.label", "sold goods that never existed"),
-                ("offence.code", "other"),
-                ("offence.maximum_years", "5"),
-                ("case_type", "fraud"),
+                ("asked", "number"),
                 ("terms_violation", "true"),
             ],
             "",
@@ -88,20 +82,106 @@ async fn the_steps_lead_to_the_answers_and_stop_at_a_missing_field() {
     let page = world
         .get(&format!("{order}?step=order"), &world.cookie())
         .await;
-    assert!(step(&page) == "Order" && !page.text.contains("/enter\""));
+    assert!(step(&page) == FORM && !page.text.contains("/enter\""));
     assert_eq!(step(&save(&world, &order, &page, &typed).await), "");
 }
 
 #[tokio::test]
-async fn an_error_leads_to_its_step_and_field() {
+async fn an_error_leads_to_its_field() {
     let world = World::at(&desk("accepts_call_backs = true"));
     let mila = world.cookie();
     let (order, _) = dropped(&world, &[b"%PDF-1.7"], &mila).await;
     let wrong = [("gag_until", "soon"), ("offence.maximum_years", "five")];
     let page = type_in(&world, &order, &wrong, &mila).await;
-    assert_eq!(step(&page), "Order");
-    let elsewhere = format!("{order}?step=offence#offence.maximum_years");
-    assert_says(&page, &["href=\"#gag_until\"", &elsewhere]);
+    assert_eq!(step(&page), FORM);
+    assert_says(
+        &page,
+        &["href=\"#gag_until\"", "href=\"#offence.maximum_years\""],
+    );
+}
+
+#[tokio::test]
+async fn one_choice_sets_the_records_and_the_single_fields_still_do() {
+    let desk = desk("accepts_call_backs = true");
+    let world = World::at(&desk);
+    let mila = world.cookie();
+    let (order, _) = dropped(&world, &[b"%PDF-1.7"], &mila).await;
+    let (ip, history) = (("scope.kinds", "ip"), ("scope.purpose", "history"));
+    let last = ("scope.last_address", "true");
+    for (sent, saved, shown) in [
+        (&[][..], "phone", Some("number")),
+        (
+            &[("asked", "number-last")],
+            "phone ip identify true",
+            Some("number-last"),
+        ),
+        (
+            &[("asked", "number-period"), last],
+            "phone ip identify",
+            Some("number-period"),
+        ),
+        (
+            &[("asked", "number-history")],
+            "phone ip history",
+            Some("number-history"),
+        ),
+        (&[("asked", "last")], "ip identify true", Some("last")),
+        (&[("asked", "period")], "ip identify", Some("period")),
+        (
+            &[("asked", "number"), ip, last],
+            "phone identify",
+            Some("number"),
+        ),
+        (
+            &[("asked", "number"), ip, history],
+            "ip history",
+            Some("history"),
+        ),
+        (&[ip, history, last], "ip history true", None),
+    ] {
+        let page = type_in(&world, &order, sent, &mila).await;
+        let mut typed = desk.inbox.arrivals.lock().expect("unpoisoned")[0]
+            .0
+            .notes
+            .typed
+            .clone();
+        typed.retain(|field| super::asked::FIELDS.contains(&field.name.as_str()));
+        let values: Vec<&str> = typed.iter().map(|field| field.value.as_str()).collect();
+        assert_eq!(values.join(" "), saved);
+        match shown {
+            Some(word) => assert_says(&page, &[&format!("\"asked\" value=\"{word}\" checked")]),
+            None => assert_says(&page, &["\"field\">\n<fieldset id=\"scope.kinds\""]),
+        }
+    }
+}
+
+#[tokio::test]
+async fn offences_of_speech_come_first_and_listed_ones_are_folded_unless_chosen() {
+    let world = World::at(&desk("accepts_call_backs = true"));
+    let mila = world.cookie();
+    let (order, _) = dropped(&world, &[b"%PDF-1.7"], &mila).await;
+    for (code, is_folded) in [("fraud", true), ("terrorist-offence", false)] {
+        let page = type_in(&world, &order, &[("offence.code", code)], &mila)
+            .await
+            .text;
+        let (speech, rest) = page.split_once(">Other offences<").expect("a group");
+        let (ordinary, listed) = rest
+            .split_once(">The order names an offence")
+            .expect("a group");
+        assert_eq!(ordinary.ends_with("<summary"), is_folded);
+        for (group, code) in [
+            (speech, "insulting-the-state"),
+            (speech, "defamation"),
+            (ordinary, "terrorism"),
+            (listed, "terrorist-offence"),
+        ] {
+            let option = format!("name=\"offence.code\" value=\"{code}\"");
+            assert!(
+                group.contains(&option) && page.matches(&option).count() == 1,
+                "{code}"
+            );
+        }
+    }
 }
 
 #[tokio::test]
@@ -120,7 +200,7 @@ async fn a_verified_sender_is_filled_in_and_can_be_changed() {
     );
     desk.inbox.arrivals.lock().expect("unpoisoned")[0].0.title = title;
     let page = world.get(&order, &mila).await;
-    assert_eq!(step(&page), "Order");
+    assert_eq!(step(&page), FORM);
     assert_says(
         &page,
         &[

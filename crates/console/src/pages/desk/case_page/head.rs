@@ -71,7 +71,7 @@ impl CaseHead {
         };
         Self {
             logged: None,
-            previous: None,
+            previous: visit.session.previous(None),
             title: order.title.clone(),
             number: id.short(),
             state: whole.map_or(received, |whole| whole.state(visit)),

@@ -85,9 +85,9 @@ impl ShownRequest {
     fn has_letter(&self) -> bool {
         let detail = self.detail();
         match detail.state {
-            RequestState::Refused => detail.wrongly_entered != Some(true),
+            _ if detail.wrongly_entered == Some(true) => false,
             RequestState::NoData => !self.status.asks(Duty::Compare),
-            RequestState::Lapsed => true,
+            RequestState::Refused | RequestState::Lapsed => true,
             RequestState::Incomplete => authority_can_complete(detail),
             _ => false,
         }
@@ -140,6 +140,7 @@ impl PartView {
             signer: &request.signer,
             decides: panel.is_some(),
             can_search: visit.console.packages.is_some() && file.order.is_some(),
+            has_order: file.order.is_some(),
             has_letter: is_clerk && request.has_letter(),
             needs_list: file.order.as_ref().is_none_or(|order| {
                 (order.accounts.iter()).any(|subject| number_or_address(subject).is_some())

@@ -14,6 +14,7 @@ use crate::page_error::PageError;
 use crate::pages::desk::assignment;
 use crate::pages::desk::office::case_mail;
 use crate::pages::desk::sheet::Link;
+use crate::pages::desk::voided::is_voided;
 use crate::pages::standing::{Deadline, Reader, RequestStatus};
 use crate::visit::Visit;
 use crate::words::codes::State;
@@ -107,7 +108,8 @@ impl WholeCase {
     pub(super) fn needs_entry(&self) -> bool {
         self.lacks_request()
             || self.case.requests.iter().all(|detail| {
-                detail.state == RequestState::Withdrawn || detail.wrongly_entered == Some(true)
+                detail.state == RequestState::Withdrawn
+                    || (detail.wrongly_entered == Some(true) && !is_voided(detail))
             })
     }
 

@@ -12,6 +12,7 @@ use crate::moments;
 use crate::pages::desk::call_back::{self, CallNotes};
 use crate::pages::desk::sheet::SheetParts;
 use crate::pages::desk::statement::{self, StateForm, facts_of, state_form};
+use crate::pages::desk::voided::is_voided;
 use crate::pages::sign::SignatureOffer;
 use crate::pages::standing::{Deadline, NextStep};
 use crate::visit::Visit;
@@ -40,6 +41,8 @@ pub(super) struct Step {
     pub(super) takes_found: bool,
     /// The text of the button that runs the search, if the console can do that.
     pub(super) search_button: Option<&'static str>,
+    /// Whether the step enters a voided request again.
+    pub(super) renews: bool,
     /// Whether the step opens the records.
     pub(super) opens: bool,
     /// Whether older records may need a list of accounts before they are opened.
@@ -67,6 +70,7 @@ impl Step {
             commands: None,
             takes_found: false,
             search_button: None,
+            renews: false,
             opens: false,
             needs_list: false,
             sending: None,
@@ -74,6 +78,10 @@ impl Step {
             has_letter: false,
             mark: None,
         }
+    }
+
+    pub(super) fn signs_transcription(&self) -> bool {
+        self.duty == Duty::Transcription && self.signing.is_some()
     }
 
     /// Says how to run an approved search on the command line, and then enter the order for the
@@ -107,6 +115,8 @@ pub(super) struct StepContext<'a> {
     /// Whether the page shows the rights panel's decision form.
     pub(super) decides: bool,
     pub(super) can_search: bool,
+    /// Whether the desk keeps the order.
+    pub(super) has_order: bool,
     pub(super) has_letter: bool,
     pub(super) needs_list: bool,
 }
@@ -152,6 +162,10 @@ impl StepContext<'_> {
             }
             Duty::Find => step.find_by_command(language, detail),
             Duty::Send => step.how = how(desk::SEND_ANSWER_HINT),
+            Duty::EnterAgain if self.has_order && is_voided(detail) => {
+                step.how = how(desk::VOIDED_HINT);
+                step.renews = true;
+            }
             Duty::EnterAgain => step.how = how(desk::ENTER_AGAIN_HINT),
             Duty::Missed => step.how = how(cases::MISSED_HINT),
             Duty::Compare => {
@@ -168,13 +182,19 @@ impl StepContext<'_> {
         }
         step.mark = match next.duty {
             Duty::Send | Duty::Letter => Some(visit.say(desk::SENT)),
+            Duty::EnterAgain if detail.state.is_open() => None,
             Duty::EnterAgain | Duty::Missed => Some(visit.say(desk::DONE)),
             Duty::Find if detail.state != RequestState::Disclosed => Some(visit.say(desk::DONE)),
             _ => None,
         };
-        if let Some(contact) = step.stating.as_ref().and_then(|form| form.contact.clone()) {
+        if let Some(form) = &mut step.stating
+            && let Some(contact) = form.contact.clone()
+        {
             step.call = call_back::notes(visit, &self.of).await;
-            if step.call.is_made && !contact.is_empty() {
+            let is_usual =
+                step.call.is_made || (next.duty == Duty::CallBack && !step.call.is_denied);
+            form.is_offered = is_usual && !contact.is_empty();
+            if form.is_offered {
                 step.signing = Some(statement::offer_here(
                     visit,
                     self.of,

@@ -16,7 +16,7 @@ use bailiwick_types::{Digest, HoldId, RequestId, RequestState};
 use serde_json::json;
 
 use crate::pages::desk::tests::{assert_says, dropped, signed};
-use crate::testing::desk::Desk;
+use crate::testing::desk::{Desk, VOIDED};
 use crate::testing::{World, name, request};
 use crate::words::{case_page, desk};
 
@@ -98,6 +98,30 @@ async fn changed_case(
         .office
         .answer(&format!("/v1{}/mail", path(APPROVED)), &mail);
     id
+}
+
+#[tokio::test]
+async fn a_voided_request_is_offered_again_with_its_findings_and_a_refused_one_is_not() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let id = two_parts(&world, &ada, Status::Refused(Vec::new())).await;
+    let mut kept = KeptOrder::new(ORDER.to_owned(), id);
+    kept.findings = Some(r#"{"protected": ["lawyer"]}"#.to_owned());
+    world
+        .office
+        .answer(&format!("/v1{}/order", path(VOIDED)), &kept);
+    for (request, is_offered) in [(REFUSED, false), (APPROVED, false), (VOIDED, true)] {
+        let renew = format!("{}/renew", path(request));
+        let page = world.get(&path(request), &ada).await.text;
+        assert_eq!(page.contains(&renew), is_offered, "{page}");
+        let opened = world.post(&renew, &[], &ada).await;
+        let form = world.get(opened.location(), &ada).await.text;
+        assert_eq!(
+            form.contains(r#"value="lawyer" checked"#),
+            is_offered,
+            "{form}"
+        );
+    }
 }
 
 #[tokio::test]

@@ -31,7 +31,7 @@ mod register;
 pub(crate) mod reminders;
 mod report;
 mod restored;
-mod search;
+pub(super) mod search;
 mod signing;
 pub(super) mod user_notice;
 pub(super) mod waiting;

@@ -29,7 +29,10 @@ use crate::words::{desk, layout};
 
 /// `POST /requests/{jurisdiction}/{request}/search`: runs the search, or fetches its kept result. It does
 /// the same for the order's approved searches in other jurisdictions, with which the result is compared.
-pub(super) async fn run(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
+pub(in crate::pages::desk) async fn run(
+    visit: Visit,
+    CasePath(of): CasePath,
+) -> Result<Response, PageError> {
     visit.console.packages.as_ref().ok_or(PageError::NotFound)?;
     if let Some(refusal) = mailbox::refuse_while_held_back(&visit, &of).await? {
         return Ok(refusal);
@@ -72,8 +75,10 @@ pub(super) async fn run(visit: Visit, CasePath(of): CasePath) -> Result<Response
     let known = Arc::make_mut(&mut draft.found);
     known.retain(|(place, _)| results.iter().all(|(fetched, _)| fetched != place));
     known.extend(results);
-    let findings = kept.findings.as_deref().map(IntakeFindings::parse);
-    draft.findings = findings.and_then(Result::ok).unwrap_or_default();
+    if draft.voided().is_none() {
+        let findings = kept.findings.as_deref().map(IntakeFindings::parse);
+        draft.findings = findings.and_then(Result::ok).unwrap_or_default();
+    }
     let people = found::people(&visit, &draft).await?;
     visit.session.keep_order(kept.arrival, draft);
 

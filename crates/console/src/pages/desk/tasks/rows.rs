@@ -127,6 +127,15 @@ impl Lister<'_> {
         steps.filter(|(_, step)| is_listed(step)).collect()
     }
 
+    /// Returns whether the visitor can take a step, and no colleague has taken its case.
+    pub(super) fn is_mine(&self, case: &CaseTasks, step: &NextStep) -> bool {
+        let is_taken = case
+            .assignee
+            .iter()
+            .any(|clerk| *clerk != self.visit.person);
+        step.can_take && !(is_taken && step.duty.can_be_assigned())
+    }
+
     /// Builds a row for each case with a task on this list. All strangers' e-mails share one row.
     pub(super) fn rows(&self, list: &TodoList, kept: &[PackageLine]) -> Vec<Row> {
         let (strangers, mut rows): (Vec<Row>, Vec<Row>) = (list.cases.iter())
@@ -182,12 +191,7 @@ impl Lister<'_> {
             due: has_deadline.then(|| Deadline::new(language, due, clock::now())),
             rank: (urgency, due),
             duties: steps.iter().map(|(task, _)| task.duty).collect(),
-            is_mine: step.can_take
-                && (!task.duty.can_be_assigned()
-                    || case
-                        .assignee
-                        .as_ref()
-                        .is_none_or(|clerk| *clerk == visit.person)),
+            is_mine: self.is_mine(case, step),
             searched: format!("{} {}", searched_text(visit, case), step.in_charge),
         })
     }

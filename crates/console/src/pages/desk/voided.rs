@@ -1,0 +1,98 @@
+//! Enters a request again after a change of policy has voided it. The clerk sends the order's usual
+//! form, which shows what the new policy says, and the new request is the old one's next generation.
+
+use std::sync::Arc;
+
+use axum::response::{IntoResponse, Redirect, Response};
+use bailiwick_api::desk::{Nothing, OfRequest, RequestDetail, Withdrawal};
+use bailiwick_envelope::request::Purpose;
+use bailiwick_policy::IntakeFindings;
+use bailiwick_types::Digest;
+
+use super::arrival;
+use super::draft::{OrderDraft, ReplacedRequest};
+use super::office::{order_case, search};
+use super::request::kept_order;
+use crate::page_error::PageError;
+use crate::visit::{CasePath, Visit};
+
+/// The rule under which approvers refuse a request that names other policies than theirs.
+const POLICY_RULE: &str = "R28";
+
+/// Returns whether only a change of policy has stopped a request, and its authority still waits.
+pub(super) fn is_voided(detail: &RequestDetail) -> bool {
+    let mut assessments = detail.case.iter().flat_map(|case| &case.assessments);
+    detail.wrongly_entered == Some(true)
+        && detail.unsent == Some(true)
+        && (detail.state.is_open()
+            || assessments.any(|said| said.rule.as_deref() == Some(POLICY_RULE)))
+}
+
+/// `POST /requests/{jurisdiction}/{request}/renew`: opens the form that enters a voided request again.
+pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
+    let detail: RequestDetail = visit.read(&of).await?;
+    let Some(kept) = kept_order(&visit, &of)
+        .await?
+        .filter(|_| is_voided(&detail))
+    else {
+        return Ok(Redirect::to(&visit.console.address(&visit.path)).into_response());
+    };
+    let id = kept.arrival;
+    let mut draft = OrderDraft::clone(&*arrival::load(&visit, id).await?);
+    let findings = kept.findings.as_deref().map(IntakeFindings::parse);
+    draft.findings = findings.and_then(Result::ok).unwrap_or_default();
+    draft.found = Arc::default();
+    draft.replaces = Some(ReplacedRequest {
+        of,
+        generation: detail.generation,
+        reference: detail.reference,
+        is_voided: true,
+    });
+    visit.session.keep_order(id, draft);
+    let mut path = format!("/orders/{id}");
+    if detail.purpose != Purpose::Search {
+        let (case, _) = order_case::read(&visit, id, None).await?;
+        let searched = case
+            .requests
+            .iter()
+            .rfind(|other| other.purpose == Purpose::Search && other.state.is_disclosed());
+        if let Some(searched) = searched {
+            let (jurisdiction, request) = (searched.jurisdiction, searched.id);
+            return Box::pin(search::run(
+                visit,
+                CasePath(OfRequest {
+                    jurisdiction,
+                    request,
+                }),
+            ))
+            .await;
+        }
+        path.push_str("?only=accounts");
+    }
+    Ok(Redirect::to(&visit.console.address(&path)).into_response())
+}
+
+/// Takes the voided request off the to-do list, once `draft` has been entered in its place. The vaults
+/// replace neither a refused request nor one that is being released.
+pub(super) async fn finish(visit: &Visit, id: Digest, draft: &OrderDraft) -> Result<(), PageError> {
+    let Some(of) = draft.voided() else {
+        return Ok(());
+    };
+    visit.session.keep_order(
+        id,
+        OrderDraft {
+            replaces: None,
+            ..draft.clone()
+        },
+    );
+    let detail: RequestDetail = visit.read(&of).await?;
+    if detail.state.is_open() {
+        let path = format!("{}/withdrawal", visit.upstream_path(&of));
+        let reason = "it was entered again under a new policy".to_owned();
+        let _: RequestDetail = visit.post(&path, &Withdrawal { reason }).await?;
+    } else if is_voided(&detail) {
+        let path = format!("/v1/letters/{}/{}/sent", of.jurisdiction, of.request);
+        let _: Nothing = visit.post(&path, &Nothing {}).await?;
+    }
+    Ok(())
+}
