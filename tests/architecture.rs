@@ -279,6 +279,12 @@ fn the_modules_of_the_desk_keep_their_layers() {
     assert_layers("desk");
 }
 
+#[test]
+fn the_modules_of_the_shard_keep_their_layers() {
+    assert_no_import_cycle("shard", ["requests", "records"]);
+    assert_layers("shard");
+}
+
 /// A group's cosigners depend on its seats and on its leader, and both of those ask who the cosigners are.
 #[test]
 fn only_a_vaults_cosigning_is_part_of_an_import_cycle() {

@@ -8,38 +8,37 @@ use bailiwick_types::limits::ENTRY_BLOCKS;
 use bailiwick_types::store::{StoreError, WriteStore};
 use bailiwick_types::{CommandKey, Name, Timestamp, codec};
 
-use crate::administration::{changes, consents, freeze, genesis, passkey_changes, root, signed};
-use crate::administration::{enrolment, residency, thefts};
+use crate::administration::{
+    changes, consents, enrolment, freeze, genesis, passkey_changes, residency, root, signed, thefts,
+};
+use crate::adoption::adopt;
 use crate::clock_jump::ClockJump;
 use crate::compat::adopted::adopted;
-use crate::compat::adoption::{ShardHead, adopt, check_undecodable};
-use crate::compat::block_commands::{ListCommand, single_block, single_outcome};
-use crate::compat::conversion::into_job;
+use crate::compat::unknown::{ShardHead, check_undecodable};
 use crate::compat::wire::{Command, CommandBody};
 use crate::compat::{Feature, has_feature};
-use crate::continuation;
-use crate::holds;
 use crate::job::Job;
+use crate::job::block_commands::{ListCommand, single_block, single_outcome};
+use crate::job::conversion::into_job;
 use crate::keys::{certificates, reserves, rosters};
-use crate::losses;
 use crate::machine::{Machine, Stop};
 use crate::outcome::{BlockStored, Outcome};
-use crate::padding;
-use crate::partitions::{self, growth, parts};
-use crate::period_end;
-use crate::records::blocks::IncomingBlock;
+use crate::partitioning::roots;
+use crate::partitions::{self, growth};
+use crate::records::blocks::{self, IncomingBlock};
 use crate::records::numbers::{endings, reports, unconfirmed};
-use crate::records::{blocks, indexes, lookups, sessions, stored_blocks};
+use crate::records::{indexes, lookups, sessions, stored_blocks};
 use crate::rejection::{BlockRejection, ContinuationRejection, Rejection};
 use crate::report::tally;
 use crate::requests::{
-    self, decisions, delivery, entry, file_parts, intake_notes, objections, releases, second_looks,
-    timers, triage, triage_people,
+    self, decisions, delivery, entry, file_parts, intake_notes, objections, parts, releases,
+    second_looks, timers, triage, triage_people,
 };
-use crate::retention::{self, ended_cases, partitioned, subject_erasure};
+use crate::retention::{self, partitioned, subject_erasure};
 use crate::state::idempotency::{KeyStatus, command_digest, recall, remember};
 use crate::state::rows::{ShardState, read, write};
 use crate::state::tables::STATE;
+use crate::{continuation, ended_cases, holds, losses, padding, period_end};
 
 /// Applies one encoded [`Command`] at the log time `stamp`, and returns the encoded [`Outcome`].
 ///
@@ -240,7 +239,11 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
         Job::ChangeByPasskey { change, consent } => {
             passkey_changes::apply(machine, change.map(|change| *change), &consent)
         }
-        Job::Settle => changes::settle(machine),
+        Job::Settle => {
+            changes::settle(machine)?;
+            holds::expire(machine)?;
+            Ok(Outcome::Accepted)
+        }
         Job::Freeze { reason } => freeze::freeze(machine, reason),
         Job::Unfreeze => consents::unfreeze(machine),
         Job::PublishSigners(roster) => root::publish(machine, *roster),
@@ -350,7 +353,7 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
             spent,
             extensions,
         } => parts::freeze(machine, &request, &spent, extensions.as_ref()),
-        Job::RecordRoots(roots) => partitions::record_roots(machine, roots),
+        Job::RecordRoots(roots) => roots::record_roots(machine, roots),
         Job::KeepRecords(shard, scopes) => partitioned::keep(machine, shard, scopes),
         Job::AllowDeletion {
             shard,

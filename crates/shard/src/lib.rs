@@ -14,10 +14,31 @@
 //! This crate does not decrypt records, which no vault can. It does not evaluate policies, and
 //! knows a policy's file only by its digest. Nor does it read trust files. It knows their signers
 //! from the rosters that approvers sign, and approvers check the rest before they release shares.
+//!
+//! # Layers
+//! A module imports only from its own layer and from those below it, and never in a cycle.
+//! `tests/architecture.rs` checks the imports against this table. The rows of requests, holds and
+//! partitions are in a lower layer than their commands, because the layers between them read them.
+//!
+//! ```text
+//! entrances   apply audit history job ownership query
+//! upkeep      continuation ended_cases losses partitions
+//! orders      holds requests
+//! deletion    period_end retention
+//! records     records report
+//! rules       administration adoption
+//! rows        cases keys partitioning
+//! machine     clock_jump daily_budget machine padding
+//! commands    command compat directory version
+//! storage     log state
+//! values      command_version outcome payloads rejection signatures view
+//! ```
 
 mod administration;
+mod adoption;
 mod apply;
 pub mod audit;
+mod cases;
 mod clock_jump;
 pub mod command;
 mod command_version;
@@ -25,6 +46,7 @@ mod compat;
 mod continuation;
 mod daily_budget;
 pub mod directory;
+mod ended_cases;
 pub mod history;
 mod holds;
 mod job;
@@ -35,6 +57,7 @@ mod machine;
 pub mod outcome;
 pub mod ownership;
 mod padding;
+mod partitioning;
 mod partitions;
 mod payloads;
 mod period_end;
@@ -44,38 +67,35 @@ pub mod rejection;
 mod report;
 mod requests;
 mod retention;
+mod signatures;
 mod state;
 pub mod version;
 pub mod view;
 
 pub use administration::authorities::AuthorityRow;
 pub use administration::changes::{CONFIRM_WITHIN, COOL_DOWN, ChangeRow, Confirmation};
-pub use administration::residency::{
-    ResidencyRow, ResidencyStatus, ResidencyStep, WaitingResidency,
-};
-pub use administration::signed::Proof;
+pub use administration::residency::{ResidencyRow, ResidencyStatus, WaitingResidency};
 pub use apply::apply;
+pub use cases::hold_rows::{HoldRow, LoggedHoldDecision};
 pub use command::{
     CertificatePlan, Command, CommandBody, CommitteePlan, Entry, FrozenParts, HomeState,
     ListedBlock, MemberRefusal, OrderWithFiles, PartClaim, PlannedMember, PlannedPeriod,
     SubmittedOrder,
 };
-pub use holds::{HoldRow, LoggedHoldDecision};
 pub use keys::rosters;
 pub use log::tiles;
 pub use losses::record as record_loss;
 pub use outcome::{BlockStored, Outcome};
 pub use padding::{PADDING_STEP, PaddedLog};
-pub use partitions::growth::CopiedLayout;
-pub use partitions::proofs::HomeProof;
-pub use partitions::signed_holds::SignedHold;
+pub use payloads::{CopiedLayout, ResidencyStep};
 pub use period_end::OverdueKeys;
 pub use records::duplicates::CONTENT_BYTES;
 pub use records::lookups::LOOKUPS_A_DAY;
+pub use records::removal_budget::{ENDINGS_A_DAY, ERASURES_A_DAY};
 pub use rejection::Rejection;
 pub use requests::{office_queue, queue};
 pub use retention::RetentionView;
-pub use retention::removal_budget::{ENDINGS_A_DAY, ERASURES_A_DAY};
+pub use signatures::{HomeProof, Proof, SignedHold};
 pub use state::tables::{LARGE_LOOKED_UP, LARGE_QUEUES, LARGE_SCANNED};
 pub use version::{CommandVersion, Feature, TOMBSTONES_SINCE};
 pub use view::{RequestState, SessionState};

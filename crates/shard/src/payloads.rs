@@ -3,14 +3,17 @@
 
 use bailiwick_envelope::hold::HoldOrder;
 use bailiwick_envelope::keys::{SignatureError, SigningKey, sign};
+use bailiwick_envelope::layout::LayoutHistory;
 use bailiwick_envelope::order::{SealedDocument, SealedFile};
 use bailiwick_envelope::partition::PartitionRoot;
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_envelope::residency::Residency;
 use bailiwick_envelope::selection::Selection;
+use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_envelope::ticket::OrderTicket;
 use bailiwick_envelope::{Encoder, IdentityKey, Signature, SignatureTag};
-use bailiwick_types::{Jurisdiction, KeyId, RequestId, Role, Slot, Timestamp};
+use bailiwick_types::{Jurisdiction, KeyId, Region, RequestId, Role, Slot, Timestamp};
 use serde::{Deserialize, Serialize};
 
 pub use bailiwick_envelope::certificate::Period as PlannedPeriod;
@@ -177,4 +180,33 @@ pub struct ListedBlock<B = bytes::Bytes> {
     pub numbers: B,
     /// The 15 bytes of each record's rank, or none at all. Zeros mean that a record has no rank.
     pub ranks: B,
+}
+
+/// A command about a group's rules. New variants need a new command.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ResidencyStep {
+    /// The leader sets the first rules, with the regions that are being left.
+    Adopt(Residency, Vec<Region>),
+    /// An operator removes regions or adds replicas.
+    Restrict(Residency),
+    /// An operator signs a change.
+    Consent(Residency),
+    /// The leader puts a confirmed change into effect, if its time has come.
+    Settle,
+    /// The leader says that no replica is left in the former regions.
+    Complete,
+    /// Like `Adopt`, but the rules are the binding ones of the home group.
+    Inherit(Residency, Vec<Region>),
+}
+
+/// A grown jurisdiction's layout, with the state that a new partition starts with.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct CopiedLayout {
+    /// The numbers of partitions.
+    pub history: LayoutHistory,
+    /// The thefts that have been declared in the home group.
+    pub thefts: Vec<DeclaredTheft>,
+    /// One partition's share of the jurisdiction's daily budget for erasures. A new partition has
+    /// many accounts from its first day on, so its own size would give too small a budget.
+    pub erasures_a_day: u32,
 }

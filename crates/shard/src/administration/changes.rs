@@ -24,8 +24,8 @@ use serde::{Deserialize, Serialize};
 
 use super::authorities;
 use crate::Feature;
+use crate::cases::hold_rows;
 use crate::clock_jump::deletion_time;
-use crate::holds;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::ChangeRejection;
@@ -318,9 +318,9 @@ pub(crate) fn state_policy(
     Ok(Outcome::Accepted)
 }
 
-/// Applies the effects of time: confirmed changes take effect in order, unconfirmed proposals are
-/// dropped, and holds expire. The command is rejected while the shard is frozen.
-pub(crate) fn settle(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
+/// Applies the effects of time: confirmed changes take effect in order, and unconfirmed proposals
+/// are dropped. The command is rejected while the shard is frozen.
+pub(crate) fn settle(machine: &mut Machine<'_>) -> Result<(), Stop> {
     machine.check_not_frozen()?;
     let mut due = pending_changes(machine.reader())?;
     due.retain(|(_, row)| row.due_at() <= machine.stamp);
@@ -338,8 +338,7 @@ pub(crate) fn settle(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
             Err(stop) => return Err(stop),
         }
     }
-    holds::expire(machine)?;
-    Ok(Outcome::Accepted)
+    Ok(())
 }
 
 /// Returns whether [`crate::CommandBody::Settle`] has anything to do at `now`.
@@ -349,5 +348,5 @@ pub(crate) fn settle(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
 pub fn is_due(store: &dyn ReadStore, now: Timestamp) -> Result<bool, StoreError> {
     let changes = pending_changes(store)?;
     Ok(changes.iter().any(|(_, row)| row.due_at() <= now)
-        || holds::is_due(store, deletion_time(store, now)?)?)
+        || hold_rows::is_due(store, deletion_time(store, now)?)?)
 }

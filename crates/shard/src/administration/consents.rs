@@ -11,8 +11,8 @@ use bailiwick_types::{Name, Timestamp};
 use super::changes::{CONFIRM_WITHIN, COOL_DOWN};
 use super::freeze;
 use super::root::root;
+use crate::cases::{hold_rows, request_rows};
 use crate::clock_jump::deletion_time;
-use crate::holds::{self, guard};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::SignerRejection;
@@ -149,12 +149,12 @@ fn in_use(
         return Ok(Some(SignerRejection::NotFrozen));
     }
     // Holds that expire during a freeze stay listed as open.
-    let expired = holds::count_ending(store, deletion_time(store, now)?)?;
-    let holds = holds::open_count(store)?.saturating_sub(expired);
+    let expired = hold_rows::count_ending(store, deletion_time(store, now)?)?;
+    let holds = hold_rows::open_count(store)?.saturating_sub(expired);
     let mut requests = 0;
     let mut next = Some(0);
     while let Some(after) = next {
-        let (open, more) = guard::kept_by_requests(store, after, SHORT_PAGE, now)?;
+        let (open, more) = request_rows::kept_by_requests(store, after, SHORT_PAGE, now)?;
         requests += open.len() as u64;
         next = more;
     }

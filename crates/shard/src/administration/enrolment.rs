@@ -13,7 +13,7 @@ use super::thefts::is_stolen;
 use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::rejection::{ChangeRejection, EnrolmentRejection};
+use crate::rejection::{ChangeRejection, EnrolmentRejection, RequestRejection};
 use crate::state::rows::{parse, read, write};
 use crate::state::tables::{ENROLMENTS, REVOKED};
 use crate::view::Enrolled;
@@ -279,4 +279,21 @@ fn encode_enrolment(encoder: &mut Encoder, enrolled: &Enrolled) {
             encoder.u8(seat.number()).bytes(&key.0);
         }
     }
+}
+
+pub(crate) fn check_service(machine: &Machine<'_>) -> Result<(), Stop> {
+    match find(machine.reader(), Kind::Intake, &machine.by)? {
+        Some(_) => Ok(()),
+        None => Err(RequestRejection::NotIntake(machine.by.clone()).into()),
+    }
+}
+
+/// Checks that the caller is an enrolled intake service, and is the one named in `entered_by`.
+pub(crate) fn check_sender(machine: &Machine<'_>, entered_by: &Name) -> Result<(), Stop> {
+    if *entered_by != machine.by {
+        let entered_by = entered_by.clone();
+        let by = machine.by.clone();
+        return Err(RequestRejection::OtherPerson { entered_by, by }.into());
+    }
+    check_service(machine)
 }

@@ -10,8 +10,8 @@ use bailiwick_types::Minute;
 use bailiwick_types::store::{ReadStore, StoreError};
 
 use super::root::agreed_later_keys;
+use crate::cases::hold_rows;
 use crate::compat::Feature;
-use crate::holds;
 use crate::machine::{Machine, Stop};
 use crate::rejection::Rejection;
 use crate::state::rows::{read, write};
@@ -56,8 +56,8 @@ pub(crate) fn bring_forward(machine: &mut Machine<'_>) -> Result<(), StoreError>
         return Ok(());
     }
     let mut covered = Vec::new();
-    for id in holds::open(machine.reader())? {
-        if let Some(hold) = holds::load(machine.reader(), id)? {
+    for id in hold_rows::open(machine.reader())? {
+        if let Some(hold) = hold_rows::load(machine.reader(), id)? {
             let end = Minute(last_minute(&hold.order.scope).0.saturating_add(1));
             covered.push((hold.order.pseudonym_keys(), end));
         }

@@ -18,6 +18,7 @@ use super::changes::{CONFIRM_WITHIN, COOL_DOWN};
 use crate::directory::{REGION_LIMIT, REPLICA_LIMIT};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
+use crate::payloads::ResidencyStep;
 use crate::rejection::ChangeRejection;
 use crate::state::rows::{ShardState, read, write};
 use crate::state::tables::{RESIDENCY, STATE};
@@ -27,23 +28,6 @@ const EVENTS: &[u8] = b"events";
 /// The number of events that are kept for readers of the audit log. Each has at most 5 kB, so they fit
 /// in one message.
 const KEPT_EVENTS: usize = 64;
-
-/// A command about a group's rules. New variants need a new command.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ResidencyStep {
-    /// The leader sets the first rules, with the regions that are being left.
-    Adopt(Residency, Vec<Region>),
-    /// An operator removes regions or adds replicas.
-    Restrict(Residency),
-    /// An operator signs a change.
-    Consent(Residency),
-    /// The leader puts a confirmed change into effect, if its time has come.
-    Settle,
-    /// The leader says that no replica is left in the former regions.
-    Complete,
-    /// Like `Adopt`, but the rules are the binding ones of the home group.
-    Inherit(Residency, Vec<Region>),
-}
 
 /// A group's rules, and the change that waits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

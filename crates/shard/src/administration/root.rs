@@ -16,8 +16,8 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Role, Slot};
 use serde::{Deserialize, Serialize};
 
-use crate::compat::Feature;
-use crate::compat::adoption::adopt;
+use crate::adoption::adopt;
+use crate::compat::{Feature, has_feature};
 use crate::keys::certificates::{first_period, member};
 use crate::keys::rosters::{copies_of_slot, member_row};
 use crate::machine::{Machine, Stop};
@@ -231,4 +231,12 @@ fn committee_later_keys(
     }
     votes.retain(|_, slots| slots.len() >= usize::from(threshold.needed()));
     Ok(votes.into_keys().collect())
+}
+
+/// Returns the root if this group demands signatures for the home group's decisions.
+pub(crate) fn demanding_root(store: &dyn ReadStore) -> Result<Option<Root>, StoreError> {
+    if !has_feature(store, Feature::HomeProofs)? {
+        return Ok(None);
+    }
+    Ok(root(store)?.filter(|root| root.requires_signatures))
 }

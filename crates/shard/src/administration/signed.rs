@@ -3,69 +3,26 @@
 
 use std::time::Duration;
 
-use bailiwick_envelope::authorisation::{Action, Authorisation, VALID_FOR};
-use bailiwick_envelope::consent::{ChangeConsent, ChangeStep};
+use bailiwick_envelope::authorisation::{Action, VALID_FOR};
 use bailiwick_envelope::signers::{Right, Root};
 use bailiwick_envelope::{IdentityKey, sha256};
 use bailiwick_types::store::StoreError;
-use bailiwick_types::{Name, ShardId, Timestamp, codec};
-use serde::{Deserialize, Serialize};
+use bailiwick_types::{Name, Timestamp, codec};
 
 use super::changes::CONFIRM_WITHIN;
 use super::enrolment::{Kind, edge_key, find, panel_seat};
-use super::residency::ResidencyStep;
+use super::kept_signatures;
 use super::root::root;
 use crate::compat::wire::CommandBody;
 use crate::machine::{Machine, Stop};
-use crate::partitions::proofs;
+use crate::payloads::ResidencyStep;
 use crate::rejection::{Rejection, SignerRejection};
+use crate::signatures::Proof;
 use crate::state::tables::USED_SIGNATURES;
 use crate::view::Enrolled;
 
 /// The number of expired signatures that each signed command deletes.
 const FORGOTTEN_PER_COMMAND: usize = 16;
-
-/// The evidence that a signer wants a command.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-pub enum Proof {
-    /// An operator's or a service's signature on the command.
-    Signature(Authorisation),
-    /// A person's consent to a change, which an intake desk has forwarded.
-    Consent(ChangeConsent),
-}
-
-impl Proof {
-    /// Returns the signer's key.
-    pub(crate) fn key(&self) -> IdentityKey {
-        match self {
-            Self::Signature(it) => it.key,
-            Self::Consent(it) => it.key,
-        }
-    }
-
-    /// Returns the time of signing, according to the signer.
-    pub(crate) fn signed_at(&self) -> Timestamp {
-        match self {
-            Self::Signature(it) => it.signed_at,
-            Self::Consent(it) => it.at,
-        }
-    }
-
-    /// Returns whether the signature is valid for this action in a group, which is given by its
-    /// log's origin and its shard.
-    pub(crate) fn is_for(&self, origin: &str, shard: ShardId, action: &Action) -> bool {
-        match self {
-            Self::Signature(it) => it.verify((origin, shard), action).is_ok(),
-            Self::Consent(it) => {
-                let signed = match it.step {
-                    ChangeStep::Propose => Action::Propose(it.change),
-                    ChangeStep::Confirm => Action::Confirm(it.change),
-                };
-                signed == *action && it.jurisdiction == shard.jurisdiction && it.verify().is_ok()
-            }
-        }
-    }
-}
 
 impl CommandBody {
     /// Wraps the command with its proof, if there is one.
@@ -179,7 +136,7 @@ pub(crate) struct VerifiedSignature {
 impl VerifiedSignature {
     /// Records the signature as used, and deletes some that have expired.
     pub(crate) fn spend(self, machine: &mut Machine<'_>) -> Result<(), StoreError> {
-        proofs::remember(machine, &self.action, &self.proof)?;
+        kept_signatures::remember(machine, &self.action, &self.proof)?;
         if let (Action::DeclareTheft(theft), Proof::Signature(signed)) = (&self.action, self.proof)
         {
             super::thefts::keep_signature(machine, theft, signed)?;

@@ -4,9 +4,9 @@ use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft, TheftPreview};
 use bailiwick_types::Timestamp;
 use bailiwick_types::store::{ReadStore, StoreError};
 
+use super::enrolment::all_enrolments;
 use super::thefts::{declared, marks_session};
 use crate::keys::live_periods;
-use crate::query::enrolments;
 use crate::state::rows::{ManifestRow, SessionRow, parse};
 use crate::state::tables::{manifests, sessions};
 use crate::view::Enrolled;
@@ -31,7 +31,7 @@ pub fn preview(
             preview.known_names.insert(earlier.theft.name);
         }
     }
-    for enrolled in enrolments(store)? {
+    for enrolled in all_enrolments(store)? {
         if let (Enrolled::Edge { name, .. }, true) = (enrolled, is_edge) {
             preview.known_names.insert(name);
         }

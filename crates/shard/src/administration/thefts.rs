@@ -17,9 +17,8 @@ use super::changes::CONFIRM_WITHIN;
 use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::records::numbers::checks::Place;
 use crate::rejection::{BlockRejection, ChangeRejection, Rejection};
-use crate::state::rows::{SessionRow, parse, read, write};
+use crate::state::rows::{Place, SessionRow, parse, read, write};
 use crate::state::tables::{THEFTS, sessions};
 
 const DECLARED: &[u8] = b"declared";

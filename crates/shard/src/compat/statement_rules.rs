@@ -22,7 +22,7 @@ pub(crate) struct StatementRules {
 impl StatementRules {
     /// Returns the rules for [`crate::CommandBody::StateCase`]. It ignores the later rules until
     /// [`Feature::RepeatedStatements`] makes all variants behave alike.
-    pub(super) fn for_plain_statement(adopted: CommandVersion) -> Self {
+    pub(crate) fn for_plain_statement(adopted: CommandVersion) -> Self {
         let is_like_vouching = Feature::RepeatedStatements.is_in(adopted);
         Self {
             restricts_speakers: is_like_vouching,
@@ -33,7 +33,7 @@ impl StatementRules {
 
     /// Returns the rules for [`crate::CommandBody::Vouch`] and
     /// [`crate::CommandBody::StateByPasskey`].
-    pub(super) fn for_vouching(adopted: CommandVersion) -> Self {
+    pub(crate) fn for_vouching(adopted: CommandVersion) -> Self {
         Self {
             restricts_speakers: true,
             allows_several_validators: Feature::SeveralValidators.is_in(adopted),

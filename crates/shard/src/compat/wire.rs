@@ -43,13 +43,12 @@ use bailiwick_types::{
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use crate::administration::residency::ResidencyStep;
-use crate::administration::signed::Proof;
 use crate::command_version::CommandVersion;
-use crate::partitions::growth::CopiedLayout;
 use crate::payloads::{
-    CertificatePlan, Entry, HomeState, ListedBlock, MemberRefusal, OrderWithFiles, Unused,
+    CertificatePlan, CopiedLayout, Entry, HomeState, ListedBlock, MemberRefusal, OrderWithFiles,
+    ResidencyStep, Unused,
 };
+use crate::signatures::{HomeProof, Proof};
 
 /// A command for a shard, with its idempotency key and its caller.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -551,7 +550,7 @@ pub enum CommandBody {
     /// Copies a roster update from the home group's log to another partition.
     CopyRosterUpdate(Box<LoggedUpdate>),
     /// Gives another partition the signatures behind a decision of the home group.
-    ProveHome(crate::HomeProof),
+    ProveHome(HomeProof),
     /// Records a reviewer's decision about a hold that is signed with a passkey.
     DecideHoldByPasskey(Box<SignedHoldDecision>),
     /// Proposes or confirms a change of the register, as a member of the rights panel who has
@@ -710,7 +709,7 @@ impl CommandBody {
 }
 
 /// Returns whether a change enters an authority that has electronic seals.
-pub(super) fn has_seals(change: &Change) -> bool {
+pub(crate) fn has_seals(change: &Change) -> bool {
     let Change::Authority(statement) = change else {
         return false;
     };

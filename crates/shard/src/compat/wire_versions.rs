@@ -179,7 +179,7 @@ impl CommandBody {
 
     /// Returns whether the command has a passkey's signature that builds without
     /// [`Feature::NewerPasskeys`] reject.
-    pub(super) fn has_newer_passkey(&self) -> bool {
+    pub(crate) fn has_newer_passkey(&self) -> bool {
         let signature = match self {
             Self::DecideByPasskey { approval } => &approval.signature,
             Self::DecidePanelByPasskey { decision } => &decision.signature,

@@ -18,7 +18,7 @@ use super::command::{
 use super::placement::place;
 use super::versions::{CommandVersions, command_versions};
 use crate::compat::Feature;
-use crate::compat::adoption::{DirectoryHead, check_undecodable};
+use crate::compat::unknown::{DirectoryHead, check_undecodable};
 use crate::state::idempotency::{KeyStatus, command_digest, recall, remember};
 use crate::state::rows::{read, write};
 use crate::state::tables::DIRECTORY;

@@ -12,16 +12,12 @@
 //! hold that fails these checks is rejected and never stored. The committees' reviewers sign each
 //! step with their own keys.
 
-pub(crate) mod guard;
 pub(crate) mod signers;
 
-use std::ops::Bound;
 use std::time::Duration;
 
 use bailiwick_envelope::change::{PreservationChange, PreservationPhase as Phase};
-use bailiwick_envelope::hold::{
-    HoldAction, HoldDecision, HoldOrder, HoldStatement, SignedHoldDecision,
-};
+use bailiwick_envelope::hold::{HoldAction, HoldOrder, HoldStatement, SignedHoldDecision};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::proposal::PreservationTerms;
@@ -30,26 +26,27 @@ use bailiwick_envelope::ticket::{OfficerSignature, OrderTicket, TicketError};
 use bailiwick_policy::AuthorityEntry;
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_types::limits::{CASES_KEPT, HEADER_CLOCK_SKEW};
-use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{HoldId, Name, RequestId, Role, Timestamp};
-use serde::{Deserialize, Serialize};
+use bailiwick_types::store::StoreError;
+use bailiwick_types::{HoldId, RequestId, Role, Timestamp};
 
 use crate::administration::changes::policy_terms;
+use crate::administration::enrolment::check_sender;
 use crate::administration::{authorities, pseudonym_keys};
+use crate::cases::hold_rows::{
+    HOLDS_LIMIT, HoldRow, LoggedHoldDecision, ends_key, expired_holds, is_open, load,
+};
+use crate::cases::request_rows::{self, has_entered};
+use crate::cases::{deletions, held_index};
 use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::records::numbers::with_carried;
 use crate::rejection::{HoldRejection, RequestRejection};
 use crate::report::tally;
-use crate::requests::entry::{check_sender, has_entered};
-use crate::retention::ended_cases;
-use crate::state::rows::{array, corrupt, decode_rows_by_id, page_after, read, statistics, write};
+use crate::state::rows::{statistics, write};
 use crate::state::tables::{HELD, HOLD_ENDS, HOLD_OF_ORDER, HOLDS, held_key};
-use crate::{partitions, period_end, requests};
+use crate::{partitioning, period_end};
 
-/// The maximum number of holds that are active or waiting for agreement at the same time.
-const HOLDS_LIMIT: usize = 10_000;
 /// The maximum number of holds that one command marks as expired.
 const EXPIRED_PER_STEP: usize = 64;
 /// The maximum number of decisions about one hold. This is enough for every slot of both committees
@@ -58,65 +55,7 @@ const DECISION_LIMIT: usize = 256;
 /// The length of a day, the unit in which a policy states the duration of holds.
 const DAY: Duration = Duration::from_secs(24 * 3600);
 
-/// A reviewer's decision about a hold, with the identity that submitted it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LoggedHoldDecision {
-    /// The signed decision. A passkey's signature is left out, and is stored separately.
-    pub decision: HoldDecision,
-    /// The authenticated caller that submitted the decision.
-    pub by: Name,
-}
-
-/// The stored state of a hold.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HoldRow {
-    /// The hold as it was entered, with the subjects and time windows to protect.
-    pub order: HoldOrder,
-    /// The basis of the hold: an authority's order or a moderation case.
-    pub origin: HoldOrigin,
-    /// The policy's terms for holds at the time when this hold was received.
-    pub terms: PreservationTerms,
-    /// The log time at which the hold was received.
-    pub logged_at: Timestamp,
-    /// The phase that was last stored. [`HoldRow::phase_at`] also takes expiry into account.
-    pub phase: Phase,
-    /// The time from which the hold no longer protects any records.
-    pub until: Timestamp,
-    /// The number of times that the hold has been extended.
-    pub extensions: u32,
-    /// The request that the hold is linked to, if any.
-    pub request: Option<RequestId>,
-    /// All reviewers' decisions about the hold, in the order in which they were logged.
-    pub decisions: Vec<LoggedHoldDecision>,
-}
-
 impl HoldRow {
-    /// Returns the hold's phase at log time `now`. A hold that was not extended in time counts as
-    /// expired.
-    pub fn phase_at(&self, now: Timestamp) -> Phase {
-        if is_open(self.phase) && now >= self.until {
-            Phase::Expired
-        } else {
-            self.phase
-        }
-    }
-
-    /// Returns whether the hold protects its records at log time `now`.
-    pub(crate) fn holds_at(&self, now: Timestamp) -> bool {
-        self.phase_at(now).holds()
-    }
-
-    /// Returns whether an open hold waits for agreement, or has an extension or a release that too
-    /// few reviewers have signed so far.
-    pub(crate) fn awaits_decision(&self) -> bool {
-        let is_begun = |known: &LoggedHoldDecision| {
-            let statement = known.decision.statement;
-            statement.action == HoldAction::Release
-                || (statement.action == HoldAction::Extend && statement.until > self.until)
-        };
-        self.phase == Phase::Received || self.decisions.iter().any(is_begun)
-    }
-
     /// Returns the latest time at which the hold could end, if it got every extension that its
     /// policy allows.
     fn latest_possible_end(&self) -> Timestamp {
@@ -141,29 +80,8 @@ impl HoldRow {
     }
 }
 
-/// Returns whether a hold has ended for good, so that it will never protect records again.
-pub(crate) fn has_ended(row: &HoldRow) -> bool {
-    !is_open(row.phase)
-}
-
-fn is_open(phase: Phase) -> bool {
-    phase == Phase::Received || phase.holds()
-}
-
-/// Looks up a hold by its id.
-///
-/// # Errors
-/// [`StoreError`] when the disk fails.
-pub fn load(store: &dyn ReadStore, id: HoldId) -> Result<Option<HoldRow>, StoreError> {
-    read(store, HOLDS, &id.0)
-}
-
 fn load_or_reject(machine: &Machine<'_>, id: &HoldId) -> Result<HoldRow, Stop> {
     Ok(load(machine.reader(), *id)?.ok_or(HoldRejection::Unknown(*id))?)
-}
-
-fn ends_key(until: Timestamp, id: &HoldId) -> Vec<u8> {
-    [&until.0.to_be_bytes()[..], &id.0].concat()
 }
 
 /// Stores a hold, and updates the indexes that find it by its end time and by its subjects.
@@ -185,7 +103,7 @@ fn save(
     let indexed = before.is_some_and(|before| before.phase.holds());
     if indexed != row.phase.holds() {
         for line in &row.order.scope {
-            let key = held_key(&line.subject, guard::BY_HOLD, &id.0);
+            let key = held_key(&line.subject, held_index::BY_HOLD, &id.0);
             if indexed {
                 machine.store.delete(HELD, &key)?
             } else {
@@ -198,7 +116,7 @@ fn save(
         period_end::holder_ends(machine, &id.0)?;
     }
     if !is_open(row.phase) && before.is_none_or(|before| is_open(before.phase)) {
-        ended_cases::hold_ended(machine, id)?;
+        deletions::hold_ended(machine, id)?;
         pseudonym_keys::bring_forward(machine)?;
     }
     tally::follow_hold(machine, id, row)
@@ -274,7 +192,7 @@ pub(crate) fn store_new_hold(
 fn is_available(machine: &Machine<'_>, scope: &[ScopeLine]) -> Result<bool, StoreError> {
     let store = machine.reader();
     let now = machine.stamp;
-    if !tally::is_open(store)? || partitions::count(store)? > 1 {
+    if !tally::is_open(store)? || partitioning::count(store)? > 1 {
         return Ok(true);
     }
     let scope = with_carried(store, scope)?;
@@ -500,7 +418,7 @@ pub(crate) fn link(
         return Err(HoldRejection::Phase { phase }.into());
     }
     let unknown = RequestRejection::Unknown(request);
-    let asked = requests::load(machine.reader(), &request)?.ok_or(unknown)?;
+    let asked = request_rows::load(machine.reader(), &request)?.ok_or(unknown)?;
     let shares = |line: &ScopeLine| {
         let scope = &asked.request.scope;
         scope.iter().any(|other| other.subject == line.subject)
@@ -513,7 +431,7 @@ pub(crate) fn link(
     row.request = Some(request);
     // Limiting the hold's duration does not endanger the linked request, which protects its own
     // records while it is open.
-    let asked_until = guard::request_until(&asked).min(row.latest_possible_end());
+    let asked_until = request_rows::request_until(&asked).min(row.latest_possible_end());
     row.until = row.until.max(asked_until);
     log_phase(machine, id, &row)?;
     save(machine, &id, Some(&before), &row)?;
@@ -544,74 +462,6 @@ pub(crate) fn cancel(machine: &mut Machine<'_>, id: HoldId) -> Result<Outcome, S
     log_phase(machine, id, &row)?;
     save(machine, &id, Some(&before), &row)?;
     Ok(hold_outcome(&row))
-}
-
-/// Returns the holds that are active or waiting for agreement, ordered by their end times.
-pub(crate) fn open(store: &dyn ReadStore) -> Result<Vec<HoldId>, StoreError> {
-    let rows = store.scan_prefix(HOLD_ENDS, &[], HOLDS_LIMIT)?;
-    let id = |(key, _): &(Vec<u8>, Vec<u8>)| Ok(ends_key_parts(key)?.1);
-    rows.iter().map(id).collect()
-}
-
-fn ends_key_parts(key: &[u8]) -> Result<(Timestamp, HoldId), StoreError> {
-    let (until, id) = key
-        .split_first_chunk::<8>()
-        .ok_or_else(|| corrupt(HOLD_ENDS))?;
-    let id = HoldId(array(HOLD_ENDS, id)?);
-    Ok((Timestamp(u64::from_be_bytes(*until)), id))
-}
-
-/// Returns up to `limit` holds whose end time has passed at `now`, earliest first.
-fn expired_holds(
-    store: &dyn ReadStore,
-    now: Timestamp,
-    limit: usize,
-) -> Result<Vec<HoldId>, StoreError> {
-    let mut ended = Vec::new();
-    for (key, _) in store.scan_prefix(HOLD_ENDS, &[], limit)? {
-        let (until, id) = ends_key_parts(&key)?;
-        if until > now {
-            break;
-        }
-        ended.push(id);
-    }
-    Ok(ended)
-}
-
-/// Returns up to `limit` holds whose ids follow `after`, and whether there are more. `limit` is not
-/// capped here because commands also use this function. The query for readers applies its own cap.
-pub(crate) fn page(
-    store: &dyn ReadStore,
-    after: Option<HoldId>,
-    limit: usize,
-) -> Result<(Vec<(HoldId, HoldRow)>, bool), StoreError> {
-    let after = after.as_ref().map_or(&[][..], |id| &id.0[..]);
-    let (rows, more) = page_after(store, HOLDS, after, limit)?;
-    Ok((decode_rows_by_id(HOLDS, &rows, HoldId)?, more))
-}
-
-/// Counts the holds that are active or waiting for agreement.
-///
-/// # Errors
-/// [`StoreError`] when the disk fails.
-pub fn open_count(store: &dyn ReadStore) -> Result<u64, StoreError> {
-    Ok(store.scan_prefix(HOLD_ENDS, &[], HOLDS_LIMIT)?.len() as u64)
-}
-
-/// Counts those holds of [`open_count`] that expire before `end`.
-///
-/// # Errors
-/// [`StoreError`] when the disk fails.
-pub fn count_ending(store: &dyn ReadStore, end: Timestamp) -> Result<u64, StoreError> {
-    let end = end.0.to_be_bytes();
-    let before = (Bound::Unbounded, Bound::Excluded(&end[..]));
-    let ending = store.scan(HOLD_ENDS, before, HOLDS_LIMIT)?;
-    Ok(ending.len() as u64)
-}
-
-/// Returns whether any hold has passed its end time but is not yet marked as expired.
-pub(crate) fn is_due(store: &dyn ReadStore, now: Timestamp) -> Result<bool, StoreError> {
-    Ok(!expired_holds(store, now, 1)?.is_empty())
 }
 
 /// Marks and logs the holds whose end time has passed as expired. They stopped protecting records

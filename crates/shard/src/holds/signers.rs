@@ -5,14 +5,15 @@ use bailiwick_envelope::hold::{HoldAction, SignedHoldDecision};
 use bailiwick_envelope::signers::Right;
 use bailiwick_types::store::{ReadStore, StoreError};
 
-use super::{DECISION_LIMIT, HoldRow, LoggedHoldDecision};
+use super::DECISION_LIMIT;
 use crate::administration::root::root;
+use crate::cases::hold_rows::{HoldRow, LoggedHoldDecision};
+use crate::cases::request_rows::has_entered;
 use crate::compat::Feature;
 use crate::keys::certificates::member;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::HoldRejection;
-use crate::requests::entry::has_entered;
 use crate::state::rows::{read, write};
 use crate::state::tables::HOLD_PASSKEYS;
 

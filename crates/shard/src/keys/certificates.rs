@@ -25,8 +25,8 @@ use bailiwick_types::limits::{LASTING_CERTIFICATES, LIVE_CERTIFICATES};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{CertificateId, CommandKey, Digest, Jurisdiction, Role, Slot, Timestamp};
 
-use super::{live_periods, reserves, rosters, succession};
-use crate::compat::{Feature, has_feature, period_scans};
+use super::{compat, live_periods, reserves, rosters, succession};
+use crate::compat::{Feature, has_feature};
 use crate::log::leaf;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -105,7 +105,7 @@ fn remove_draft(
 /// not all deleted yet.
 fn live_certificates(store: &dyn ReadStore, is_lasting: bool) -> Result<usize, StoreError> {
     if !has_feature(store, Feature::LivePeriods)? {
-        return period_scans::count_live_certificates(store);
+        return compat::count_live_certificates(store);
     }
     let mut live = 0;
     // A certificate's last period outlives the others.

@@ -14,8 +14,8 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{KeyId, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use super::erasures;
 use crate::machine::Machine;
-use crate::period_end;
 use crate::state::rows::{PeriodRow, read, read_numbered, write};
 use crate::state::tables::{LIVE_PERIODS, PERIODS};
 
@@ -111,11 +111,11 @@ pub(crate) fn end(machine: &mut Machine<'_>, number: u32) -> Result<(), StoreErr
 /// yet.
 pub(crate) fn begin(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     for (number, period) in read_numbered(machine.reader(), PERIODS)? {
-        if period_end::has_ended(machine.reader(), number)? {
+        if erasures::has_ended(machine.reader(), number)? {
             continue;
         }
         let mut live = LivePeriod::new(&period);
-        if period_end::is_dropped(machine.reader(), number)? {
+        if erasures::is_dropped(machine.reader(), number)? {
             live.stage = Stage::Dropped;
         }
         save(machine, number, &live)?;

@@ -3,6 +3,8 @@
 
 pub(crate) mod certificate_pages;
 pub(crate) mod certificates;
+pub(crate) mod compat;
+pub(crate) mod erasures;
 pub(crate) mod live_periods;
 pub(crate) mod reserves;
 pub mod rosters;

@@ -20,10 +20,10 @@ use bailiwick_types::{KeyId, Role, Slot, Timestamp};
 pub use bailiwick_envelope::offer::LoggedUpdate;
 
 use super::certificates::{certificate_number, find_period};
-use crate::compat::short_rosters;
+use super::compat;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::partitions::check_not_home;
+use crate::partitioning::check_not_home;
 use crate::rejection::CertificateRejection;
 use crate::state::rows::{
     CertificateRow, MemberRow, PeriodRow, corrupt, decode_rows_by_id, parse, read_required,
@@ -104,7 +104,7 @@ pub(crate) fn change(
         let takes_effect_at = row.in_force_at();
         return Ok(Outcome::RosterChanged { takes_effect_at });
     }
-    short_rosters::check_room(machine, known.len())?;
+    compat::check_roster_room(machine, known.len())?;
     let mut roster = replay(machine.reader(), number, known)?;
     roster
         .admit(signed.clone(), machine.stamp)
@@ -200,7 +200,7 @@ pub(crate) fn copy(machine: &mut Machine<'_>, logged: LoggedUpdate) -> Result<Ou
     let unknown = CertificateRejection::UnknownCertificate(id);
     let number = certificate_number(machine.reader(), &id)?.ok_or(unknown)?;
     let known = copied_updates(machine.reader(), number)?;
-    short_rosters::check_room(machine, known.len())?;
+    compat::check_roster_room(machine, known.len())?;
     replay(machine.reader(), number, known)?
         .admit(logged.signed.clone(), logged.logged_at)
         .map_err(|error| CertificateRejection::Roster {

@@ -6,8 +6,10 @@ pub mod tiles;
 use std::ops::Bound;
 
 use bailiwick_envelope::Canonical;
+use bailiwick_envelope::evidence::ProvenLeaf;
 use bailiwick_envelope::leaf::OpenedLeaf;
-use bailiwick_tlog::{Hash, NodeReader, ProofError, append};
+use bailiwick_tlog::{self as tlog, Hash, NodeReader, ProofError, append};
+use bailiwick_types::Digest;
 use bailiwick_types::limits::MESSAGE_BYTES;
 use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
 
@@ -118,6 +120,25 @@ pub fn leaves_per_message(
         bytes > MESSAGE_BYTES / 2
     });
     Ok(first_excess.map_or(rows.len(), |count| count.max(1)))
+}
+
+/// Returns a leaf of this group's log with its inclusion proof in the tree of `size` leaves, or
+/// `None` if `index` is outside that tree. The log must have at least `size` leaves.
+pub(crate) fn prove(
+    store: &dyn ReadStore,
+    index: u64,
+    size: u64,
+) -> Result<Option<ProvenLeaf>, StoreError> {
+    if index >= size {
+        return Ok(None);
+    }
+    let proof = tlog::prove_inclusion(&log_nodes(store), index, size).map_err(store_error)?;
+    let leaf: OpenedLeaf = crate::log::leaf(store, index)?.ok_or_else(|| corrupt(LEAVES))?;
+    Ok(Some(ProvenLeaf {
+        index,
+        leaf,
+        proof: proof.into_iter().map(Digest).collect(),
+    }))
 }
 
 #[cfg(test)]

@@ -10,65 +10,25 @@
 use bailiwick_envelope::layout::{Growth, Layout, LayoutHistory};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::proposal::Change;
-use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_types::Timestamp;
 use bailiwick_types::limits::HEADER_CLOCK_SKEW;
 use bailiwick_types::store::{ReadStore, StoreError};
-use serde::{Deserialize, Serialize};
 
-use super::PartitioningRow;
 use crate::administration::changes::pending_changes;
 use crate::administration::thefts;
+use crate::adoption::adopt;
 use crate::compat::Feature;
-use crate::compat::adoption::adopt;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
+use crate::partitioning::{BUDGET, GROWTHS, PartitioningRow, layout_history};
+use crate::payloads::CopiedLayout;
+use crate::records::removal_budget::Removal;
 use crate::rejection::PartitionRejection;
-use crate::retention::removal_budget::Removal;
 use crate::state::rows::{read, write};
 use crate::state::tables::PARTITIONING;
 
-/// The key of the list of growths.
-const GROWTHS: &[u8] = b"growths";
-/// The key of [`CopiedLayout::erasures_a_day`].
-const BUDGET: &[u8] = b"budget";
 /// The largest daily budget that a new partition inherits. A full group of addresses has as much.
 const LARGEST_BUDGET: u32 = 200_000;
-
-/// A grown jurisdiction's layout, with the state that a new partition starts with.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct CopiedLayout {
-    /// The numbers of partitions.
-    pub history: LayoutHistory,
-    /// The thefts that have been declared in the home group.
-    pub thefts: Vec<DeclaredTheft>,
-    /// One partition's share of the jurisdiction's daily budget for erasures. A new partition has
-    /// many accounts from its first day on, so its own size would give too small a budget.
-    pub erasures_a_day: u32,
-}
-
-/// Returns the jurisdiction's first number of partitions and its growths, as this group knows them.
-///
-/// # Errors
-/// [`StoreError`] when the disk fails.
-pub fn layout_history(store: &dyn ReadStore) -> Result<LayoutHistory, StoreError> {
-    let row: Option<PartitioningRow> = read(store, PARTITIONING, &[])?;
-    Ok(match row {
-        Some(row) => {
-            let growths = read(store, PARTITIONING, GROWTHS)?.unwrap_or_default();
-            LayoutHistory::new(row.count, growths)
-        }
-        None => LayoutHistory::new(1, Vec::new()),
-    })
-}
-
-/// Returns the jurisdiction's latest layout, as this group knows it.
-///
-/// # Errors
-/// [`StoreError`] when the disk fails.
-pub fn layout(store: &dyn ReadStore) -> Result<Layout, StoreError> {
-    Ok(layout_history(store)?.latest())
-}
 
 /// Returns the home group's message for the other partitions, if the jurisdiction has grown.
 ///
@@ -84,31 +44,6 @@ pub fn layout_to_copy(store: &dyn ReadStore) -> Result<Option<CopiedLayout>, Sto
         thefts: thefts::declared(store)?,
         erasures_a_day: read(store, PARTITIONING, BUDGET)?.unwrap_or_default(),
     }))
-}
-
-/// Returns whether the home group has all records of a key period that ends at `not_after`.
-pub(crate) fn is_home_only(
-    store: &dyn ReadStore,
-    not_after: Timestamp,
-) -> Result<bool, StoreError> {
-    let history = layout_history(store)?;
-    let earliest = history.growths.first();
-    Ok(history.first == 1 && earliest.is_none_or(|growth| not_after <= growth.at))
-}
-
-/// Returns when a growth added this partition, or `None` if the jurisdiction has always had it.
-pub(super) fn added_at(machine: &Machine<'_>) -> Result<Option<Timestamp>, StoreError> {
-    let history = layout_history(machine.reader())?;
-    let growth = history.growth_of(machine.state.shard.partition);
-    Ok(growth.map(|growth| growth.at))
-}
-
-/// Returns the daily budget for erasures that this partition got when it was added, or else 0.
-pub(crate) fn inherited_budget(machine: &Machine<'_>) -> Result<u32, StoreError> {
-    if machine.state.shard.partition == 0 {
-        return Ok(0);
-    }
-    Ok(read(machine.reader(), PARTITIONING, BUDGET)?.unwrap_or_default())
 }
 
 /// Raises the number of partitions in the home group. `first_at` is the time of the same growth

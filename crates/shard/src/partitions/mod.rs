@@ -6,20 +6,15 @@
 
 pub(crate) mod growth;
 pub(crate) mod part_evidence;
-pub(crate) mod parts;
 pub(crate) mod proofs;
 pub(crate) mod signed_holds;
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
+use std::collections::BTreeSet;
 
-use bailiwick_envelope::block::BorrowedRecord;
 use bailiwick_envelope::certificate::KeyCertificate;
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_envelope::partition::{PARTITIONS, PartitionRoot};
-use bailiwick_types::store::{ReadStore, Row, StoreError};
-use bailiwick_types::{Digest, Timestamp};
-use serde::{Deserialize, Serialize};
+use bailiwick_envelope::partition::PARTITIONS;
+use bailiwick_types::Timestamp;
 
 use crate::administration::enrolment::{self, Kind};
 use crate::administration::{freeze, root};
@@ -27,55 +22,13 @@ use crate::compat::Feature;
 use crate::keys::{certificates, succession};
 use crate::machine::{Machine, Stop, check_text};
 use crate::outcome::Outcome;
+use crate::partitioning::{self, OUTRANKS_FOR, PartitioningRow, check_not_home};
 use crate::payloads::HomeState;
 use crate::period_end;
 use crate::rejection::{CertificateRejection, EnrolmentRejection, PartitionRejection, TextField};
-use crate::state::rows::{array, parse, read, write};
-use crate::state::tables::{ERASURES, MIRRORED_AT, PARTITION_ROOTS, PARTITIONING};
+use crate::state::rows::{read, write};
+use crate::state::tables::{ERASURES, MIRRORED_AT, PARTITIONING};
 use crate::view::Enrolled;
-
-pub(crate) use growth::{is_home_only, layout, layout_history};
-
-/// How long a message from the home group outranks those that name a shorter log. A deposed
-/// leader's call times out much sooner. Without a limit, one false size would block all later ones.
-pub(crate) const OUTRANKS_FOR: Duration = Duration::from_secs(10 * 60);
-
-/// A shard's partitioning state. There is no row if the jurisdiction has only one partition.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-pub(crate) struct PartitioningRow {
-    /// The number of partitions with which the jurisdiction was created.
-    pub(crate) count: u16,
-    /// The size of the home group's log when its state was last copied.
-    pub(crate) home_leaves: u64,
-}
-
-/// The size and root of a partition's log, as the home group last logged them.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct RootRow {
-    pub(crate) size: u64,
-    pub(crate) root: Digest,
-}
-
-/// Returns the number of partitions in the jurisdiction.
-///
-/// # Errors
-/// [`StoreError`] when the disk fails.
-pub fn count(store: &dyn ReadStore) -> Result<u16, StoreError> {
-    Ok(layout(store)?.count())
-}
-
-/// Returns the size of each other partition's log, as last recorded in the home group's log.
-///
-/// # Errors
-/// [`StoreError`] when the disk fails.
-pub fn sizes(store: &dyn ReadStore) -> Result<BTreeMap<u16, u64>, StoreError> {
-    let rows = store.scan_prefix(PARTITION_ROOTS, &[], usize::from(PARTITIONS))?;
-    let size = |(key, value): &Row| -> Result<_, StoreError> {
-        let partition = u16::from_be_bytes(array(PARTITION_ROOTS, key)?);
-        Ok((partition, parse::<RootRow>(PARTITION_ROOTS, value)?.size))
-    };
-    rows.iter().map(size).collect()
-}
 
 /// Sets the number of partitions. This is allowed once, before the first session.
 pub(crate) fn set_count(machine: &mut Machine<'_>, count: u16) -> Result<Outcome, Stop> {
@@ -95,32 +48,6 @@ pub(crate) fn set_count(machine: &mut Machine<'_>, count: u16) -> Result<Outcome
     write(machine.store, PARTITIONING, &[], &row)?;
     machine.log(LeafContent::Partitions { count })?;
     Ok(Outcome::Accepted)
-}
-
-/// Rejects a block that has a record whose subject belongs to another partition.
-pub(crate) fn check_subjects(
-    machine: &Machine<'_>,
-    records: &[BorrowedRecord<'_>],
-) -> Result<(), Stop> {
-    let here = machine.state.shard.partition;
-    let history = layout_history(machine.reader())?;
-    if history.latest().count() == 1 {
-        return Ok(());
-    }
-    let stray = |record: &BorrowedRecord<'_>| {
-        !history
-            .at_minute(record.minute)
-            .of_kinds(&record.subject, &[record.category])
-            .any(|partition| partition == here)
-    };
-    match records.iter().position(stray) {
-        None => Ok(()),
-        // A block has at most 4,096 records.
-        Some(index) => Err(PartitionRejection::Subject {
-            index: index as u16,
-        }
-        .into()),
-    }
 }
 
 /// Copies the enrolled services and the freeze from the home group. State that is older than the
@@ -213,7 +140,7 @@ pub(crate) fn install(
     {
         return Err(body(format!("{role} slot {slot} did not sign this certificate")).into());
     }
-    let added_at = growth::added_at(machine)?;
+    let added_at = partitioning::added_at(machine)?;
     // An added partition starts with the whole history, which may be older than the rule of succession.
     if added_at.is_none() || root::root(machine.reader())?.is_some() {
         succession::check_certificate(machine, &certificate.body, &absent)?;
@@ -236,72 +163,4 @@ pub(crate) fn install(
         certificate: id,
         leaf_index,
     })
-}
-
-pub(crate) fn check_not_home(machine: &Machine<'_>) -> Result<PartitioningRow, Stop> {
-    let row: Option<PartitioningRow> = read(machine.reader(), PARTITIONING, &[])?;
-    match row {
-        Some(row) if machine.state.shard.partition > 0 => Ok(row),
-        _ => Err(PartitionRejection::NotFurther.into()),
-    }
-}
-
-/// Logs the new roots of other partitions. A root that is no larger than the last one is ignored.
-/// If any root does not extend its predecessor, the whole command is rejected.
-pub(crate) fn record_roots(
-    machine: &mut Machine<'_>,
-    roots: Vec<PartitionRoot>,
-) -> Result<Outcome, Stop> {
-    check_roots(machine, &roots)?;
-    log_roots(machine, roots)?;
-    Ok(Outcome::Accepted)
-}
-
-/// Checks that each new root extends the last logged root of its partition.
-pub(crate) fn check_roots(machine: &Machine<'_>, roots: &[PartitionRoot]) -> Result<(), Stop> {
-    machine.check_home()?;
-    let count = count(machine.reader())?;
-    let mut seen = BTreeSet::new();
-    for root in roots {
-        let partition = root.partition;
-        let refused = PartitionRejection::Root { partition };
-        if !(1..count).contains(&partition) || !seen.insert(partition) {
-            return Err(refused.into());
-        }
-        let before = load_root(machine.reader(), partition)?;
-        if before.is_some_and(|before| root.size <= before.size) {
-            continue;
-        }
-        let before = before.map(|before| (before.size, before.root));
-        root.follows(before).map_err(|_| refused)?;
-    }
-    Ok(())
-}
-
-/// Logs roots that [`check_roots`] has passed.
-pub(crate) fn log_roots(
-    machine: &mut Machine<'_>,
-    roots: Vec<PartitionRoot>,
-) -> Result<(), StoreError> {
-    for root in roots {
-        let before = load_root(machine.reader(), root.partition)?;
-        if before.is_some_and(|before| root.size <= before.size) {
-            continue;
-        }
-        let row = RootRow {
-            size: root.size,
-            root: root.root,
-        };
-        let key = root.partition.to_be_bytes();
-        write(machine.store, PARTITION_ROOTS, &key, &row)?;
-        machine.log(LeafContent::PartitionRoot(root))?;
-    }
-    Ok(())
-}
-
-pub(crate) fn load_root(
-    store: &dyn ReadStore,
-    partition: u16,
-) -> Result<Option<RootRow>, StoreError> {
-    read(store, PARTITION_ROOTS, &partition.to_be_bytes())
 }

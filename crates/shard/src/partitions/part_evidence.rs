@@ -4,18 +4,17 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_envelope::evidence::{Ciphertexts, PartPage, ProvenLeaf};
-use bailiwick_envelope::leaf::OpenedLeaf;
+use bailiwick_envelope::evidence::{Ciphertexts, PartPage};
 use bailiwick_envelope::partition::PartitionRoot;
 use bailiwick_tlog as tlog;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Digest, RequestId, SessionId, ShardId};
 
-use super::parts::{PartRow, load_part};
 use crate::keys::certificates::period;
-use crate::log::{log_nodes, store_error};
+use crate::log::{log_nodes, prove, store_error};
 use crate::records::reader::RecordReader;
 use crate::requests::evidence as pages;
+use crate::requests::parts::{PartRow, load_part};
 use crate::requests::searches::searched_category;
 use crate::requests::selection::entries;
 use crate::state::rows::{ShardState, corrupt, read_array, read_required};
@@ -169,25 +168,6 @@ fn leaf_indices(
         indices.insert((place.sid, place.block), u64::from_be_bytes(index));
     }
     Ok(indices)
-}
-
-/// Returns a leaf of this group's log with its inclusion proof in the tree of `size` leaves, or
-/// `None` if `index` is outside that tree. The log must have at least `size` leaves.
-pub(crate) fn prove(
-    store: &dyn ReadStore,
-    index: u64,
-    size: u64,
-) -> Result<Option<ProvenLeaf>, StoreError> {
-    if index >= size {
-        return Ok(None);
-    }
-    let proof = tlog::prove_inclusion(&log_nodes(store), index, size).map_err(store_error)?;
-    let leaf: OpenedLeaf = crate::log::leaf(store, index)?.ok_or_else(|| corrupt(LEAVES))?;
-    Ok(Some(ProvenLeaf {
-        index,
-        leaf,
-        proof: proof.into_iter().map(Digest).collect(),
-    }))
 }
 
 /// Returns the ciphertexts of up to `limit` records (at most 1,024) of this partition's part of a

@@ -11,43 +11,27 @@ use bailiwick_envelope::authorisation::{Action, VALID_FOR};
 use bailiwick_envelope::proposal::{Change, PolicyStatement};
 use bailiwick_envelope::signers::{Right, Root};
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Digest, Name, ShardId, Timestamp};
+use bailiwick_types::{Name, ShardId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::signed_holds::{self, SignedHold};
-use super::{check_not_home, count};
-use crate::administration::changes::{self, CONFIRM_WITHIN, COOL_DOWN, ChangeRow};
-use crate::administration::root::{root, rosters};
-use crate::administration::signed::Proof;
-use crate::compat::{Feature, has_feature};
+use super::signed_holds;
+use crate::administration::changes::{self, CONFIRM_WITHIN, COOL_DOWN};
+use crate::administration::kept_signatures::{CONFIRMED, PROPOSED, UNFREEZE};
+use crate::administration::root::{demanding_root, rosters};
+use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
+use crate::partitioning::check_not_home;
 use crate::rejection::{Rejection, SignerRejection};
 use crate::retention::partitioned;
+use crate::signatures::{HomeProof, Proof};
 use crate::state::rows::{parse, read, write};
-use crate::state::tables::{CHANGES, HOME_PROOFS};
+use crate::state::tables::HOME_PROOFS;
 
-/// The key prefix of each operator's latest signature on an unfreeze.
-const UNFREEZE: &[u8] = b"u";
-/// The key prefix of the signature that proposed a policy.
-const PROPOSED: &[u8] = b"p";
-/// The key prefix of the signature that confirmed a policy.
-const CONFIRMED: &[u8] = b"c";
 /// The key of the log time at which a further partition was last frozen.
 const FROZEN_AT: &[u8] = b"f";
 /// The maximum number of signatures on an unfreeze that one command carries.
 const UNFREEZE_PROOFS: usize = 64;
-
-/// A decision of the home group, with the signatures behind it.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub enum HomeProof {
-    /// The operators' latest signatures on an unfreeze.
-    Unfreeze(Vec<Proof>),
-    /// The policy in force, with the signatures that proposed and confirmed it.
-    Policy(Box<(PolicyStatement, [Proof; 2])>),
-    /// Holds that have been placed, extended or released.
-    Holds(Vec<SignedHold>),
-}
 
 /// An operator's latest signature on an unfreeze, as a further partition remembers it.
 #[derive(Serialize, Deserialize)]
@@ -55,41 +39,6 @@ struct UnfreezeRow {
     signed_at: Timestamp,
     /// Whether the signature has already ended a freeze of this partition.
     is_spent: bool,
-}
-
-/// Returns the root if this group demands signatures for the home group's decisions.
-pub(crate) fn demanding_root(store: &dyn ReadStore) -> Result<Option<Root>, StoreError> {
-    if !has_feature(store, Feature::HomeProofs)? {
-        return Ok(None);
-    }
-    Ok(root(store)?.filter(|root| root.requires_signatures))
-}
-
-/// Keeps the signature of a command that the home group has applied, if partitions will need it.
-pub(crate) fn remember(
-    machine: &mut Machine<'_>,
-    action: &Action,
-    proof: &Proof,
-) -> Result<(), StoreError> {
-    let store = machine.reader();
-    if !has_feature(store, Feature::HomeProofs)? || count(store)? == 1 {
-        return Ok(());
-    }
-    let is_policy = |id: &Digest| -> Result<bool, StoreError> {
-        let row: Option<ChangeRow> = read(store, CHANGES, &id.0)?;
-        Ok(row.is_some_and(|row| matches!(row.change, Change::Policy(_))))
-    };
-    let key = match action {
-        Action::Unfreeze => [UNFREEZE, machine.by.as_str().as_bytes()].concat(),
-        Action::Propose(id) if is_policy(id)? => [PROPOSED, &id.0].concat(),
-        Action::Confirm(id) if is_policy(id)? => [CONFIRMED, &id.0].concat(),
-        _ => return Ok(()),
-    };
-    // Partitions count the cool-down from the confirmation, so a repeated one must not restart it.
-    if key.starts_with(CONFIRMED) && store.get(HOME_PROOFS, &key)?.is_some() {
-        return Ok(());
-    }
-    write(machine.store, HOME_PROOFS, &key, proof)
 }
 
 /// Returns the operators' latest signatures on an unfreeze of the home group, if there are any.

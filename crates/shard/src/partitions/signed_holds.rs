@@ -3,36 +3,25 @@
 //! its end, unless a reviewer of each committee has signed its release.
 
 use bailiwick_envelope::change::PreservationPhase;
-use bailiwick_envelope::hold::{HoldAction, HoldOrder, SignedHoldDecision};
-use bailiwick_envelope::layout::Layout;
+use bailiwick_envelope::hold::{HoldAction, SignedHoldDecision};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{HoldId, Role, Timestamp};
-use serde::{Deserialize, Serialize};
 
 use crate::administration::root::reviewer_keys;
+use crate::cases::hold_rows::{self, HoldRow};
 use crate::clock_jump::deletion_time;
-use crate::holds::{self, HoldRow};
+use crate::holds;
 use crate::machine::{Machine, Stop};
-use crate::records::numbers::with_preserved;
-use crate::rejection::{ErasureRejection, Rejection};
-use crate::report::tally;
-use crate::retention::partitioned;
-use crate::state::rows::{decode_rows_by_id, read, write};
+use crate::rejection::Rejection;
+use crate::retention::partitioned::{self, known_end};
+use crate::signatures::SignedHold;
+use crate::state::rows::write;
 use crate::state::tables::SIGNED_HOLDS;
 
 /// The maximum number of holds in one command.
 const PAGE: usize = 64;
 /// The maximum number of decisions that come with one hold.
 const DECISIONS: usize = 32;
-
-/// A hold with the reviewers' decisions that give it its present end, or that released it.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct SignedHold {
-    /// The hold. The decisions name it by its hash.
-    pub order: HoldOrder,
-    /// The decisions.
-    pub decisions: Vec<SignedHoldDecision>,
-}
 
 impl SignedHold {
     /// Returns the proof that partitions need of a hold at `now`. There is none if the hold was
@@ -56,19 +45,6 @@ impl SignedHold {
         let order = row.order;
         (now < end && (is_released || row.phase.holds())).then_some(Self { order, decisions })
     }
-
-    /// Returns whether one of the hold's subjects belongs to `partition` of `count`.
-    pub fn concerns(&self, partition: u16, count: u16) -> bool {
-        self.concerns_in(partition, Layout::new(count))
-    }
-
-    /// Returns whether `partition` may have records of the hold.
-    pub fn concerns_in(&self, partition: u16, layout: Layout) -> bool {
-        self.order
-            .scope
-            .iter()
-            .any(|line| layout.concerns(line, partition))
-    }
 }
 
 /// Returns the time until which a decision protects records, or `None` if it protects none.
@@ -87,7 +63,7 @@ pub fn signed_hold(
     now: Timestamp,
 ) -> Result<Option<SignedHold>, StoreError> {
     let now = deletion_time(store, now)?;
-    let Some(row) = holds::load(store, id)? else {
+    let Some(row) = hold_rows::load(store, id)? else {
         return Ok(None);
     };
     let logged = holds::signers::signed_decisions(store, &row)?;
@@ -105,7 +81,7 @@ pub fn signed_holds(
     now: Timestamp,
 ) -> Result<(Vec<SignedHold>, Option<HoldId>), StoreError> {
     let now = deletion_time(store, now)?;
-    let (rows, has_more) = holds::page(store, after, PAGE)?;
+    let (rows, has_more) = hold_rows::page(store, after, PAGE)?;
     let next = rows.last().filter(|_| has_more).map(|(id, _)| *id);
     let mut signed = Vec::new();
     for (_, row) in rows {
@@ -113,11 +89,6 @@ pub fn signed_holds(
         signed.extend(SignedHold::from_row(row, logged, now));
     }
     Ok((signed, next))
-}
-
-/// Returns the end of a hold as far as this partition has seen it signed.
-pub(crate) fn known_end(store: &dyn ReadStore, id: &[u8; 32]) -> Result<Timestamp, StoreError> {
-    Ok(read(store, SIGNED_HOLDS, id)?.unwrap_or_default())
 }
 
 /// Protects or releases the records of these holds. A decision that no present reviewer has signed
@@ -158,20 +129,4 @@ fn is_genuine(
     Ok(decision.statement.hold == id
         && reviewer_keys(machine, decision.role, decision.slot)?.contains(&decision.reviewer)
         && decision.verify_in(&machine.state.origin).is_ok())
-}
-
-/// Refuses to delete a key period in which a signed hold has records.
-pub(crate) fn check_period(machine: &Machine<'_>, period: u32) -> Result<(), Stop> {
-    let store = machine.reader();
-    let now = machine.deletion_time();
-    let rows = store.scan_prefix(SIGNED_HOLDS, &[], usize::MAX)?;
-    let ends: Vec<(HoldId, Timestamp)> = decode_rows_by_id(SIGNED_HOLDS, &rows, HoldId)?;
-    for (id, _) in ends.into_iter().filter(|(_, until)| now < *until) {
-        for line in with_preserved(store, &partitioned::scope(store, &id.0, now)?)? {
-            if tally::has_record(store, period, &line)? {
-                return Err(ErasureRejection::Held(id).into());
-            }
-        }
-    }
-    Ok(())
 }

@@ -8,7 +8,7 @@
 //! ```
 //! A change therefore costs only a check of the hold or request that changed, and never restarts a
 //! search in progress. This needs [`Feature::LivePeriods`]. A shard without it uses
-//! [`crate::compat::period_scans`].
+//! [`crate::period_end::compat`].
 
 use bailiwick_envelope::closing::{HOLDS_OF_A_PERIOD, HeldInPeriod, PeriodClosed};
 use bailiwick_envelope::hold::HoldOrder;
@@ -20,19 +20,19 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Digest, HoldId, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::{ErasureRow, save, starts_before, step_outcome};
+use super::{starts_before, step_outcome};
 use crate::administration::changes::policy_terms;
+use crate::cases::request_rows::{self, request_end, request_holds};
+use crate::cases::{deletions, hold_rows};
 use crate::compat::{Feature, has_feature};
-use crate::holds::guard::{request_end, request_holds};
+use crate::keys::erasures::{ErasureRow, save};
 use crate::keys::live_periods::{self, LivePeriod, Stage};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::partitions::{count, is_home_only};
-use crate::requests::selection::records_in_period;
-use crate::retention::ended_cases;
+use crate::partitioning::{count, is_home_only};
+use crate::records::in_scope::records_in_period;
 use crate::state::rows::{PeriodRow, RequestRow, array, parse, write};
 use crate::state::tables::{HOLDERS, UNSEEN};
-use crate::{holds, requests};
 
 /// The maximum number of holds and requests that one command examines.
 const HOLDERS_PER_STEP: usize = 256;
@@ -272,7 +272,7 @@ pub(super) fn close(
         return Ok(step_outcome(0, false));
     };
     // Requests that are older than the index must be indexed before a period can be closed.
-    let is_whole = ended_cases::is_backlog_scheduled(machine.reader())?;
+    let is_whole = deletions::is_backlog_scheduled(machine.reader())?;
     if !is_whole || !must_close(machine.reader(), number, &live, now)? {
         return Ok(step_outcome(0, false));
     }
@@ -280,7 +280,7 @@ pub(super) fn close(
         note_ended_by_time(machine, number, now)?;
     }
     if live.stage == Stage::Open {
-        for hold in holds::open(machine.reader())? {
+        for hold in hold_rows::open(machine.reader())? {
             queue_for_review(machine, number, &hold.0)?;
         }
         live.stage = Stage::Closing;
@@ -356,14 +356,15 @@ fn find_holder(
 ) -> Result<Option<Holder>, StoreError> {
     let store = machine.reader();
     let now = machine.deletion_time();
-    if let Some(hold) = holds::load(store, HoldId(id))? {
+    if let Some(hold) = hold_rows::load(store, HoldId(id))? {
         return if hold.holds_at(now) {
             holder_of_hold(machine, number, period, &hold.order)
         } else {
             Ok(None)
         };
     }
-    let Some(row) = requests::load(store, &RequestId(id))?.filter(|row| request_holds(row, now))
+    let Some(row) =
+        request_rows::load(store, &RequestId(id))?.filter(|row| request_holds(row, now))
     else {
         return Ok(None);
     };

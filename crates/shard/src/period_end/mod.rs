@@ -14,6 +14,7 @@
 //! only report steps that they have already taken.
 
 pub(crate) mod capsules;
+pub(crate) mod compat;
 mod holders;
 mod shredding;
 mod spent;
@@ -21,32 +22,29 @@ mod views;
 
 use std::time::Duration;
 
-use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::certificate::Period;
 use bailiwick_envelope::closing::PeriodClosed;
-use bailiwick_envelope::erasure::{ErasureAttestation, ErasureStep};
+use bailiwick_envelope::erasure::ErasureStep;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::schedule::LASTING;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{HoldId, KeyId, RequestId, Role, Slot, Timestamp};
-use serde::{Deserialize, Serialize};
+use bailiwick_types::{HoldId, KeyId, RequestId, Timestamp};
 
+use crate::cases::request_rows::{self, request_holds};
+use crate::cases::{deletions, hold_rows};
 use crate::clock_jump::deletion_time;
-use crate::compat::period_scans::{self, HolderScan};
 use crate::compat::wire::CommandBody;
 use crate::compat::{Feature, has_feature};
-use crate::holds::guard::request_holds;
 use crate::keys::certificates::{self, find_period, occupants};
+use crate::keys::erasures::{ErasureRow, load, save};
 use crate::keys::live_periods::{self, LivePeriod, Stage};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::partitions::count;
+use crate::partitioning::count;
 use crate::rejection::{ErasureRejection, UNNAMED_HOLDS};
-use crate::retention::ended_cases;
-use crate::state::rows::{PeriodRow, PeriodStatistics, ShardState, read, read_numbered, write};
-use crate::state::tables::{ERASURES, PERIODS, STATE, STATISTICS};
-use crate::{holds, requests};
+use crate::state::rows::{PeriodRow, PeriodStatistics, ShardState, read, read_numbered};
+use crate::state::tables::{PERIODS, STATE, STATISTICS};
 
 use capsules::CapsulesRow;
 
@@ -56,33 +54,10 @@ pub use spent::spent_in_groups;
 pub(crate) use spent::{
     SpentPeriods, find_spent_periods, is_past_keeping, is_spent, spent_by_home,
 };
-pub(crate) use views::count_shredded;
 pub use views::{OverdueKeys, closing, has_dropped, is_lasting, overdue_keys, page};
 
 /// The delay before a period that is still needed is checked again.
 pub(crate) const RECHECK_AFTER: Duration = Duration::from_secs(24 * 3600);
-
-/// The progress of a key period's erasure.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct ErasureRow {
-    /// The scan for holds and requests that need the key period's records, if one is in progress.
-    pub(crate) closing: Option<HolderScan>,
-    /// The time and result of the last completed scan for holds and requests that need the key
-    /// period's records.
-    pub(crate) closed: Option<(Timestamp, PeriodClosed)>,
-    /// The approvers that have announced that they will destroy their keys.
-    intents: Vec<(Role, Slot, IdentityKey)>,
-    /// The attestations of approvers that have destroyed their keys.
-    attested: Vec<ErasureAttestation>,
-    /// Requests up to this number are known not to need the period's records.
-    pub(crate) looked: u32,
-    /// The earliest time at which to try deleting the period's records again.
-    pub(crate) again: Timestamp,
-    /// The time at which the period's records were deleted.
-    pub(crate) dropped: Option<Timestamp>,
-    /// The time at which the period's last session header was deleted.
-    pub(crate) shredded: Option<Timestamp>,
-}
 
 impl ErasureRow {
     /// Finds a hold or request that still needs a closed period's keys, because it is active and
@@ -120,41 +95,6 @@ impl ErasureRow {
         let closed = self.closed.as_ref().filter(|_| !is_behind);
         Ok(closed.map(|(_, closed)| closed))
     }
-
-    fn is_attested_by(&self, signer: &IdentityKey) -> bool {
-        self.attested
-            .iter()
-            .any(|known| known.verify(signer).is_ok())
-    }
-
-    /// Returns whether any approver that has occupied the slot attested to destroying its keys.
-    /// Readers work out whether all its occupants have, with
-    /// [`bailiwick_envelope::erasure::shred_status`].
-    fn has_attested(&self, role: Role, slot: Slot) -> bool {
-        self.attested
-            .iter()
-            .any(|known| (known.role, known.slot) == (role, slot))
-    }
-
-    /// Counts the slots for which no approver has attested to destroying the period's keys.
-    fn missing_attestations(&self, period: &PeriodRow) -> u64 {
-        Role::ALL
-            .into_iter()
-            .flat_map(|role| period.threshold(role).slots().map(move |slot| (role, slot)))
-            .filter(|(role, slot)| !self.has_attested(*role, *slot))
-            .count() as u64
-    }
-
-    /// Returns whether every slot of one committee has attested to destroying its keys. The
-    /// period's records can then no longer be decrypted.
-    pub(crate) fn is_unreadable(&self, period: &PeriodRow) -> bool {
-        Role::ALL.into_iter().any(|role| {
-            period
-                .threshold(role)
-                .slots()
-                .all(|slot| self.has_attested(role, slot))
-        })
-    }
 }
 
 /// Returns whether a hold or request that a closed period lists still protects its records.
@@ -163,20 +103,11 @@ pub(crate) fn is_still_held(
     named: HoldId,
     now: Timestamp,
 ) -> Result<bool, StoreError> {
-    if let Some(hold) = holds::load(store, named)? {
+    if let Some(hold) = hold_rows::load(store, named)? {
         return Ok(hold.holds_at(now));
     }
-    let request = requests::load(store, &RequestId(named.0))?;
+    let request = request_rows::load(store, &RequestId(named.0))?;
     Ok(request.is_some_and(|row| request_holds(&row, now)))
-}
-
-pub(crate) fn load(store: &dyn ReadStore, period: u32) -> Result<ErasureRow, StoreError> {
-    Ok(read(store, ERASURES, &period.to_be_bytes())?.unwrap_or_default())
-}
-
-/// Returns whether a period's records were deleted after its keys were destroyed.
-pub(crate) fn is_dropped(store: &dyn ReadStore, period: u32) -> Result<bool, StoreError> {
-    Ok(load(store, period)?.dropped.is_some())
 }
 
 /// Returns whether a period's keys are due at `now`. Those of a lasting period are due once it has
@@ -237,14 +168,6 @@ fn load_due_period(
     Ok((number, period, row))
 }
 
-pub(crate) fn save(
-    machine: &mut Machine<'_>,
-    period: u32,
-    row: &ErasureRow,
-) -> Result<(), StoreError> {
-    write(machine.store, ERASURES, &period.to_be_bytes(), row)
-}
-
 pub(crate) fn step_outcome(deleted: u64, more: bool) -> Outcome {
     let deleted = u32::try_from(deleted).unwrap_or(u32::MAX);
     Outcome::Swept { deleted, more }
@@ -256,7 +179,7 @@ pub(crate) fn close(machine: &mut Machine<'_>, kid: KeyId) -> Result<Outcome, St
     machine.check_not_frozen()?;
     let (number, period, row) = load_due_period(machine, kid)?;
     if !machine.has(Feature::LivePeriods)? {
-        return period_scans::close(machine, kid, number, &period, row);
+        return compat::close(machine, kid, number, &period, row);
     }
     holders::close(machine, number, &period, row)
 }
@@ -270,7 +193,7 @@ pub(crate) fn starts_before(scope: &[ScopeLine], not_after: Timestamp) -> bool {
 /// Makes every key period whose keys may still exist check whether a new hold needs its records.
 pub(crate) fn hold_begins(machine: &mut Machine<'_>, hold: &HoldId) -> Result<(), StoreError> {
     if !machine.has(Feature::LivePeriods)? {
-        return period_scans::restart_scans(machine);
+        return compat::restart_scans(machine);
     }
     holders::hold_begins(machine, hold)
 }
@@ -370,9 +293,9 @@ pub fn next_erasure(
     let state: Option<ShardState> = read(store, STATE, &[])?;
     let is_home = state.is_none_or(|state| state.shard.partition == 0);
     if !has_feature(store, Feature::LivePeriods)? {
-        return period_scans::next_command(store, now, is_home, whole);
+        return compat::next_command(store, now, is_home, whole);
     }
-    let is_whole = ended_cases::is_backlog_scheduled(store)?;
+    let is_whole = deletions::is_backlog_scheduled(store)?;
     let mut ending = None;
     let mut dropped = None;
     for (number, live) in live_periods::all(store)? {
@@ -471,9 +394,4 @@ pub(crate) fn end_unused(machine: &mut Machine<'_>, number: u32) -> Result<(), S
     };
     save(machine, number, &row)?;
     live_periods::end(machine, number)
-}
-
-/// Returns whether all of a period's records and sessions have been deleted.
-pub(crate) fn has_ended(store: &dyn ReadStore, period: u32) -> Result<bool, StoreError> {
-    Ok(load(store, period)?.shredded.is_some())
 }

@@ -5,17 +5,17 @@ use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{KeyId, Role};
 
-use super::capsules;
 use super::holders::is_held;
-use super::{ErasureRow, RECHECK_AFTER, load_due_period, save, step_outcome};
-use crate::compat::{Feature, period_scans};
+use super::{RECHECK_AFTER, capsules, compat, load_due_period, step_outcome};
+use crate::compat::Feature;
+use crate::keys::erasures::{ErasureRow, save};
 use crate::keys::live_periods::{self, Stage};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::partitions::{count, signed_holds};
+use crate::partitioning::count;
 use crate::records::{indexes, numbers, tokens};
 use crate::rejection::{ErasureRejection, RetentionRejection};
-use crate::retention;
+use crate::retention::{self, partitioned};
 use crate::state::rows::{PeriodRow, PeriodStatistics, SessionRow, parse, read};
 use crate::state::tables::{
     SESSION_OF, STATISTICS, SWEPT, UNANSWERED, answers, block_leaves, headers, manifests,
@@ -57,11 +57,11 @@ pub(crate) fn shred(
     if row.dropped.is_some() {
         return forget_sessions(machine, number, &period, row);
     }
-    signed_holds::check_period(machine, number)?;
+    partitioned::check_period(machine, number)?;
     let (needed, more) = if machine.has(Feature::LivePeriods)? {
         (is_home && is_held(machine.reader(), number)?, false)
     } else {
-        period_scans::is_needed(machine, number, &mut row)?
+        compat::is_needed(machine, number, &mut row)?
     };
     if needed {
         row.again = machine.stamp.plus(RECHECK_AFTER);

@@ -15,11 +15,12 @@ use bailiwick_types::{KeyId, Role, Timestamp};
 
 use super::capsules::{self, SeatedApprover};
 use super::holders::is_behind;
-use super::{has_ended, load, periods};
+use super::periods;
+use crate::cases::hold_rows;
 use crate::clock_jump;
 use crate::compat::{Feature, has_feature};
-use crate::holds;
 use crate::keys::certificates::{find_period, member, period};
+use crate::keys::erasures::{has_ended, load};
 use crate::machine::Machine;
 use crate::records::numbers::with_carried;
 use crate::state::rows::{PeriodRow, statistics};
@@ -151,7 +152,8 @@ fn still_openable(
     // hold.
     let mut left = Vec::new();
     for held in closed.into_iter().flat_map(|closed| &closed.holds) {
-        let Some(hold) = holds::load(store, held.hold)?.filter(|hold| hold.holds_at(deletion_time))
+        let Some(hold) =
+            hold_rows::load(store, held.hold)?.filter(|hold| hold.holds_at(deletion_time))
         else {
             continue;
         };

@@ -6,10 +6,9 @@ use bailiwick_types::limits::MESSAGE_BYTES;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{KeyId, Timestamp};
 
-use super::{ErasureRow, is_dropped, is_due, load, periods};
-use crate::compat::{Feature, has_feature, period_scans};
+use super::{is_due, periods};
 use crate::keys::certificates::find_period;
-use crate::keys::live_periods;
+use crate::keys::erasures::{ErasureRow, is_dropped, load};
 use crate::state::SHORT_PAGE;
 use crate::state::rows::{PeriodRow, ShardState, parse, read_required, rows_after, tail_u32};
 use crate::state::tables::{ERASURES, PERIODS, STATE};
@@ -70,16 +69,6 @@ fn period_end_view(period: PeriodRow, end: ErasureRow) -> PeriodEnd {
         attested: end.attested,
         shredded: end.shredded,
     }
-}
-
-/// Counts the key periods whose data the shard has completely deleted.
-pub(crate) fn count_shredded(store: &dyn ReadStore) -> Result<u64, StoreError> {
-    if !has_feature(store, Feature::LivePeriods)? {
-        return period_scans::count_shredded(store);
-    }
-    let state: ShardState = read_required(store, STATE, &[])?;
-    let live = live_periods::all(store)?.len() as u64;
-    Ok(u64::from(state.periods).saturating_sub(live))
 }
 
 /// Returns the holds and requests that still need the keys of a due key period according to this

@@ -13,7 +13,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, RequestId, RequestState, Timestamp};
 
 use super::requests::{MIN_ID_PREFIX_DIGITS, by_request, request_view};
-use crate::requests::file_parts::part_key;
+use crate::cases::order_files::part_key;
 use crate::state::PAGE;
 use crate::state::rows::RequestRow;
 use crate::state::tables::{FILES, REQUESTS};

@@ -6,10 +6,10 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Digest, HoldId, KeyId, Timestamp};
 
 use super::shard_info;
+use crate::cases::hold_rows::{self, HoldRow};
 use crate::clock_jump::deletion_time;
-use crate::holds::{self, HoldRow};
 use crate::keys::certificates;
-use crate::partitions;
+use crate::partitioning;
 use crate::requests::evidence as pages;
 use crate::state::SHORT_PAGE;
 
@@ -22,7 +22,7 @@ pub fn holds(
     after: Option<HoldId>,
     limit: usize,
 ) -> Result<(Vec<(HoldId, HoldRow)>, bool), StoreError> {
-    holds::page(store, after, limit.clamp(1, SHORT_PAGE))
+    hold_rows::page(store, after, limit.clamp(1, SHORT_PAGE))
 }
 
 /// Returns up to `limit` holds that are active or waiting for agreement, and whether there are more.
@@ -36,9 +36,9 @@ pub fn urgent_holds(
 ) -> Result<(Vec<(HoldId, HoldRow)>, bool), StoreError> {
     let mut waiting = Vec::new();
     let mut others = Vec::new();
-    let open = holds::open(store)?;
+    let open = hold_rows::open(store)?;
     for id in &open {
-        let Some(row) = holds::load(store, *id)? else {
+        let Some(row) = hold_rows::load(store, *id)? else {
             continue;
         };
         let list = if row.awaits_decision() {
@@ -68,14 +68,14 @@ pub fn kept_by_holds(
 ) -> Result<(Vec<KeptScope>, Option<HoldId>), StoreError> {
     let now = deletion_time(store, now)?;
     let limit = limit.clamp(1, SHORT_PAGE);
-    let mut open = holds::open(store)?;
+    let mut open = hold_rows::open(store)?;
     open.retain(|id| after.is_none_or(|after| *id > after));
     open.sort_unstable();
     let last = open.get(limit - 1).copied().filter(|_| open.len() > limit);
     open.truncate(limit);
     let mut kept = Vec::new();
     for id in open {
-        let standing = holds::load(store, id)?.filter(|row| row.holds_at(now));
+        let standing = hold_rows::load(store, id)?.filter(|row| row.holds_at(now));
         kept.extend(standing.map(|row| KeptScope {
             id: Digest(id.0),
             scope: row.order.scope,
@@ -97,12 +97,12 @@ pub fn held_evidence(
     limit: u32,
 ) -> Result<Option<Evidence>, StoreError> {
     let info = shard_info(store)?;
-    let hold = holds::load(store, hold)?;
+    let hold = hold_rows::load(store, hold)?;
     let period = certificates::find_period(store, &kid)?;
     let (Some(info), Some(hold), Some((period, row))) = (info, hold, period) else {
         return Ok(None);
     };
-    if !partitions::is_home_only(store, row.not_after)? {
+    if !partitioning::is_home_only(store, row.not_after)? {
         return Ok(None);
     }
     let scope = &hold.order.scope[..];

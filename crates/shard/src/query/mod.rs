@@ -51,16 +51,21 @@ pub use crate::administration::residency::{events as residency_events, status as
 pub use crate::administration::root::{extended_rosters, root, rosters as signer_rosters};
 pub use crate::administration::theft_preview::preview as preview_theft;
 pub use crate::administration::thefts::{declarations as theft_declarations, declared as thefts};
+pub use crate::cases::hold_rows::{
+    count_ending as holds_ending, load as hold, open_count as open_holds,
+};
+pub use crate::cases::request_rows::kept_by_requests;
 pub use crate::compat::adopted::adopted as adopted_version;
-pub use crate::holds::guard::kept_by_requests;
-pub use crate::holds::{count_ending as holds_ending, load as hold, open_count as open_holds};
+pub use crate::ended_cases::{count as forgotten, is_due as must_forget};
 pub use crate::log::{leaves, leaves_per_message, log_size};
 pub use crate::losses::all as losses;
 pub use crate::padding::padded;
-pub use crate::partitions::growth::{layout, layout_history, layout_to_copy};
+pub use crate::partitioning::count as partitions;
+pub use crate::partitioning::roots::sizes as partition_sizes;
+pub use crate::partitioning::{layout, layout_history};
+pub use crate::partitions::growth::layout_to_copy;
 pub use crate::partitions::proofs::{policy_proof, unfreeze_proof};
 pub use crate::partitions::signed_holds::{signed_hold, signed_holds};
-pub use crate::partitions::{count as partitions, sizes as partition_sizes};
 pub use crate::period_end::{
     closing, dropped_periods, emptied_lasting_periods, has_dropped as is_dropped, is_lasting,
     next_erasure, overdue_keys, page as erasures, spent_in_groups as spent_periods,
@@ -81,7 +86,6 @@ pub use crate::requests::timers::{is_due as is_timer_due, next_timer};
 pub use crate::requests::triage_people::refused_clearance;
 pub use crate::requests::triage_row::awaiting_assessment;
 pub use crate::retention::account_deletions::{account_deletions, subject_deletions};
-pub use crate::retention::ended_cases::{count as forgotten, is_due as must_forget};
 pub use crate::retention::partitioned::may_delete_until;
 pub use crate::retention::purge::is_due as must_purge;
 pub use crate::retention::subject_records::kept_by_policy;
@@ -101,7 +105,7 @@ pub use requests::{
     request_state, requests, requests_about, requests_named, selected, whole_records,
 };
 
-pub use crate::requests::extensions::request_extensions;
+pub use crate::cases::extensions::request_extensions;
 pub use crate::requests::file_parts::cover_note_part;
 pub use crate::requests::history::history;
 pub use crate::requests::objections::sealed_objection;

@@ -12,7 +12,7 @@ use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
 
 use crate::records::numbers::spans::{SpanUse, doubts, ends, links, spans};
 use crate::records::numbers::{has_numbers, is_confirmed_and_kept, number_periods};
-use crate::retention::tombstones;
+use crate::records::tombstones;
 use crate::state::PAGE;
 
 /// Returns, for each of up to 1,024 phone records, the time span during which the account had that

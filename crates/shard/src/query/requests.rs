@@ -21,14 +21,14 @@ use bailiwick_types::{
 use serde::de::DeserializeOwned;
 
 use super::{shard_info, state};
+use crate::cases;
+use crate::cases::case_row::CaseRow;
+use crate::cases::order_files::{PARTS_MARK, part_key};
 use crate::keys::certificates as certificate_rows;
-use crate::partitions::parts;
 use crate::records::indexes;
-use crate::requests as request_rows;
-use crate::requests::evidence as pages;
-use crate::requests::file_parts::{PARTS_MARK, part_key};
-use crate::requests::triage_row::{self, CaseRow};
-use crate::requests::{awaited, decisions, searches};
+use crate::requests::{
+    self as request_rows, awaited, decisions, evidence as pages, parts, searches, triage_row,
+};
 use crate::state::PAGE;
 use crate::state::rows::{RequestRow, array, corrupt, parse, read_required, rows_between};
 use crate::state::tables::{
@@ -54,7 +54,7 @@ pub fn request(
     id: RequestId,
     now: Timestamp,
 ) -> Result<Option<RequestView>, StoreError> {
-    request_rows::load(store, &id)?
+    cases::request_rows::load(store, &id)?
         .map(|row| request_view(store, id, row, now))
         .transpose()
 }
@@ -77,7 +77,7 @@ pub fn request_state(
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn selected(store: &dyn ReadStore, id: RequestId) -> Result<Option<u32>, StoreError> {
-    Ok(request_rows::load(store, &id)?.map(|row| row.selection.count))
+    Ok(cases::request_rows::load(store, &id)?.map(|row| row.selection.count))
 }
 
 /// Returns how many approvers must release their shares, and for how many key periods, before a
@@ -89,7 +89,7 @@ pub fn release_quorum(
     store: &dyn ReadStore,
     id: RequestId,
 ) -> Result<Option<ReleaseQuorum>, StoreError> {
-    let Some(row) = request_rows::load(store, &id)? else {
+    let Some(row) = cases::request_rows::load(store, &id)? else {
         return Ok(None);
     };
     let certificates = decisions::involved_certificates(store, &row)?;
@@ -212,7 +212,7 @@ pub fn order_for(
     member: &Name,
 ) -> Result<Option<OrderForMember>, StoreError> {
     let (Some(row), Some(case)) = (
-        request_rows::load(store, &id)?,
+        cases::request_rows::load(store, &id)?,
         triage_row::load(store, &id)?,
     ) else {
         return Ok(None);
@@ -295,7 +295,7 @@ pub fn requests(
     now: Timestamp,
 ) -> Result<(Vec<RequestView>, bool), StoreError> {
     let after = match after {
-        Some(id) => request_rows::load(store, &id)?.map_or(0, |row| row.number),
+        Some(id) => cases::request_rows::load(store, &id)?.map_or(0, |row| row.number),
         None => 0,
     };
     let table = if open_only {
@@ -545,7 +545,7 @@ fn load_released(
     id: RequestId,
 ) -> Result<Option<(ShardId, RequestRow)>, StoreError> {
     use RequestState as State;
-    let (Some(state), Some(row)) = (state(store)?, request_rows::load(store, &id)?) else {
+    let (Some(state), Some(row)) = (state(store)?, cases::request_rows::load(store, &id)?) else {
         return Ok(None);
     };
     let stands = matches!(
@@ -568,7 +568,7 @@ pub fn frozen_selection(
     // which its leader logs.
     let is_home = shard_info(store)?.is_some_and(|info| info.shard.partition == 0);
     Ok(if is_home {
-        request_rows::load(store, &id)?.map(|row| row.selection.id())
+        cases::request_rows::load(store, &id)?.map(|row| row.selection.id())
     } else {
         parts::load_part(store, &id)?.map(|part| part.selection.id())
     })
@@ -608,7 +608,7 @@ pub fn indexed(
     asked: &[IndexedSubject],
     size: u64,
 ) -> Result<Option<Vec<ShownSubject>>, StoreError> {
-    let Some(row) = request_rows::load(store, &id)? else {
+    let Some(row) = cases::request_rows::load(store, &id)? else {
         return Ok(None);
     };
     let mut shown = Vec::new();

@@ -18,9 +18,8 @@ use serde::{Deserialize, Serialize};
 use super::sessions::place_of_blocks;
 use crate::compat::Feature;
 use crate::compat::adopted::adopted;
-use crate::log::{TreeNodes, append_hash, leaf, leaves, log_size, store_error};
+use crate::log::{TreeNodes, append_hash, leaf, leaves, log_size, prove, store_error};
 use crate::machine::Machine;
-use crate::partitions::part_evidence::prove;
 use crate::state::PAGE;
 use crate::state::rows::{
     ManifestRow, ShardState, corrupt, parse, read, read_array, read_required, rows_after, write,

@@ -19,15 +19,14 @@ use bytes::Bytes;
 
 use super::duplicates::{KnownIds, StoredId};
 use super::sessions::{SessionPlace, place_of_blocks};
-use super::{numbers, stored_blocks, tokens};
+use super::{numbers, removal_budget, stored_blocks, tokens, tombstones};
 use crate::administration::enrolment::edge_key;
 use crate::compat::Feature;
 use crate::keys::certificates::period as period_row;
 use crate::machine::{Machine, Stop};
 use crate::outcome::{BlockStored, CONFLICT, ERASED, INDEX_BITS};
-use crate::partitions::check_subjects;
+use crate::partitioning::check_subjects;
 use crate::rejection::BlockRejection;
-use crate::retention::{removal_budget, tombstones};
 use crate::state::rows::{ManifestRow, PeriodStatistics, SessionRow, read, read_required, write};
 use crate::state::tables::{
     Position, STATISTICS, block_key, block_leaves as leaves_of_blocks, manifests, record_ids,

@@ -9,9 +9,8 @@ use bailiwick_envelope::theft::{DeclaredTheft, Sender};
 use bailiwick_types::limits::HEADER_CLOCK_SKEW;
 use bailiwick_types::store::{ReadStore, StoreError};
 
-use super::numbers::checks::Place;
 use crate::administration::thefts;
-use crate::state::rows::{ManifestRow, SessionRow, read_required};
+use crate::state::rows::{ManifestRow, Place, SessionRow, read_required};
 use crate::state::tables::{block_key, manifests, sessions};
 
 /// Returns the index of the most reliable of a search's matches.

@@ -5,7 +5,7 @@ use bailiwick_types::ShardId;
 use bailiwick_types::store::{ReadStore, Row, StoreError};
 
 use super::blocks::CHUNK;
-use crate::period_end::is_dropped;
+use crate::keys::erasures::is_dropped;
 use crate::state::row_cache::{ReadAhead, RowCache};
 use crate::state::rows::{ManifestRow, SessionRow, corrupt, parse, read_required};
 use crate::state::tables::{Position, block_key, manifests, records, sessions};

@@ -17,8 +17,9 @@ use bailiwick_types::{Category, Minute};
 use crate::compat::Feature;
 use crate::machine::Machine;
 use crate::outcome::INDEX_BITS;
-use crate::retention::PlacedRecord;
-use crate::state::rows::{SessionRow, array, corrupt, read_array, read_required, rows_between};
+use crate::state::rows::{
+    PlacedRecord, SessionRow, array, corrupt, read_array, read_required, rows_between,
+};
 use crate::state::tables::{Position, sessions, token_sessions, tokens};
 
 /// The longest possible lifetime of a session, in minutes.

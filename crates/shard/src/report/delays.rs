@@ -9,8 +9,8 @@ use bailiwick_policy::arrival::overdue_at_entry;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Role, Timestamp};
 
+use crate::cases::case_row::CaseRow;
 use crate::keys::certificates::first_period;
-use crate::requests::triage_row::CaseRow;
 
 /// Returns whether an incomplete request goes back to the authority. It does not while it only waits
 /// for the provider's staff to sign a transcription, make a call or add a finding.

@@ -15,9 +15,9 @@ use bailiwick_types::store::StoreError;
 use serde::{Deserialize, Serialize};
 
 use super::tally::{self, CountedCase, Step};
+use crate::cases::request_rows::order_digest;
 use crate::compat::Feature;
 use crate::machine::Machine;
-use crate::requests::submission::order_digest;
 use crate::state::rows::{parse, read, write};
 use crate::state::tables::UNCOUNTED;
 

@@ -27,13 +27,14 @@ use bailiwick_types::{HoldId, Quarter, RequestId, Role, SubjectPseudonym, Timest
 use serde::{Deserialize, Serialize};
 
 use super::{delays, searches, totals};
+use crate::cases::hold_rows::HoldRow;
+use crate::cases::{case_row, order_files};
 use crate::compat::Feature;
-use crate::holds::HoldRow;
 use crate::keys::certificates::first_period;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
+use crate::partitioning;
 use crate::records::numbers::with_carried_under;
-use crate::requests::{intake_notes, triage_row};
 use crate::state::rows::{RequestRow, corrupt, parse, read, rows_between, write};
 use crate::state::tables::{
     OPEN_CASES, REPORT_PERIOD, TALLIES, subject_bound, subject_key_parts, subjects,
@@ -277,7 +278,7 @@ fn subjects_with_records(
     rules: &CarryRules,
     empty: &BTreeSet<u16>,
 ) -> Result<Vec<SubjectPseudonym>, StoreError> {
-    let layout = crate::partitions::layout(store)?;
+    let layout = partitioning::layout(store)?;
     let is_whole = layout.count() == 1;
     let mut users = BTreeSet::new();
     for line in &with_carried_under(store, &row.request.scope, rules)? {
@@ -309,7 +310,7 @@ fn by_first_pseudonyms(
     request: &DisclosureRequest,
     users: &[SubjectPseudonym],
 ) -> Result<Vec<SubjectPseudonym>, StoreError> {
-    let aliases = intake_notes::aliases(store, &request.id())?;
+    let aliases = order_files::aliases(store, &request.id())?;
     let users: BTreeSet<_> = users
         .iter()
         .map(|user| *aliases.get(user).unwrap_or(user))
@@ -342,7 +343,7 @@ pub(crate) fn count_new_events(
     machine: &mut Machine<'_>,
     rd: &RequestId,
     row: &RequestRow,
-    order: Option<&triage_row::CaseRow>,
+    order: Option<&case_row::CaseRow>,
 ) -> Result<(), StoreError> {
     let Some(mut case) = load(machine.reader(), &rd.0)? else {
         return Ok(());
@@ -397,7 +398,7 @@ pub(crate) fn count_new_events(
 fn implied_events(
     row: &RequestRow,
     case: &CountedCase,
-    order: Option<&triage_row::CaseRow>,
+    order: Option<&case_row::CaseRow>,
 ) -> CaseEvents {
     use CaseEvent as Event;
     use RequestState as State;
@@ -428,7 +429,7 @@ fn implied_events(
     if_so(approved && case.narrowed, Event::ApprovedNarrowed);
     if_so(is_disclosed, Event::Disclosed);
     if_so(is_disclosed && case.narrowed, Event::DisclosedPartial);
-    let settled = order.is_some_and(triage_row::CaseRow::is_notice_settled);
+    let settled = order.is_some_and(case_row::CaseRow::is_notice_settled);
     let disclosed = is_disclosed || was(Event::Disclosed);
     if_so(settled && disclosed, Event::NoticeSent);
     if_so(state == State::NoData || has_searched, Event::NoData);
@@ -449,10 +450,7 @@ fn implied_events(
 ///
 /// A refusal hides every fault that can be corrected, such as a missing call-back. It therefore
 /// counts only for an order that an officer has signed, where a wrong signature is refused first.
-fn is_found_genuine(
-    store: &dyn ReadStore,
-    order: &triage_row::CaseRow,
-) -> Result<bool, StoreError> {
+fn is_found_genuine(store: &dyn ReadStore, order: &case_row::CaseRow) -> Result<bool, StoreError> {
     let is_signed = order
         .ticket
         .as_ref()
@@ -483,7 +481,7 @@ fn is_found_genuine(
 
 /// Returns whether all approvers that refused an order named a rule after R07. Without
 /// [`Feature::ReportsByAssessments`], such an order counts as authenticated.
-fn is_refused_by_later_rules(order: &triage_row::CaseRow) -> bool {
+fn is_refused_by_later_rules(order: &case_row::CaseRow) -> bool {
     let refusing: Vec<u8> = order
         .assessments
         .iter()

@@ -7,7 +7,7 @@ use bailiwick_types::{RequestState, Role, Timestamp};
 use super::decisions::{highest_threshold, slots_that};
 use super::triage::approvals_asked;
 use super::triage_people::panel_missing;
-use super::triage_row::CaseRow;
+use crate::cases::case_row::CaseRow;
 use crate::state::rows::{PeriodRow, RequestRow};
 
 /// Returns the parties that must act at `now`, starting with those that block progress. The list is

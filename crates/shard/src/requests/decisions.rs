@@ -8,11 +8,11 @@ use bailiwick_policy::lifecycle::Event;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Role, Slot};
 
-use super::entry::has_entered;
 use super::triage::advance;
-use super::triage_row::CaseRow;
 use super::{load_at, save, save_with, second_looks};
 use crate::administration::changes;
+use crate::cases::case_row::CaseRow;
+use crate::cases::request_rows::has_entered;
 use crate::compat::Feature;
 use crate::keys::certificates::{day_old_at, member, newest_before, period};
 use crate::machine::{Machine, Stop};

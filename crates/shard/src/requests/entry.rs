@@ -12,17 +12,17 @@ use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::order::SealedFile;
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_types::limits::REQUEST_LIFETIME;
-use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::store::StoreError;
 use bailiwick_types::{Digest, Name};
 
-use super::{extensions, submission};
-use crate::administration::enrolment::{Kind, find};
+use super::submission;
+use crate::administration::enrolment::{Kind, check_service, find};
+use crate::cases::{extensions, hold_rows, request_rows};
 use crate::holds;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::payloads::SubmittedOrder;
 use crate::rejection::RequestRejection;
-use crate::requests;
 use crate::state::tables::ENTERED_FOR;
 
 /// Enters a hold from an intake service. Entering the same one again returns its current state.
@@ -33,7 +33,7 @@ pub(crate) fn enter_hold(
 ) -> Result<Outcome, Stop> {
     let id = order.id();
     let person = order.entered_by.clone();
-    if let Some(row) = holds::load(machine.reader(), id)? {
+    if let Some(row) = hold_rows::load(machine.reader(), id)? {
         return Ok(holds::hold_outcome(&row));
     }
     check_person(machine, &person)?;
@@ -54,7 +54,7 @@ pub(crate) fn enter_order(
     let request = &order.request;
     let id = request.id();
     let person = request.entered_by.clone();
-    if let Some(row) = requests::load(machine.reader(), &id)? {
+    if let Some(row) = request_rows::load(machine.reader(), &id)? {
         return Ok(submission::request_outcome(id, &row));
     }
     check_person(machine, &person)?;
@@ -96,35 +96,4 @@ fn check_person(machine: &Machine<'_>, person: &Name) -> Result<(), Stop> {
         return Err(RequestRejection::OtherPerson { entered_by, by }.into());
     }
     Ok(())
-}
-
-pub(super) fn check_service(machine: &Machine<'_>) -> Result<(), Stop> {
-    match find(machine.reader(), Kind::Intake, &machine.by)? {
-        Some(_) => Ok(()),
-        None => Err(RequestRejection::NotIntake(machine.by.clone()).into()),
-    }
-}
-
-/// Checks that the caller is an enrolled intake service, and is the one named in `entered_by`.
-pub(crate) fn check_sender(machine: &Machine<'_>, entered_by: &Name) -> Result<(), Stop> {
-    if *entered_by != machine.by {
-        let entered_by = entered_by.clone();
-        let by = machine.by.clone();
-        return Err(RequestRejection::OtherPerson { entered_by, by }.into());
-    }
-    check_service(machine)
-}
-
-/// Returns whether `somebody` entered a request or hold, or is the service that submitted it for
-/// the person who did.
-pub(crate) fn has_entered(
-    store: &dyn ReadStore,
-    id: &[u8; 32],
-    entered_by: &Name,
-    somebody: &Name,
-) -> Result<bool, StoreError> {
-    let handed_in = store
-        .get(ENTERED_FOR, id)?
-        .is_some_and(|service| service == somebody.as_str().as_bytes());
-    Ok(handed_in || entered_by == somebody)
 }

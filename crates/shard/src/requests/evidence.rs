@@ -14,9 +14,10 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Digest, RequestId, SessionId, ShardId};
 
 use super::searches;
-use super::selection::{SelectionEntry, entries, positions_in_period};
+use super::selection::entries;
 use crate::keys::certificates::period;
 use crate::records::blocks::CHUNK;
+use crate::records::in_scope::{SelectionEntry, positions_in_period};
 use crate::records::reader::RecordReader;
 use crate::records::sessions::load_header;
 use crate::state::rows::{ManifestRow, corrupt};

@@ -10,23 +10,14 @@ use bailiwick_envelope::order::{
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, RequestId};
 
-use super::entry::has_entered;
 use super::triage::illegal_event;
+use crate::cases::order_files::{PARTS_MARK, part_key};
+use crate::cases::request_rows::{self, has_entered};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::{CaseRejection, RequestRejection};
-use crate::requests;
 use crate::state::rows::{read, write};
 use crate::state::tables::FILES;
-
-/// The byte that follows the request's id in every key of this module. The numbers of small files
-/// are all lower.
-pub(crate) const PARTS_MARK: u8 = 0x80;
-
-/// Builds the key of one part of a request's large file.
-pub(crate) fn part_key(id: &RequestId, number: u8, part: u8) -> Vec<u8> {
-    [&id.0[..], &[PARTS_MARK, number, part]].concat()
-}
 
 /// Returns one part of a request's cover note for its recipient. Returns `None` if there is no such
 /// part, or the request names another recipient.
@@ -39,7 +30,7 @@ pub fn cover_note_part(
     recipient: &Name,
     part: u8,
 ) -> Result<Option<Vec<u8>>, StoreError> {
-    match requests::load(store, &id)? {
+    match request_rows::load(store, &id)? {
         Some(row) if row.request.recipient.name == *recipient => {
             store.get(FILES, &part_key(&id, COVER_NOTE_FILE, part))
         }
@@ -54,7 +45,7 @@ pub(crate) fn store_part(
     id: RequestId,
     part: &FilePart,
 ) -> Result<Outcome, Stop> {
-    let row = requests::load(machine.reader(), &id)?.ok_or(RequestRejection::Unknown(id))?;
+    let row = request_rows::load(machine.reader(), &id)?.ok_or(RequestRejection::Unknown(id))?;
     if !has_entered(
         machine.reader(),
         &id.0,

@@ -11,6 +11,7 @@ use bailiwick_types::RequestId;
 use bailiwick_types::store::{ReadStore, StoreError};
 
 use super::triage_row;
+use crate::cases::request_rows;
 use crate::log::leaf;
 use crate::state::PAGE;
 use crate::state::rows::array;
@@ -24,7 +25,7 @@ pub fn history(
     store: &dyn ReadStore,
     id: RequestId,
 ) -> Result<Option<Vec<OpenedLeaf>>, StoreError> {
-    let Some(row) = super::load(store, &id)? else {
+    let Some(row) = request_rows::load(store, &id)? else {
         return Ok(None);
     };
     let mut indexes = BTreeSet::from([row.leaf_index]);

@@ -11,14 +11,14 @@ use bailiwick_types::limits::NOTICE_AWAITED;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{RequestId, Timestamp};
 
-use super::entry::{check_service, has_entered};
-use super::file_parts::part_key;
-use super::submission::order_digest;
 use super::triage::illegal_event;
+use crate::administration::enrolment::check_service;
+use crate::cases::order_files::part_key;
+use crate::cases::request_rows::{self, has_entered, order_digest};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::{CaseRejection, RequestRejection};
-use crate::state::rows::{parse, read, write};
+use crate::state::rows::{parse, write};
 use crate::state::tables::{FILES, NOTICES};
 
 /// Checks and stores a note from an enrolled intake service.
@@ -27,7 +27,7 @@ pub(crate) fn store_note(
     id: RequestId,
     note: Option<IntakeNote>,
 ) -> Result<Outcome, Stop> {
-    let row = super::load(machine.reader(), &id)?.ok_or(RequestRejection::Unknown(id))?;
+    let row = request_rows::load(machine.reader(), &id)?.ok_or(RequestRejection::Unknown(id))?;
     check_service(machine)?;
     let request = &row.request;
     match note.ok_or(RequestRejection::Files)? {
@@ -75,11 +75,6 @@ fn fits_scope(request: &DisclosureRequest, aliases: &Aliases) -> bool {
         && aliases.iter().all(|(alias, first)| {
             subjects.contains(alias) && subjects.contains(first) && !aliases.contains_key(first)
         })
-}
-
-/// Returns the aliases that intake has stated for a request.
-pub(crate) fn aliases(store: &dyn ReadStore, id: &RequestId) -> Result<Aliases, StoreError> {
-    Ok(read(store, FILES, &part_key(id, INTAKE_NOTE_FILE, 0))?.unwrap_or_default())
 }
 
 fn extension_prefix(request: &DisclosureRequest) -> Vec<u8> {

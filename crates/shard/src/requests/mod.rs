@@ -1,18 +1,18 @@
 //! The life of a request, from its entry to the recipient's acknowledgement (docs/explanation/cryptography.md
 //! section 7). Each step has its own submodule. This module has the functions through which they
-//! load and store a request's row.
+//! bring a request's row up to date and store it.
 
 pub(crate) mod awaited;
 pub(crate) mod decisions;
 pub(crate) mod delivery;
 pub(crate) mod entry;
 pub(crate) mod evidence;
-pub(crate) mod extensions;
 pub(crate) mod file_parts;
 pub(crate) mod history;
 pub(crate) mod intake_notes;
 pub(crate) mod objections;
 pub mod office_queue;
+pub(crate) mod parts;
 pub mod queue;
 pub(crate) mod recall;
 pub(crate) mod releases;
@@ -30,26 +30,19 @@ pub(crate) mod unanswered;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{RequestId, Role, Slot, Timestamp};
 
+use crate::cases::request_rows::load;
 use crate::machine::Machine;
 use crate::period_end;
 use crate::report::tally;
-use crate::state::rows::{RequestRow, array, read, read_required, write};
+use crate::state::rows::{RequestRow, array, read_required, write};
 use crate::state::tables::{AWAITING, OPEN_REQUESTS, REQUESTS, member_key};
 use crate::view::RequestState;
 
-use triage_row::CaseRow;
+use crate::cases::case_row::CaseRow;
 
 /// The maximum number of open requests. The largest services get a few hundred on their busiest
 /// day, and each row takes a few KiB.
 pub(crate) const OPEN_REQUEST_LIMIT: u32 = 20_000;
-
-/// Reads a request's row as it is stored.
-pub(crate) fn load(
-    store: &dyn ReadStore,
-    rd: &RequestId,
-) -> Result<Option<RequestRow>, StoreError> {
-    read(store, REQUESTS, &rd.0)
-}
 
 /// Reads a request's row and its order's row, and applies to them any deadlines that have passed by
 /// `now`.

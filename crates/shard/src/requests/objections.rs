@@ -8,12 +8,12 @@ use bailiwick_envelope::order::FILE_PART_BYTES;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{RequestId, Role, Slot};
 
-use super::file_parts::PARTS_MARK;
 use super::triage::illegal_event;
+use crate::cases::order_files::PARTS_MARK;
+use crate::cases::request_rows;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::{CaseRejection, RequestRejection};
-use crate::requests;
 use crate::state::tables::FILES;
 
 /// The byte that follows the request's id in every key of this module.
@@ -44,7 +44,7 @@ pub(crate) fn store_objection(
     slot: Slot,
     sealed: &[u8],
 ) -> Result<Outcome, Stop> {
-    let row = requests::load(machine.reader(), &id)?.ok_or(RequestRejection::Unknown(id))?;
+    let row = request_rows::load(machine.reader(), &id)?.ok_or(RequestRejection::Unknown(id))?;
     let has_objected = row.decisions.iter().any(|known| {
         let statement = &known.approval.statement;
         (statement.role, statement.slot) == (role, slot)

@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use super::OPEN_REQUEST_LIMIT;
 use super::awaited::awaited_parties;
 use super::decisions::{demands_ticket, involved_certificates};
-use super::triage_row::CaseRow;
+use crate::cases::case_row::CaseRow;
 use crate::machine::Machine;
 use crate::state::rows::{
     PeriodRow, RequestRow, ShardState, array, corrupt, parse, read, rows_between, write,

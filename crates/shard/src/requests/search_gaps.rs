@@ -11,8 +11,8 @@ use bailiwick_envelope::search::{GapCause, LATE_HOURS, SearchGap, hour_of};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, RequestId};
 
-use super::load;
 use super::searches::windows;
+use crate::cases::request_rows::load;
 use crate::compat::{Feature, has_feature};
 use crate::keys::certificates;
 use crate::records::tokens;

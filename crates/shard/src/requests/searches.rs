@@ -31,12 +31,13 @@ use bailiwick_types::{Category, Digest, Minute, RequestId, SessionId, ShardId, T
 use bytes::Bytes;
 
 use super::evidence::{PAGE_BYTES, Prover, RECORD_BYTES};
-use super::load;
-use super::selection::{SelectedRecords, SelectionEntry, check_cap};
+use super::selection::{SelectedRecords, check_cap};
+use crate::cases::request_rows::load;
 use crate::compat::{Feature, has_feature};
 use crate::keys::certificates;
+use crate::keys::erasures::is_dropped;
 use crate::machine::{Machine, Stop};
-use crate::period_end::is_dropped;
+use crate::records::in_scope::SelectionEntry;
 use crate::records::origins::choose_match;
 use crate::records::reader::RecordReader;
 use crate::records::sessions::load_header;

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::change::LoggedOrder;
@@ -11,32 +12,32 @@ use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::order::{FILES_BYTES, SealedDocument, SealedFile};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::ticket::OrderTicket;
-use bailiwick_envelope::{Canonical, HashTag, hash};
 use bailiwick_policy::lifecycle::{Event, first_state};
 use bailiwick_types::RequestId;
 use bailiwick_types::limits::SELECTION_RECORDS;
 use bailiwick_types::store::StoreError;
 
-use super::recall;
+use super::parts::{join, store_entries};
 use super::search_gaps::is_unsearchable;
 use super::selection::{SelectedRecords, find_records};
-use super::triage_row::CaseRow;
-use super::{OPEN_REQUEST_LIMIT, load_now, save, save_with};
+use super::{OPEN_REQUEST_LIMIT, load_now, recall, save, save_with};
 use crate::administration::enrolment::{Kind, find};
 use crate::administration::pseudonym_keys;
-use crate::compat::{Feature, has_feature, period_scans};
+use crate::cases::case_row::CaseRow;
+use crate::cases::deletions;
+use crate::cases::request_rows::order_digest;
+use crate::compat::{Feature, has_feature};
 use crate::keys::certificates::{certificate_number, period};
 use crate::keys::rosters;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::partitions::parts::{join, store_entries};
-use crate::partitions::{count, log_roots};
+use crate::partitioning::count;
+use crate::partitioning::roots::log_roots;
 use crate::payloads::SubmittedOrder;
 use crate::period_end;
 use crate::records::stored_blocks;
 use crate::rejection::{PartitionRejection, RequestRejection};
 use crate::report::tally;
-use crate::retention::ended_cases;
 use crate::state::rows::{CertificateRow, RequestRow, array, corrupt, read_required};
 use crate::state::tables::{
     CERTIFICATES, DOCUMENTS, FILES, ORDERS, REQUEST_NUMBERS, REQUESTS, copy_key,
@@ -281,18 +282,6 @@ fn supersede(machine: &mut Machine<'_>, request: &DisclosureRequest) -> Result<(
     Ok(())
 }
 
-/// Computes `H("command", "order", forum, authority, reference)`, which identifies an order across
-/// its generations.
-pub(crate) fn order_digest(request: &DisclosureRequest) -> [u8; 32] {
-    let digest = hash(HashTag::CommandKey, |e| {
-        e.text("order")
-            .text(request.forum.as_str())
-            .text(request.authority.as_str())
-            .text(&request.reference);
-    });
-    digest.0
-}
-
 fn store_request(
     machine: &mut Machine<'_>,
     request: DisclosureRequest,
@@ -324,7 +313,7 @@ fn store_request(
     }
     rosters.sort();
     rosters.dedup();
-    period_scans::rescan_for_request(machine, &found.periods)?;
+    period_end::compat::rescan_for_request(machine, &found.periods)?;
     let mut state = first_state(found.selection.count, case.ticket.is_some());
     let mut refusal = None;
     if state == RequestState::NoData
@@ -361,6 +350,6 @@ fn store_request(
     }
     save_with(machine, &row, case)?;
     period_end::request_begins(machine, &row)?;
-    ended_cases::request_logged(machine, &row)?;
+    deletions::request_logged(machine, &row)?;
     Ok(row)
 }

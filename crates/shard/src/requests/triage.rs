@@ -18,8 +18,8 @@ use bailiwick_types::{RequestId, Role, Timestamp};
 use super::decisions::{
     highest_threshold, involved_certificates, is_blocked, is_out_of_reach, is_quorum, slots_that,
 };
-use super::triage_row::{self, CaseRow, LoggedAssessment};
-use super::unanswered;
+use super::{triage_row, unanswered};
+use crate::cases::case_row::{CaseRow, LoggedAssessment};
 use crate::compat::Feature;
 use crate::keys::certificates::member;
 use crate::machine::{Machine, Stop};

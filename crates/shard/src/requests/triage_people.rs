@@ -20,13 +20,13 @@ use bailiwick_policy::vocabulary::{AuthorityStatus, IssuerKind};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, Timestamp};
 
-use super::entry::has_entered;
 use super::triage::{advance, case_outcome, check_pending, illegal_event, load, load_any};
-use super::triage_row::{self, CaseRow};
-use super::{intake_notes, recall, unanswered};
+use super::{intake_notes, recall, triage_row, unanswered};
 use crate::administration::authorities;
 use crate::administration::enrolment::{Kind, find, panel_seat, panel_seats};
 use crate::administration::root::root;
+use crate::cases::case_row::CaseRow;
+use crate::cases::request_rows::has_entered;
 use crate::compat::{Feature, StatementRules, has_feature};
 use crate::keys::certificates::member;
 use crate::machine::{Machine, Stop};

@@ -13,10 +13,11 @@ use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_types::RequestId;
 use bailiwick_types::store::StoreError;
 
-use super::submission::{CASE_REQUESTS, order_digest};
+use super::submission::CASE_REQUESTS;
 use super::triage::{case_outcome, illegal_event};
-use super::triage_row::{self, CaseRow, reading_state};
-use super::{load_now, save_with};
+use super::{load_now, save_with, triage_row};
+use crate::cases::case_row::{CaseRow, reading_state};
+use crate::cases::request_rows::order_digest;
 use crate::compat::{Feature, has_feature};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;

@@ -13,7 +13,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Minute, SubjectPseudonym};
 
 use super::subject_records::find_listed;
-use super::tombstones;
+use crate::records::tombstones;
 use crate::state::PAGE;
 
 /// The minutes of the last deletion before a record, and of the first one after it.

@@ -13,15 +13,14 @@ use bailiwick_envelope::schedule::DAY;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, SubjectPseudonym, Timestamp};
 
+use super::guard::Guard;
 use super::numbers::record_at;
-use super::partitioned::retention_terms;
+use crate::administration::retention_terms::retention_terms;
 use crate::administration::thefts;
 use crate::clock_jump::deletion_time;
 use crate::compat::{Feature, has_feature};
-use crate::holds::guard::Guard;
-use crate::records::numbers::checks::Place;
 use crate::records::numbers::{EndedBy, NumberRecord, number_periods, number_records};
-use crate::state::rows::{SessionRow, read_required};
+use crate::state::rows::{Place, SessionRow, read_required};
 use crate::state::tables::sessions;
 
 /// The length of the delay. It is cut to the policy's `max_days`, so that it never postpones the

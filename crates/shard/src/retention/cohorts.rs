@@ -10,12 +10,11 @@ use std::time::Duration;
 use bailiwick_types::store::StoreError;
 use serde::{Deserialize, Serialize};
 
-use super::removal_budget::Removal;
 use crate::compat::Feature;
 use crate::daily_budget::today;
 use crate::machine::Machine;
-use crate::records::numbers::checks::Place;
-use crate::state::rows::{SessionRow, read, write};
+use crate::records::removal_budget::Removal;
+use crate::state::rows::{Place, SessionRow, read, write};
 use crate::state::tables::sessions;
 
 /// An upper bound on the time from a session's opening to its last block.

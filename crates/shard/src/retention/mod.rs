@@ -1,6 +1,6 @@
 //! Deletes the records that are older than the policy allows, unless a hold or an open request
 //! needs them. The leader proposes this sweep in small steps. The submodules erase records at a
-//! subject's request, delete old requests and holds, and handle retention in partitioned
+//! subject's request, decide which records are protected, and handle retention in partitioned
 //! jurisdictions.
 //!
 //! ```text
@@ -18,15 +18,12 @@
 pub(crate) mod account_deletions;
 pub(crate) mod backdated;
 mod cohorts;
-mod deletion_sources;
-pub(crate) mod ended_cases;
+pub(crate) mod guard;
 pub(crate) mod numbers;
 pub(crate) mod partitioned;
 pub(crate) mod purge;
-pub(crate) mod removal_budget;
 pub(crate) mod subject_erasure;
 pub(crate) mod subject_records;
-pub(crate) mod tombstones;
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -38,24 +35,25 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use crate::cases::held_index::note_requests;
 use crate::clock_jump::deletion_time;
-use crate::holds::guard::{Guard, note_requests};
-use crate::keys::certificates;
+use crate::keys::{certificates, erasures};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::period_end;
 use crate::records::numbers::{checks, endings};
 use crate::records::reader::RecordReader;
 use crate::records::{indexes, tokens};
 use crate::state::rows::{
-    PeriodStatistics, array, corrupt, read, read_numbered, rows_after, statistics, write,
+    PeriodStatistics, PlacedRecord, array, corrupt, read, read_numbered, rows_after, statistics,
+    write,
 };
 use crate::state::tables::{
     Position, STATISTICS, SWEEP, SWEPT, UNLOGGED, block_key, manifests, record_ids, records,
     subject_key, subjects,
 };
+use guard::Guard;
 
-use partitioned::retention_terms;
+use crate::administration::retention_terms::retention_terms;
 
 /// The maximum number of records that one command examines. This is one full block, so that a step
 /// of the sweep costs no more than a write.
@@ -170,7 +168,7 @@ pub fn view(store: &dyn ReadStore, now: Timestamp) -> Result<RetentionView, Stor
     let mut view = RetentionView {
         terms: retention_terms(store, now)?.ok(),
         deleted: row.deleted,
-        shredded: period_end::count_shredded(store)?,
+        shredded: erasures::count_shredded(store)?,
         ..RetentionView::default()
     };
     for (_, swept) in read_numbered::<SweptRow>(store, SWEPT)? {
@@ -339,9 +337,6 @@ fn next_pass(machine: &Machine<'_>, terms: RetentionTerms) -> Result<Option<Pass
         held: 0,
     }))
 }
-
-/// A sealed record with its position.
-pub(crate) type PlacedRecord = (Position, SealedRecord);
 
 /// Examines the next batch of records in a pass. Returns the records to delete, and whether the end
 /// of the period was reached.

@@ -18,19 +18,18 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, SubjectPseudonym, Timestamp};
 
 use super::cohorts::Allowance;
-use super::removal_budget::Removal;
-use super::{PlacedRecord, RECHECK_HELD, backdated, count_deleted, erase};
+use super::guard::Guard;
+use super::{RECHECK_HELD, backdated, count_deleted, erase};
 use crate::compat::Feature;
-use crate::holds::guard::Guard;
 use crate::keys::certificates;
 use crate::machine::Machine;
 use crate::records::indexes;
-use crate::records::numbers::checks::{self, Place};
 use crate::records::numbers::endings::{self, DeletedMinutes};
 use crate::records::numbers::{
-    NumberRecord, number_periods, number_records, number_records_as_of, reports,
+    NumberRecord, checks, number_periods, number_records, number_records_as_of, reports,
 };
-use crate::state::rows::{PeriodStatistics, corrupt, read, rows_after};
+use crate::records::removal_budget::Removal;
+use crate::state::rows::{PeriodStatistics, Place, PlacedRecord, corrupt, read, rows_after};
 use crate::state::tables::{Position, STATISTICS, records};
 
 /// The maximum number of accounts that one command checks. Each takes a lookup in every key period

@@ -13,21 +13,25 @@
 use std::time::Duration;
 
 use bailiwick_envelope::partition::KeptScope;
-use bailiwick_envelope::proposal::{PolicyStatement, RetentionTerms};
+use bailiwick_envelope::proposal::PolicyStatement;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{ShardId, Timestamp};
+use bailiwick_types::{HoldId, ShardId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::administration::changes::{policy_terms, settled_statement};
+use crate::administration::changes::settled_statement;
+use crate::administration::retention_terms::DeletionRow;
+use crate::administration::root;
+use crate::cases::held_index::BY_HOME;
 use crate::compat::Feature;
-use crate::holds::guard::BY_HOME;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::partitions::{OUTRANKS_FOR, layout, proofs, signed_holds};
-use crate::rejection::{HoldRejection, RetentionRejection, SignerRejection};
-use crate::state::rows::{ShardState, array, parse, read, write};
-use crate::state::tables::{DELETION, HELD, KEPT, SIGNED_HOLDS, STATE, held_key};
+use crate::partitioning::{OUTRANKS_FOR, layout};
+use crate::records::numbers::with_preserved;
+use crate::rejection::{ErasureRejection, HoldRejection, SignerRejection};
+use crate::report::tally;
+use crate::state::rows::{array, decode_rows_by_id, parse, read, write};
+use crate::state::tables::{DELETION, HELD, KEPT, SIGNED_HOLDS, held_key};
 
 /// How long a partition protects records after the home group has listed them.
 const KEEP_FOR: Duration = Duration::from_secs(48 * 3600);
@@ -40,16 +44,6 @@ const MAY_DELETE_FOR: Duration = Duration::from_secs(12 * 3600);
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct KeptRow {
     scope: Vec<ScopeLine>,
-    until: Timestamp,
-}
-
-/// The home group's latest permission to delete records.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-struct DeletionRow {
-    /// A counter that grows with the home group's audit log, as it was when the home group allowed
-    /// this partition to delete records.
-    leaves: u64,
-    policy: PolicyStatement,
     until: Timestamp,
 }
 
@@ -72,7 +66,7 @@ pub(crate) fn keep(
     let until = machine.stamp.plus(KEEP_FOR);
     for KeptScope { id, scope: given } in kept {
         // An unsigned list can make a signed hold last longer, but cannot shorten or narrow it.
-        let signed_end = signed_holds::known_end(machine.reader(), &id.0)?;
+        let signed_end = known_end(machine.reader(), &id.0)?;
         let now = machine.deletion_time();
         let lines = if now < signed_end {
             scope(machine.reader(), &id.0, now)?
@@ -171,7 +165,7 @@ fn proven_policy(
     known: Option<DeletionRow>,
     given: PolicyStatement,
 ) -> Result<PolicyStatement, Stop> {
-    if proofs::demanding_root(machine.reader())?.is_none() {
+    if root::demanding_root(machine.reader())?.is_none() {
         return Ok(given);
     }
     let proven = if machine.state.shard.partition == 0 {
@@ -221,27 +215,23 @@ pub fn may_delete_until(store: &dyn ReadStore) -> Result<Option<Timestamp>, Stor
     Ok(row.map(|row| row.until))
 }
 
-/// Returns the retention terms by which this group deletes records at `now`, which are the
-/// policy's. In a partitioned jurisdiction, they apply only while the home group's permission to
-/// delete lasts.
-pub(crate) fn retention_terms(
-    store: &dyn ReadStore,
-    now: Timestamp,
-) -> Result<Result<RetentionTerms, RetentionRejection>, StoreError> {
-    let layout = layout(store)?;
-    // A group that was alone goes on by its own policy and holds, so that a growth interrupts nothing.
-    let is_independent = layout.count() == 1
-        || (layout.first() == 1
-            && read::<ShardState>(store, STATE, &[])?
-                .is_some_and(|state| state.shard.partition == 0));
-    let stated = if is_independent {
-        policy_terms(store)?.retention
-    } else {
-        let row: Option<DeletionRow> = read(store, DELETION, &[])?;
-        let Some(row) = row.filter(|row| now < row.until) else {
-            return Ok(Err(RetentionRejection::Partitioned));
-        };
-        row.policy.terms.retention
-    };
-    Ok(stated.ok_or(RetentionRejection::NoTerms))
+/// Returns the end of a hold as far as this partition has seen it signed.
+pub(crate) fn known_end(store: &dyn ReadStore, id: &[u8; 32]) -> Result<Timestamp, StoreError> {
+    Ok(read(store, SIGNED_HOLDS, id)?.unwrap_or_default())
+}
+
+/// Refuses to delete a key period in which a signed hold has records.
+pub(crate) fn check_period(machine: &Machine<'_>, period: u32) -> Result<(), Stop> {
+    let store = machine.reader();
+    let now = machine.deletion_time();
+    let rows = store.scan_prefix(SIGNED_HOLDS, &[], usize::MAX)?;
+    let ends: Vec<(HoldId, Timestamp)> = decode_rows_by_id(SIGNED_HOLDS, &rows, HoldId)?;
+    for (id, _) in ends.into_iter().filter(|(_, until)| now < *until) {
+        for line in with_preserved(store, &scope(store, &id.0, now)?)? {
+            if tally::has_record(store, period, &line)? {
+                return Err(ErasureRejection::Held(id).into());
+            }
+        }
+    }
+    Ok(())
 }

@@ -15,17 +15,17 @@ use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{RecordId, SubjectPseudonym, Timestamp};
-use serde::{Deserialize, Serialize};
 
 use super::RECORDS_PER_STEP;
+use super::guard::Guard;
 use super::subject_erasure::{ErasurePlan, carry_out, note_open_requests};
 use super::subject_records::{Lifetimes, known_terms, list_records};
 use crate::clock_jump::deletion_time;
-use crate::holds::guard::Guard;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::records::numbers::reports;
-use crate::state::rows::{array, corrupt, parse, rows_after, statistics, write};
+use crate::records::purge_queue::{PassRow, key, key_parts};
+use crate::state::rows::{parse, rows_after, statistics, write};
 use crate::state::tables::{PURGES, record_ids, subject_key};
 
 /// The maximum number of subjects in one step. Each costs one lookup in every key period.
@@ -37,21 +37,6 @@ const RECHECK_HELD: Duration = Duration::from_secs(3600);
 /// some adds a leaf to the log.
 const RECHECK_OWED: Duration = Duration::from_secs(30 * 24 * 3600);
 
-/// The progress of a pass over one subject's records.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-struct PassRow {
-    /// Whether an earlier pass over the erased subject's records has already removed their ids from
-    /// the index that detects duplicates.
-    is_repeat: bool,
-    /// The key period and the key of the last record that the pass has examined.
-    after: (u32, Vec<u8>),
-    /// Whether the pass has found a held record.
-    has_held: bool,
-    /// The latest time until which the policy's minimum retention keeps one of the records examined
-    /// so far.
-    owed_until: Option<Timestamp>,
-}
-
 impl PassRow {
     /// Returns when to examine the erased subject's records again, or `None` if none is left.
     fn next_at(&self, now: Timestamp) -> Option<Timestamp> {
@@ -59,26 +44,6 @@ impl PassRow {
         let owed = self.owed_until.map(|end| end.min(now.plus(RECHECK_OWED)));
         held.into_iter().chain(owed).min()
     }
-}
-
-fn key(due: Timestamp, subject: &SubjectPseudonym) -> Vec<u8> {
-    [&due.0.to_be_bytes()[..], &subject.0].concat()
-}
-
-fn key_parts(key: &[u8]) -> Result<(Timestamp, SubjectPseudonym), StoreError> {
-    let (due, subject) = key.split_first_chunk().ok_or_else(|| corrupt(PURGES))?;
-    let subject = SubjectPseudonym(array(PURGES, subject)?);
-    Ok((Timestamp(u64::from_be_bytes(*due)), subject))
-}
-
-/// Schedules the first attempt to delete the records of a subject that was just marked as erased.
-pub(super) fn schedule(
-    machine: &mut Machine<'_>,
-    subject: &SubjectPseudonym,
-    delay: Duration,
-) -> Result<(), StoreError> {
-    let key = key(machine.deletion_time().plus(delay), subject);
-    write(machine.store, PURGES, &key, &PassRow::default())
 }
 
 /// Returns whether erased subjects' records wait for deletion at `now`.

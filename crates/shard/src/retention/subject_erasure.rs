@@ -21,25 +21,24 @@ use bailiwick_types::store::StoreError;
 use bailiwick_types::{Minute, Name, ShardId, SubjectPseudonym};
 
 use super::cohorts::Allowance;
+use super::guard::Guard;
 use super::numbers::earliest_place;
-use super::removal_budget::Removal;
 use super::subject_records::{Lifetimes, known_terms, list_records};
-use super::tombstones::Source;
-use super::{PlacedRecord, SweepRow, check_terms, erase, tombstones};
-use crate::administration::enrolment::edge_key;
+use super::{SweepRow, check_terms, erase};
+use crate::administration::enrolment::{check_sender, edge_key};
 use crate::administration::thefts;
+use crate::cases::held_index::note_requests;
 use crate::compat::{Feature, has_feature};
-use crate::holds::guard::{Guard, note_requests};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::partitions::layout;
+use crate::partitioning::layout;
 use crate::records::blocks::MINUTE_LEAD;
 use crate::records::indexes;
-use crate::records::numbers::checks::Place;
 use crate::records::numbers::{endings, number_periods, number_records, reports};
+use crate::records::removal_budget::Removal;
+use crate::records::tombstones::{self, Source};
 use crate::rejection::{BlockRejection, HoldRejection, Rejection, RetentionRejection};
-use crate::requests::entry::check_sender;
-use crate::state::rows::{read, statistics, write};
+use crate::state::rows::{Place, PlacedRecord, read, statistics, write};
 use crate::state::tables::{SWEEP, subject_bound};
 
 /// The maximum number of a subject's records that one command erases.

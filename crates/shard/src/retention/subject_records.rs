@@ -10,13 +10,13 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, SubjectPseudonym, Timestamp};
 
 use super::numbers::{Clock, record_at};
-use super::partitioned::retention_terms;
-use super::{NEVER, PlacedRecord, RECORDS_PER_STEP, tombstones};
+use super::{NEVER, RECORDS_PER_STEP};
+use crate::administration::retention_terms::retention_terms;
 use crate::keys::certificates;
-use crate::records::sessions;
+use crate::records::{sessions, tombstones};
 use crate::rejection::RetentionRejection;
 use crate::state::PAGE;
-use crate::state::rows::{corrupt, rows_between};
+use crate::state::rows::{PlacedRecord, corrupt, rows_between};
 use crate::state::tables::{
     Position, records, subject_bound, subject_key, subject_key_parts, subjects,
 };

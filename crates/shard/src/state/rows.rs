@@ -4,24 +4,23 @@
 use std::ops::Bound;
 
 use bailiwick_envelope::approval::{Approval, RefusalCode, RosterReference};
-use bailiwick_envelope::block::BatchManifest;
+use bailiwick_envelope::block::{BatchManifest, SealedRecord};
 use bailiwick_envelope::certificate::{KeyCertificate, Member};
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::schedule::LASTING;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::{IdentityKey, Signature};
 use bailiwick_policy::lifecycle::{Event, next_state};
-use bailiwick_types::codec;
 use bailiwick_types::store::{ReadStore, Row, StoreError, Table, WriteStore};
 use bailiwick_types::{
     CertificateId, ClusterId, Digest, KeyId, Minute, Name, RequestState, Role, SessionId, ShardId,
-    Slot, Threshold, Timestamp,
+    Slot, Threshold, Timestamp, codec,
 };
 use bytes::Bytes;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::tables::STATISTICS;
+use super::tables::{Position, STATISTICS};
 use crate::outcome::BlockStored;
 use crate::payloads::{CertificatePlan, MemberRefusal};
 
@@ -350,3 +349,9 @@ impl RequestRow {
         self.rosters.iter().map(reference).collect()
     }
 }
+
+/// A record's key period and position.
+pub(crate) type Place = (u32, Position);
+
+/// A sealed record with its position.
+pub(crate) type PlacedRecord = (Position, SealedRecord);

@@ -34,9 +34,8 @@ use crate::log::{TreeNodes, append_hash, store_error};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::records::blocks::MINUTE_LEAD;
-use crate::retention::PlacedRecord;
 use crate::state::rows::{
-    SessionRow, array, corrupt, parse, read, read_required, statistics, write,
+    PlacedRecord, SessionRow, array, corrupt, parse, read, read_required, statistics, write,
 };
 use crate::state::tables::{
     INDEXES, INDEXING, Position, index_erased, index_nodes, sessions, subject_key_parts, subjects,

@@ -15,8 +15,7 @@ use super::{
     rows_covered_by, rows_within,
 };
 use crate::keys::certificates::find_period;
-use crate::log::{TreeNodes, store_error};
-use crate::partitions::part_evidence::prove;
+use crate::log::{TreeNodes, prove, store_error};
 use crate::state::rows::{ShardState, read, read_required};
 use crate::state::tables::{INDEXES, STATE, index_erased, index_nodes};
 

@@ -11,15 +11,12 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, Timestamp};
 
 use crate::machine::Machine;
-use crate::state::rows::{array, corrupt, parse, rows_after, write};
+use crate::state::rows::{Place, array, corrupt, parse, rows_after, write};
 use crate::state::tables::{NUMBER_CHECKS, Position};
 
 /// The checks that delete an account's former phone numbers are scheduled at multiples of this many
 /// minutes. Deletions are thus logged in batches, and the log does not show when each number ended.
 const BATCH_MINUTES: u32 = 60;
-
-/// A record's key period and position.
-pub(crate) type Place = (u32, Position);
 
 /// Returns whether this group schedules checks for phone numbers that accounts no longer have. It
 /// starts doing so when it first keeps a number because the number is still in use.

@@ -16,12 +16,11 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Minute, SubjectPseudonym, Timestamp};
 
 use super::NumberPeriod;
-use super::checks::Place;
 use super::history::{Confirmation, History};
 use super::reports::{self, Report};
 use crate::administration::thefts;
 use crate::compat::{Feature, has_feature};
-use crate::state::rows::{ManifestRow, read_required};
+use crate::state::rows::{ManifestRow, Place, read_required};
 use crate::state::tables::{block_key, manifests};
 
 /// One of the rules by which a [`History`] finds the minute that is carried into a window.

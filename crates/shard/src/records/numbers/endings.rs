@@ -15,15 +15,15 @@ use bailiwick_types::{Category, Minute, ShardId, SubjectPseudonym};
 use super::history::{Confirmation, History};
 use super::{NumberPeriod, NumberRow, change_row_count, checks, number_periods};
 use crate::administration::enrolment::edge_key;
+use crate::cases::held_index::{held_subjects, is_named};
 use crate::compat::Feature;
-use crate::holds::guard::{held_subjects, is_named};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::partitions::layout;
+use crate::partitioning::layout;
+use crate::records::removal_budget::Removal;
+use crate::records::tombstones;
 use crate::rejection::{BlockRejection, HoldRejection, Rejection, RetentionRejection};
-use crate::retention::removal_budget::Removal;
-use crate::retention::{PlacedRecord, tombstones};
-use crate::state::rows::{read, write};
+use crate::state::rows::{PlacedRecord, read, write};
 use crate::state::tables::{numbers, subject_key};
 
 /// The maximum number of phone numbers that one command may end.

@@ -15,10 +15,9 @@ use bailiwick_envelope::rank::{EventTime, Rank};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym, Timestamp};
 
-use super::checks::Place;
 use super::reports::{self, Cause, Report};
 use super::{NumberPeriod, NumberRow};
-use crate::state::rows::{corrupt, parse, read, rows_between};
+use crate::state::rows::{Place, corrupt, parse, read, rows_between};
 use crate::state::tables::{
     Position, numbers, records, subject_bound, subject_key_parts, subjects,
 };

@@ -27,11 +27,11 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use super::tombstones;
 use crate::compat::{Feature, has_feature};
 use crate::machine::Machine;
 use crate::outcome::INDEX_BITS;
-use crate::retention::{PlacedRecord, tombstones};
-use crate::state::rows::{PeriodStatistics, read, statistics, write};
+use crate::state::rows::{PeriodStatistics, PlacedRecord, read, statistics, write};
 use crate::state::tables::{Position, numbers, subject_key};
 
 use doubtful_records::{CarryRule, SortedRecords};

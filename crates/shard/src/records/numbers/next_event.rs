@@ -16,7 +16,7 @@ use super::{traces, unconfirmed};
 use crate::administration::thefts;
 use crate::daily_budget::spend_budget;
 use crate::machine::Machine;
-use crate::retention::removal_budget::ENDINGS_A_DAY;
+use crate::records::removal_budget::ENDINGS_A_DAY;
 use crate::state::tables::ENDINGS;
 
 /// The number of times a day that a group compares a stored number and its exact time with those of

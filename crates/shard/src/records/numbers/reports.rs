@@ -25,22 +25,21 @@ use bailiwick_types::store::{ReadStore, StoreError, Table};
 use bailiwick_types::{Minute, Name, RecordId, ShardId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::checks::Place;
 use super::history::History;
 use super::{
     NumberPeriod, checks, earlier_records, endings, free_rows, next_event, number_periods,
     unconfirmed,
 };
+use crate::administration::retention_terms::retention_terms;
 use crate::administration::thefts;
 use crate::compat::{Feature, has_feature};
 use crate::daily_budget::spend_budget;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::retention::partitioned::retention_terms;
-use crate::retention::removal_budget::{ENDINGS_A_DAY, Removal};
-use crate::retention::tombstones;
+use crate::records::removal_budget::{ENDINGS_A_DAY, Removal};
+use crate::records::tombstones;
 use crate::state::PAGE;
-use crate::state::rows::{SessionRow, parse, read_required, rows_between, write};
+use crate::state::rows::{Place, SessionRow, parse, read_required, rows_between, write};
 use crate::state::tables::{ENDINGS, NUMBER_REPORTS, sessions};
 
 /// The most endings that are kept for one subject and instant. Only the first is charged, so without

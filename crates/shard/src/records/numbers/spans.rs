@@ -13,7 +13,6 @@ use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
 
-use super::checks::Place;
 use super::doubtful_records::SortedRecords;
 use super::history::{EndedBy, History, NumberRecord};
 use super::reports::{self, Thieves};
@@ -21,8 +20,7 @@ use super::{NumberPeriod, earlier_records, number_periods, unconfirmed};
 use crate::administration::thefts;
 use crate::compat::{Feature, has_feature};
 use crate::records::sessions;
-use crate::retention::PlacedRecord;
-use crate::state::rows::corrupt;
+use crate::state::rows::{Place, PlacedRecord, corrupt};
 use crate::state::tables::{Position, records};
 
 /// What a span is read for.

@@ -14,7 +14,7 @@ use bailiwick_envelope::{HashTag, hash};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Minute, Name, SubjectPseudonym, codec};
 
-use super::{deletion_sources, purge};
+use super::{deletion_sources, purge_queue};
 use crate::machine::Machine;
 use crate::state::rows::{self, corrupt, parse, write};
 use crate::state::tables::TOMBSTONES;
@@ -47,7 +47,7 @@ pub(crate) fn read(
 }
 
 /// Returns the known times at which a backend deleted a subject's account, the earliest first.
-pub(super) fn deletions(
+pub(crate) fn deletions(
     store: &dyn ReadStore,
     subject: &SubjectPseudonym,
 ) -> Result<Vec<EventTime>, StoreError> {
@@ -69,7 +69,7 @@ fn in_force(
 
 /// The party that erases a subject's records.
 #[derive(Clone, Copy)]
-pub(super) enum Source<'a> {
+pub(crate) enum Source<'a> {
     Clerk,
     /// An edge, on behalf of this backend.
     Edge(Option<&'a Name>),
@@ -82,7 +82,7 @@ pub(crate) fn covers(tombstone: Option<EventTime>, event: EventTime) -> bool {
 }
 
 /// Returns the tombstone that covers all that `tombstone` covers, and every record up to `last`.
-pub(super) fn extend(tombstone: Option<EventTime>, last: EventTime) -> EventTime {
+pub(crate) fn extend(tombstone: Option<EventTime>, last: EventTime) -> EventTime {
     let Some(known) = tombstone else {
         return last;
     };
@@ -96,7 +96,7 @@ pub(super) fn extend(tombstone: Option<EventTime>, last: EventTime) -> EventTime
 /// Marks a subject's records up to and including the time `last` as erased, and schedules their
 /// deletion after `delay`. If the subject's tombstone already covers that time, only the time of a deletion
 /// is noted.
-pub(super) fn place(
+pub(crate) fn place(
     machine: &mut Machine<'_>,
     subject: &SubjectPseudonym,
     last: EventTime,
@@ -124,7 +124,7 @@ pub(super) fn place(
     if latest_erased_minute(machine.reader())? < Some(last.minute) {
         write(machine.store, TOMBSTONES, &[], &last.minute)?;
     }
-    purge::schedule(machine, subject, delay)
+    purge_queue::schedule(machine, subject, delay)
 }
 
 /// Returns the latest minute up to which any subject's records were erased.

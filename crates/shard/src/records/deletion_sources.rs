@@ -55,7 +55,7 @@ fn take_back(deletions: &mut Vec<Deletion>, thefts: &[DeclaredTheft]) -> Option<
 }
 
 /// Returns the tombstone that is left of the `stored` one without the deletions of stolen services.
-pub(super) fn in_force(
+pub(crate) fn in_force(
     store: &dyn ReadStore,
     key: &[u8],
     stored: EventTime,
@@ -105,7 +105,7 @@ fn reports(
 }
 
 /// Returns the times of the remembered deletions up to the tombstone `in_force`, the earliest first.
-pub(super) fn times(
+pub(crate) fn times(
     store: &dyn ReadStore,
     key: &[u8],
     in_force: EventTime,
@@ -116,7 +116,7 @@ pub(super) fn times(
 
 /// Notes a deletion at a time that the tombstone `in_force` already covers. A hold can have kept
 /// records from both sides of it.
-pub(super) fn note_covered(
+pub(crate) fn note_covered(
     machine: &mut Machine<'_>,
     (key, in_force): (&[u8], EventTime),
     backend: Option<&Name>,
@@ -150,7 +150,7 @@ fn keep_covered(
 }
 
 /// Notes that the calling edge has moved the tombstone under `key` on from `previous`.
-pub(super) fn note(
+pub(crate) fn note(
     machine: &mut Machine<'_>,
     key: &[u8],
     backend: Option<&Name>,
@@ -176,7 +176,7 @@ pub(super) fn note(
 
 /// Makes the tombstone under `key` final, and keeps the times of its deletions. Returns whether it could
 /// be taken back until now.
-pub(super) fn forget(
+pub(crate) fn forget(
     machine: &mut Machine<'_>,
     key: &[u8],
     in_force: Option<EventTime>,

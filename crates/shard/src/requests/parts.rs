@@ -13,18 +13,18 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{KeyId, RequestId};
 use serde::{Deserialize, Serialize};
 
-use super::{check_roots, is_home_only, layout, layout_history, load_root};
+use super::search_gaps::skipped_periods;
+use super::selection::{SelectedRecords, find_records};
+use crate::cases::{deletions, extensions};
 use crate::compat::Feature;
 use crate::keys::certificates::find_period;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
+use crate::partitioning::roots::{check_roots, load_root};
+use crate::partitioning::{is_home_only, layout, layout_history};
 use crate::payloads::{FrozenParts, PartClaim};
 use crate::period_end;
 use crate::rejection::{PartitionRejection, RequestRejection};
-use crate::requests::extensions;
-use crate::requests::search_gaps::skipped_periods;
-use crate::requests::selection::{SelectedRecords, find_records};
-use crate::retention::ended_cases;
 use crate::state::rows::{read, write};
 use crate::state::tables::{PART_SEARCHES, PARTS, SELECTIONS, selection_key};
 
@@ -87,7 +87,7 @@ pub(crate) fn freeze(
         periods: found.periods,
     };
     write(machine.store, PARTS, &rd.0, &row)?;
-    ended_cases::part_frozen(machine, request)?;
+    deletions::part_frozen(machine, request)?;
     Ok(part_outcome(row))
 }
 

@@ -6,7 +6,7 @@ use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_types::RequestId;
 use bailiwick_types::store::{ReadStore, StoreError};
 
-use super::file_parts::PARTS_MARK;
+use super::order_files::PARTS_MARK;
 use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::rejection::Rejection;

@@ -14,23 +14,26 @@
 //! are first scheduled for deletion, in batches.
 
 use std::ops::Bound;
-use std::time::Duration;
 
 use bailiwick_envelope::preservation::HoldOrigin;
-use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_types::limits::{CASES_KEPT, NOTICE_AWAITED, REQUEST_LIFETIME};
 use bailiwick_types::store::{ReadStore, Row, StoreError, Table};
 use bailiwick_types::{HoldId, RequestId, Timestamp};
-use serde::{Deserialize, Serialize};
 
+use crate::cases::deletions::{
+    BacklogProgress, COPIES_KEPT, DeletionKind, ForgettingRow, backlog_progress, request_logged,
+    schedule_deletion,
+};
+use crate::cases::held_index::BY_REQUEST;
+use crate::cases::request_rows::{self, request_until};
+use crate::cases::{extensions, hold_rows};
 use crate::clock_jump::{self, QUIET};
 use crate::compat::{Feature, has_feature};
-use crate::holds::guard::{BY_REQUEST, request_until};
 use crate::keys::live_periods;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::requests::triage_row;
-use crate::requests::{self, submission, triage_people};
+use crate::period_end;
+use crate::requests::{self, triage_people, triage_row};
 use crate::state::rows::{
     RequestRow, ShardState, array, corrupt, read, read_required, rows_after, tail_u32, write,
 };
@@ -39,110 +42,12 @@ use crate::state::tables::{
     HOLD_PASSKEYS, HOLDS, OLD_NONCES, ORDERS, OUTDATED, PART_SEARCHES, PARTS, REQUEST_NUMBERS,
     REQUESTS, SECOND_LOOKS, SELECTIONS, STATE, TALLIES, held_key, member_key,
 };
-use crate::{holds, period_end};
 
-/// How long the copies of a request's order and its selection are kept after the request's end.
-const COPIES_KEPT: Duration = Duration::from_secs(30 * 24 * 3600);
 /// The maximum number of older requests or holds that one command schedules for deletion, and of
 /// scheduled entries that it processes.
 const NOTED_PER_STEP: usize = 256;
 /// The approximate number of rows that one command deletes.
 const ROWS_PER_STEP: usize = 4096;
-
-/// The kind of data that is scheduled for deletion. The values are stored in keys, so they must not
-/// change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[repr(u8)]
-enum DeletionKind {
-    /// A request's selection and the copies of its order.
-    Copies = 1,
-    /// A request with all its remaining rows.
-    Request = 2,
-    /// A hold that has ended.
-    Hold = 3,
-    /// A partition's part of a selection.
-    Part = 4,
-}
-
-impl DeletionKind {
-    fn from_code(code: u8) -> Option<Self> {
-        [Self::Copies, Self::Request, Self::Hold, Self::Part]
-            .into_iter()
-            .find(|what| *what as u8 == code)
-    }
-}
-
-/// The progress of scheduling the deletion of data that is older than [`Feature::CaseDeletion`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-enum BacklogProgress {
-    /// The deletion of requests up to this number is scheduled.
-    Requests(u32),
-    /// The deletion of all requests, and of holds up to this id, is scheduled.
-    Holds(Option<HoldId>),
-    /// All requests and holds, and the partition's parts of selections up to this request, are
-    /// scheduled.
-    Parts(Option<RequestId>),
-    /// All older data is scheduled.
-    All,
-    /// All older data is scheduled. In addition, for ended requests up to this number, approvers
-    /// have been asked to read any orders that too few had read.
-    Asked(u32),
-}
-
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-struct ForgettingRow {
-    noted: BacklogProgress,
-    /// Key periods up to this number may have sessions whose nonces are in the `OLD_NONCES` table.
-    old_nonces: Option<u32>,
-    /// The number of rows deleted so far.
-    forgotten: u64,
-}
-
-/// Builds the key of a scheduled deletion: `due u64 | kind u8 | hold or request id 32`.
-fn key(due: Timestamp, what: DeletionKind, id: &[u8; 32]) -> Vec<u8> {
-    [&due.0.to_be_bytes()[..], &[what as u8], id].concat()
-}
-
-fn schedule_deletion(
-    machine: &mut Machine<'_>,
-    due: Timestamp,
-    what: DeletionKind,
-    id: &[u8; 32],
-) -> Result<(), StoreError> {
-    machine.store.put(OUTDATED, &key(due, what, id), &[])
-}
-
-/// Turns on the deletion of ended requests and holds, when the shard adopts
-/// [`Feature::CaseDeletion`].
-pub(crate) fn begin(machine: &mut Machine<'_>) -> Result<(), StoreError> {
-    let mut is_blank = true;
-    for table in [REQUEST_NUMBERS, HOLDS, PARTS] {
-        is_blank &= machine.store.last(table)?.is_none();
-    }
-    let row = ForgettingRow {
-        noted: if is_blank {
-            BacklogProgress::All
-        } else {
-            BacklogProgress::Requests(0)
-        },
-        old_nonces: Some(machine.state.periods),
-        forgotten: 0,
-    };
-    write(machine.store, FORGETTING, &[], &row)
-}
-
-/// Starts a pass over the requests that have already ended, to ask approvers to read any orders
-/// that too few have read. This runs when the shard adopts [`Feature::ReadingEndedOrders`].
-pub(crate) fn begin_to_ask(machine: &mut Machine<'_>) -> Result<(), StoreError> {
-    let row: Option<ForgettingRow> = read(machine.reader(), FORGETTING, &[])?;
-    // If the deletion of older requests is still being scheduled, that process ends by asking the
-    // approvers to read their orders anyway.
-    if let Some(mut row) = row.filter(|row| row.noted == BacklogProgress::All) {
-        row.noted = BacklogProgress::Asked(0);
-        write(machine.store, FORGETTING, &[], &row)?;
-    }
-    Ok(())
-}
 
 /// Returns how many rows of long-ended requests and holds have been deleted so far.
 ///
@@ -151,53 +56,6 @@ pub(crate) fn begin_to_ask(machine: &mut Machine<'_>) -> Result<(), StoreError> 
 pub fn count(store: &dyn ReadStore) -> Result<u64, StoreError> {
     let row: Option<ForgettingRow> = read(store, FORGETTING, &[])?;
     Ok(row.map_or(0, |row| row.forgotten))
-}
-
-/// Returns whether all requests and holds that are older than [`Feature::CaseDeletion`] have been
-/// scheduled for deletion.
-pub(crate) fn is_backlog_scheduled(store: &dyn ReadStore) -> Result<bool, StoreError> {
-    Ok(matches!(
-        backlog_progress(store)?,
-        Some(BacklogProgress::All | BacklogProgress::Asked(_))
-    ))
-}
-
-fn backlog_progress(store: &dyn ReadStore) -> Result<Option<BacklogProgress>, StoreError> {
-    let row: Option<ForgettingRow> = read(store, FORGETTING, &[])?;
-    Ok(row.map(|row| row.noted))
-}
-
-/// Schedules the deletion of a new request's selection and of the copies of its order.
-pub(crate) fn request_logged(
-    machine: &mut Machine<'_>,
-    row: &RequestRow,
-) -> Result<(), StoreError> {
-    if !machine.has(Feature::CaseDeletion)? {
-        return Ok(());
-    }
-    let due = request_until(row).plus(COPIES_KEPT);
-    schedule_deletion(machine, due, DeletionKind::Copies, &row.request.id().0)
-}
-
-/// Schedules the deletion of a partition's part of a request's selection.
-pub(crate) fn part_frozen(
-    machine: &mut Machine<'_>,
-    request: &DisclosureRequest,
-) -> Result<(), StoreError> {
-    if !machine.has(Feature::CaseDeletion)? {
-        return Ok(());
-    }
-    let due = request.kept_until().plus(COPIES_KEPT);
-    schedule_deletion(machine, due, DeletionKind::Part, &request.id().0)
-}
-
-/// Schedules the deletion of a hold that has just ended.
-pub(crate) fn hold_ended(machine: &mut Machine<'_>, id: &HoldId) -> Result<(), StoreError> {
-    if !machine.has(Feature::CaseDeletion)? {
-        return Ok(());
-    }
-    let due = machine.stamp.plus(CASES_KEPT);
-    schedule_deletion(machine, due, DeletionKind::Hold, &id.0)
 }
 
 /// Returns whether the leader should propose [`crate::CommandBody::Forget`] at `now`. It should if
@@ -316,7 +174,7 @@ fn forget_one(
     if what == DeletionKind::Copies {
         forget_copies(machine, &RequestId(*id))?;
     } else {
-        requests::extensions::forget(machine, &RequestId(*id))?;
+        extensions::forget(machine, &RequestId(*id))?;
     }
     Ok((gone + 1, true))
 }
@@ -339,7 +197,7 @@ fn delete_prefix(
 fn forget_copies(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(), StoreError> {
     delete_prefix(machine, DOCUMENTS, &rd.0, usize::MAX)?;
     delete_prefix(machine, FILES, &rd.0, usize::MAX)?;
-    let Some(mut row) = requests::load(machine.reader(), rd)? else {
+    let Some(mut row) = request_rows::load(machine.reader(), rd)? else {
         return Ok(());
     };
     // A request without a ticket may still be stored as open after its time is over, so store its
@@ -372,7 +230,7 @@ fn forget_indexes(machine: &mut Machine<'_>, row: &RequestRow) -> Result<(), Sto
 }
 
 fn forget_request(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(usize, bool), StoreError> {
-    let Some(row) = requests::load(machine.reader(), rd)? else {
+    let Some(row) = request_rows::load(machine.reader(), rd)? else {
         return Ok((1, true));
     };
     let now = machine.deletion_time();
@@ -387,7 +245,7 @@ fn forget_request(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(usize, b
     // deleted.
     forget_indexes(machine, &row)?;
     let number = row.number.to_be_bytes();
-    let order = [&submission::order_digest(&row.request)[..], &number].concat();
+    let order = [&request_rows::order_digest(&row.request)[..], &number].concat();
     machine.store.delete(ORDERS, &order)?;
     machine.store.delete(REQUEST_NUMBERS, &number)?;
     triage_row::forget(machine, rd, &row)?;
@@ -400,7 +258,7 @@ fn forget_request(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(usize, b
 }
 
 fn forget_hold(machine: &mut Machine<'_>, id: &HoldId) -> Result<(usize, bool), StoreError> {
-    let Some(row) = holds::load(machine.reader(), *id)? else {
+    let Some(row) = hold_rows::load(machine.reader(), *id)? else {
         return Ok((1, true));
     };
     // An order that was signed this long ago can no longer place a hold, so its use need not be
@@ -487,9 +345,9 @@ fn note_holds(
     machine: &mut Machine<'_>,
     after: Option<HoldId>,
 ) -> Result<Option<HoldId>, StoreError> {
-    let (rows, more) = holds::page(machine.reader(), after, NOTED_PER_STEP)?;
+    let (rows, more) = hold_rows::page(machine.reader(), after, NOTED_PER_STEP)?;
     for (id, row) in &rows {
-        if holds::has_ended(row) {
+        if hold_rows::has_ended(row) {
             schedule_deletion(
                 machine,
                 row.until.plus(CASES_KEPT),

@@ -1,6 +1,9 @@
 //! The commands as the logic sees them, with one variant for each job. They are never stored:
-//! [`crate::compat::conversion`] derives them from the commands in the Raft log. Blocks of records need
-//! no job: see [`crate::compat::block_commands`].
+//! [`crate::job::conversion`] derives them from the commands in the Raft log. Blocks of records need
+//! no job: see [`crate::job::block_commands`].
+
+pub(crate) mod block_commands;
+pub(crate) mod conversion;
 
 use bailiwick_envelope::Signature;
 use bailiwick_envelope::acknowledgement::SessionAcknowledgement;
@@ -36,14 +39,14 @@ use bailiwick_types::{
 use bytes::Bytes;
 
 use crate::administration::enrolment::Kind;
-use crate::administration::residency::ResidencyStep;
 use crate::command_version::CommandVersion;
 use crate::compat::StatementRules;
-use crate::partitions::growth::CopiedLayout;
-use crate::partitions::proofs::HomeProof;
-use crate::payloads::{CertificatePlan, HomeState, MemberRefusal, SubmittedOrder};
+use crate::payloads::{
+    CertificatePlan, CopiedLayout, HomeState, MemberRefusal, ResidencyStep, SubmittedOrder,
+};
 use crate::period_end::Groups;
 use crate::retention::subject_erasure::DeletedAt;
+use crate::signatures::HomeProof;
 use crate::view::Enrolled;
 
 /// The work that a command asks of a shard. The variant of [`crate::CommandBody`] with the same

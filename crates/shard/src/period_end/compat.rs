@@ -2,66 +2,32 @@
 //! index of live periods or of their holders, so it scans all periods, holds and requests that ever
 //! existed. [`crate::period_end`] calls this code, and describes the steps.
 
-use bailiwick_envelope::closing::{HOLDS_OF_A_PERIOD, HeldInPeriod, PeriodClosed};
+use bailiwick_envelope::closing::HeldInPeriod;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Digest, HoldId, KeyId, Timestamp};
-use serde::{Deserialize, Serialize};
 
-use super::Feature;
-use super::wire::CommandBody;
-use crate::holds;
-use crate::holds::guard::request_holds;
+use super::{RECHECK_AFTER, is_still_held, periods, starts_before, step_outcome};
+use crate::cases::hold_rows;
+use crate::cases::request_rows::request_holds;
+use crate::compat::Feature;
+use crate::compat::wire::CommandBody;
 use crate::keys::certificates;
+use crate::keys::compat::HolderScan;
+use crate::keys::erasures::{ErasureRow, load, save};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::partitions::count;
-use crate::period_end::{
-    ErasureRow, RECHECK_AFTER, has_ended, is_still_held, load, periods, save, starts_before,
-    step_outcome,
-};
-use crate::requests::selection::records_in_period;
+use crate::partitioning::count;
+use crate::records::in_scope::records_in_period;
 use crate::state::rows::{
-    CertificateRow, PeriodRow, RequestRow, read_numbered, read_required, rows_after, tail_u32,
+    PeriodRow, RequestRow, read_numbered, read_required, rows_after, tail_u32,
 };
-use crate::state::tables::{CERTIFICATES, ERASURES, REQUEST_NUMBERS, REQUESTS};
+use crate::state::tables::{ERASURES, REQUEST_NUMBERS, REQUESTS};
 
 /// The maximum number of holds that one command examines.
 const HOLDS_PER_STEP: usize = 64;
 /// The maximum number of requests that one command examines.
 const REQUESTS_PER_STEP: usize = 512;
-
-/// The progress of a scan for the holds and requests that need a key period's records.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct HolderScan {
-    after: Option<HoldId>,
-    /// The number of the last request examined, or `None` until all holds have been examined.
-    requests: Option<u32>,
-    found: PeriodClosed,
-}
-
-impl HolderScan {
-    fn new(kid: KeyId) -> Self {
-        let found = PeriodClosed {
-            kid,
-            holds: Vec::new(),
-            others: 0,
-        };
-        Self {
-            after: None,
-            requests: None,
-            found,
-        }
-    }
-
-    fn add(&mut self, held: HeldInPeriod) {
-        if self.found.holds.len() < HOLDS_OF_A_PERIOD {
-            self.found.holds.push(held);
-        } else {
-            self.found.others += 1;
-        }
-    }
-}
 
 impl ErasureRow {
     /// Returns whether the holds must be scanned for records of the key period, for the first time
@@ -130,7 +96,7 @@ fn scan_holds(
     closing: &mut HolderScan,
 ) -> Result<bool, StoreError> {
     let store = machine.reader();
-    let (holds, more) = holds::page(store, closing.after, HOLDS_PER_STEP)?;
+    let (holds, more) = hold_rows::page(store, closing.after, HOLDS_PER_STEP)?;
     for (id, hold) in holds {
         closing.after = Some(id);
         if !hold.holds_at(machine.stamp) {
@@ -316,22 +282,4 @@ pub(crate) fn next_command(
         next.get_or_insert(CommandBody::EndPeriod { kid });
     }
     Ok(ending.or(dropped))
-}
-
-/// Counts the key periods whose data the shard has completely deleted.
-pub(crate) fn count_shredded(store: &dyn ReadStore) -> Result<u64, StoreError> {
-    let periods = read_numbered::<ErasureRow>(store, ERASURES)?;
-    let gone = periods.iter().filter(|(_, row)| row.shredded.is_some());
-    Ok(gone.count() as u64)
-}
-
-/// Counts the key certificates that have a key period whose data is not all deleted yet.
-pub(crate) fn count_live_certificates(store: &dyn ReadStore) -> Result<usize, StoreError> {
-    let mut live = 0;
-    // A certificate's last period outlives the others.
-    for (_, row) in read_numbered::<CertificateRow>(store, CERTIFICATES)? {
-        let last = row.first_period + row.certificate.body.periods.len() as u32 - 1;
-        live += usize::from(!has_ended(store, last)?);
-    }
-    Ok(live)
 }

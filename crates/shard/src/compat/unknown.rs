@@ -1,49 +1,17 @@
-//! Moves a shard to a newer command version, and decides what a replica does with a
-//! version or a command that it does not know.
+//! Decides what a replica does with a version or a command that it does not know.
 
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{CommandKey, Name, codec};
 use serde::de::DeserializeOwned;
 
 use super::Feature;
-use super::adopted::{adopted, too_new};
+use super::adopted::too_new;
 use crate::command_version::CommandVersion;
-use crate::keys::live_periods;
-use crate::machine::{Machine, Stop};
-use crate::outcome::Outcome;
-use crate::rejection::SignerRejection;
-use crate::retention::ended_cases;
-use crate::state::rows::write;
-use crate::state::tables::ADOPTED;
 
 /// The fields with which a shard's command starts in every version.
 pub(crate) type ShardHead = (CommandKey, [u8; 32], Name);
 /// The fields with which a directory's command starts in every version.
 pub(crate) type DirectoryHead = (CommandKey, Name);
-
-/// Makes the shard apply existing commands as `version` defines them. The adopted version never
-/// decreases.
-pub(crate) fn adopt(machine: &mut Machine<'_>, version: CommandVersion) -> Result<Outcome, Stop> {
-    let before = adopted(machine.reader())?;
-    if version > CommandVersion::NEWEST {
-        check_unknown(before)?;
-        return Err(SignerRejection::Version(version).into());
-    }
-    if version > before {
-        write(machine.store, ADOPTED, &[], &version)?;
-        machine.adopted.set(Some(version));
-    }
-    let turns_on = |feature: Feature| !feature.is_in(before) && feature.is_in(version);
-    if turns_on(Feature::LivePeriods) {
-        live_periods::begin(machine)?;
-    }
-    if turns_on(Feature::CaseDeletion) {
-        ended_cases::begin(machine)?;
-    } else if turns_on(Feature::ReadingEndedOrders) {
-        ended_cases::begin_to_ask(machine)?;
-    }
-    Ok(Outcome::Accepted)
-}
 
 /// Checks that a replica may reject a version or command that it does not know, given the version
 /// that its group uses.
@@ -55,7 +23,7 @@ pub(crate) fn adopt(machine: &mut Machine<'_>, version: CommandVersion) -> Resul
 ///
 /// # Errors
 /// Fails if the group uses an earlier version, which lacks that guarantee, or a newer one.
-fn check_unknown(in_use: CommandVersion) -> Result<(), StoreError> {
+pub(crate) fn check_unknown(in_use: CommandVersion) -> Result<(), StoreError> {
     if Feature::UnknownCommandsRejected.is_in(in_use) && in_use <= CommandVersion::NEWEST {
         Ok(())
     } else {

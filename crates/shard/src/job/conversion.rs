@@ -12,11 +12,11 @@ use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_policy::intake_note::INTAKE_NOTE_FILE;
 use bailiwick_types::codec;
 
-use super::adopted::adopted;
-use super::wire::{CommandBody, has_seals};
-use super::{Feature, StatementRules};
+use super::Job;
 use crate::administration::enrolment::Kind;
-use crate::job::Job;
+use crate::compat::adopted::adopted;
+use crate::compat::wire::{CommandBody, has_seals};
+use crate::compat::{Feature, StatementRules};
 use crate::machine::{Machine, Stop};
 use crate::payloads::{Entry, OrderWithFiles};
 use crate::period_end::Groups;

@@ -9,8 +9,8 @@ use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::rank::Rank;
 use bailiwick_types::{CommandKey, Name, codec};
 
-use super::adoption::ShardHead;
-use super::wire::{Command, CommandBody};
+use crate::compat::unknown::ShardHead;
+use crate::compat::wire::{Command, CommandBody};
 use crate::outcome::{BlockStored, Outcome};
 use crate::payloads::ListedBlock;
 use crate::records::blocks::IncomingBlock;

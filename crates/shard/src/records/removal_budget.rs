@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::compat::Feature;
 use crate::daily_budget::{day_number, remaining, spend_budget, today};
 use crate::machine::Machine;
-use crate::partitions::growth::inherited_budget;
+use crate::partitioning::inherited_budget;
 use crate::state::rows::{parse, rows_after, write};
 use crate::state::tables::{DAILY_SIZES, ENDINGS, ERASED_TODAY};
 
@@ -70,7 +70,7 @@ impl Removal {
         remaining(machine, table, key, self.limit(machine)?)
     }
 
-    pub(super) fn row(self) -> (Table, &'static [u8]) {
+    pub(crate) fn row(self) -> (Table, &'static [u8]) {
         match self {
             Self::Erasure => (ERASED_TODAY, b"intake"),
             Self::Deletion => (ERASED_TODAY, b"edge"),
@@ -87,7 +87,7 @@ impl Removal {
     }
 
     /// Returns the limit that the group's size at the end of the day of `time` gives.
-    pub(super) fn limit_after(
+    pub(crate) fn limit_after(
         self,
         machine: &Machine<'_>,
         time: Timestamp,
