@@ -26,8 +26,10 @@ LAWYERS = {"dora": "legal-1", "emil": "legal-2", "fay": "legal-3"}
 services: list[subprocess.Popen[bytes]] = []
 
 
-def run(line: str, typed: str = "") -> str:
-    done = subprocess.run([PROGRAM, *line.split()], cwd=WORK, input=typed, capture_output=True, text=True, timeout=PATIENCE, check=False)
+def run(line: str) -> str:
+    done = subprocess.run(
+        [PROGRAM, *line.split()], cwd=WORK, capture_output=True, text=True, timeout=PATIENCE, check=False
+    )
     output = done.stdout + done.stderr
     assert done.returncode == 0, f"`{line}` ended with {done.returncode}:\n{output}"
     return output
@@ -105,11 +107,18 @@ class Lawyer:
 
     def sign(self, page: str, path: str, passkey: str) -> str:
         challenge = find('data-challenge="([^"]+)"', page)
-        client = json.dumps({"type": "webauthn.get", "challenge": challenge, "origin": self.origin}, separators=(",", ":")).encode()
+        client = json.dumps(
+            {"type": "webauthn.get", "challenge": challenge, "origin": self.origin}, separators=(",", ":")
+        ).encode()
         # The flags say that the user was present and verified.
         data = hashlib.sha256(self.host.encode()).digest() + b"\x05" + bytes(4)
         signature = openssl(f"dgst -sha256 -sign {self.name}-{passkey}.pem", data + hashlib.sha256(client).digest())
-        parts = {"credential": passkey.encode(), "authenticator_data": data, "client_data": client, "signature": signature}
+        parts = {
+            "credential": passkey.encode(),
+            "authenticator_data": data,
+            "client_data": client,
+            "signature": signature,
+        }
         return self.submit(page, path, {name: encode(value) for name, value in parts.items()})
 
     def enrol(self, code: str) -> str:
@@ -134,19 +143,30 @@ def admit(lawyer: Lawyer) -> None:
     """Follows docs/operators/passkey-reviewers.md."""
     name, approver = lawyer.name, lawyer.approver
     (WORK / "settings.toml").write_text(f'[console]\nlisten = "127.0.0.1:{lawyer.port}"\n')
-    config = find(r"^console +(\S+)", run(f"node init approver {approver} --dir {approver} --console {lawyer.origin} --settings settings.toml"))
+    config = find(
+        r"^console +(\S+)",
+        run(f"node init approver {approver} --dir {approver} --console {lawyer.origin} --settings settings.toml"),
+    )
     assert f"a reviewer for {approver}" in run(f"org admit {approver}.card --yes --dir counsel")
     start("console", config)
     wait_for_port(lawyer.port)
     page = lawyer.enrol(find(r"^code +(\S+)", run(f"console invite {name} --config {config}")))
     run(find("bailiwick (review enrol [^<]+)", page) + f" --out {name}.passkey")
     code = find('class="digits">([^<]+)', page).replace(" ", "")
-    assert "second look" in run(f"org admit {name}.passkey --passkey-only {name}={approver} --code {code} --dir counsel")
+    assert "second look" in run(
+        f"org admit {name}.passkey --passkey-only {name}={approver} --code {code} --dir counsel"
+    )
 
 
 def admit_provider() -> dict[str, str]:
     """Returns the role of each of the provider's members."""
-    members = [f"edge edge-1 --address 127.0.0.1:{next(PORTS)}", "operator olga", "clerk mila", "recipient answers", "backend backend-1"]
+    members = [
+        f"edge edge-1 --address 127.0.0.1:{next(PORTS)}",
+        "operator olga",
+        "clerk mila",
+        "recipient answers",
+        "backend backend-1",
+    ]
     for number, person in enumerate(["anna", "ben", "chloe"], 1):
         members.append(f"vault vault-{number} --region eu --address 127.0.0.1:{next(PORTS)}")
         members += [f"approver workflow-{number}", f"reviewer {person} --for workflow-{number}"]
@@ -179,7 +199,9 @@ def install(lawyers: list[Lawyer]) -> None:
     roles = admit_provider()
     assert not list(WORK.glob("*/*.bundle"))
     shown = run("org trust counsel/counsel.roster --yes --dir provider")
-    assert "+ reviewer dora for legal-1, with passkeys only" in shown and "dora, emil, fay will have no key file" in shown, shown
+    assert (
+        "+ reviewer dora for legal-1, with passkeys only" in shown and "dora, emil, fay will have no key file" in shown
+    ), shown
     run("org trust provider/provider.roster --yes --dir counsel")
     ports = {name: join("provider", name, role) for name, role in roles.items()}
     for lawyer in lawyers:
@@ -192,14 +214,19 @@ def disclose(lawyers: list[Lawyer]) -> None:
     def state() -> str:
         return find(r"^state +(\S+)", run("--profile mila/profile.toml request show 2027/1"))
 
-    run(f"--profile backend-1/profile.toml record put --account alice --residence FR --phone {NUMBER} --at {minutes_ago(10)}")
     run(
-        "--profile mila/profile.toml request new --subject alice --reference 2027/1 --kind phone --purpose history --legal-basis test "
-        f"--from {minutes_ago(60)} --to {minutes_ago(5)} --authority tribunal-paris --recipient mila/bundle/keys/answers.card.toml"
+        f"--profile backend-1/profile.toml record put --account alice --residence FR "
+        f"--phone {NUMBER} --at {minutes_ago(10)}"
+    )
+    run(
+        "--profile mila/profile.toml request new --subject alice --reference 2027/1 --kind phone --purpose history "
+        f"--legal-basis test --from {minutes_ago(60)} --to {minutes_ago(5)} --authority tribunal-paris "
+        "--recipient mila/bundle/keys/answers.card.toml"
     )
     wait_for(lambda: state() == "in-review", "the request does not reach the reviewers")
+    (WORK / "checklist.txt").write_text("Yes to every question.\n")
     for person in ["anna", "ben"]:
-        run(f"--profile {person}/profile.toml review approve 2027/1", "yes\n" * 30)
+        run(f"--profile {person}/profile.toml review approve 2027/1 --checklist checklist.txt --yes")
     for lawyer in lawyers[:2]:
         assert state() == "in-review"
         lawyer.approve()
