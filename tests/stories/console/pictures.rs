@@ -30,8 +30,14 @@ const PHONE: u32 = 390;
 const SEEN: &str = "
 const { bottom } = document.body.getBoundingClientRect();
 return [document.body.innerText, Math.ceil(bottom + scrollY)];";
+/// A script that scrolls to the signature on a case's page, and returns whether there is one.
+const TO_SIGNATURE: &str = "
+const form = document.querySelector('#signing form');
+form?.scrollIntoView({ block: 'end' });
+scrollBy(0, form ? 16 : -scrollY);
+return form !== null;";
 /// The maximum height of a screenshot, in pixels.
-const HEIGHT: u64 = 1400;
+const HEIGHT: u64 = 2200;
 /// The words in dates and durations, which vary between runs.
 const VARYING_WORDS: [&str; 18] = [
     "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec", "day",
@@ -49,7 +55,12 @@ pub(crate) async fn stale(browser: &Browser, name: &str) -> anyhow::Result<Optio
     let path = folder.join(format!("{name}.txt"));
     if std::env::var_os(WRITE).is_some() {
         let height = seen[1].as_u64().context("a height")?.min(HEIGHT);
-        let height = u32::try_from(height)?;
+        let is_signing = browser.script(TO_SIGNATURE, json!([])).await? == true;
+        let height = if is_signing {
+            WINDOW.1
+        } else {
+            u32::try_from(height)?
+        };
         let picture = browser.screenshot(WINDOW.0, height, false).await?;
         std::fs::create_dir_all(&folder)?;
         std::fs::write(folder.join(format!("{name}.png")), picture)?;
