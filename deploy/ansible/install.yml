@@ -38,12 +38,17 @@
         state: directory
         mode: "0755"
       loop: [cards, in, out]
+      when: (exchange ~ '/' ~ item) is not directory
       delegate_to: localhost
       run_once: true
 
     - name: Make a card
-      ansible.builtin.import_tasks: tasks/card.yml
+      ansible.builtin.include_tasks: tasks/card.yml
       when: inventory_hostname != administrator
+
+    - name: Prepare the drill
+      ansible.builtin.include_tasks: tasks/drill.yml
+      when: runs_drill
 
 - name: Sign the roster and the bundle
   hosts: administrator
@@ -54,30 +59,67 @@
     - name: Create the organisation, and choose its settings
       ansible.builtin.import_tasks: tasks/organisation.yml
 
+    - name: Check that the drill's key has come with the roster
+      ansible.builtin.fail:
+        msg: "{{ drill_file }} is missing, or has no key. The provider sends it with its first roster."
+      when: bailiwick_drill is defined and not drill_key and pending.stdout is search('[.]roster')
+
     - name: Admit the cards and policies
       ansible.builtin.import_tasks: tasks/admit.yml
 
     - name: Swap the rosters
       ansible.builtin.import_tasks: tasks/rosters.yml
 
+    - name: Set up the rehearsal
+      ansible.builtin.include_tasks: tasks/rehearsal.yml
+      when: has_bundle and bailiwick_rehearsal is defined
+
+# The routine machine then initialises the cluster, and has keys certified once the other organisation's approvers run.
 - name: Hand out the bundle, and join
-  hosts: vault:approver:edge:desk:people
+  hosts: vault:approver:edge:desk:routine:people
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Join
-      ansible.builtin.include_tasks: tasks/join.yml
-      when: hostvars[administrator].has_bundle
+    - name: Stop until there is a bundle
+      ansible.builtin.meta: end_play
+      when: not hostvars[administrator].has_bundle
 
-# The routine work initialises the cluster as soon as the other organisation's approvers run.
-- name: Initialise the cluster
+    - name: Join
+      ansible.builtin.import_tasks: tasks/join.yml
+
+    - name: Set up the desk
+      ansible.builtin.include_tasks: {file: tasks/desk.yml, apply: {become: true}}
+      when: member_role == 'desk'
+
+    - name: Start
+      ansible.builtin.import_tasks: tasks/start.yml
+      when: not is_person
+
+    - name: Invite people
+      ansible.builtin.include_tasks: tasks/invite.yml
+      when: bailiwick_invite is defined
+
+- name: Bring changed settings into force
+  hosts: vault:approver:edge:desk
+  order: inventory
+  serial: 1
+  gather_facts: false
+  any_errors_fatal: true
+  become: true
+  tasks:
+    - name: Restart the machine's services
+      ansible.builtin.include_tasks: tasks/apply-settings.yml
+      when: "'outdated' in starting.stdout_lines | default([])"
+
+- name: Check the backups after a restart
   hosts: routine
   gather_facts: false
   any_errors_fatal: true
+  become: true
   tasks:
-    - name: Join, and start the routine work
-      ansible.builtin.include_tasks: tasks/join.yml
-      when: hostvars[administrator].has_bundle
+    - name: Wait for the backups
+      ansible.builtin.include_tasks: tasks/await-backups.yml
+      when: groups.vault | map('extract', hostvars) | selectattr('readiness', 'defined') | list | length > 0
 
 - name: Say what comes next
   hosts: administrator
@@ -86,10 +128,13 @@
     - name: Next step
       vars:
         # The provider's first acceptance puts the pseudonym keys into its roster.
-        must_send: "{{ admission is changed or (bailiwick_committee == 'workflow' and answer is not skipped) }}"
+        must_send: >-
+          {{ (admission is changed and pending.stdout is search('(?m)^incoming/(?!register$|.*[.]roster$)'))
+             or (is_provider and answer is not skipped) }}
       ansible.builtin.debug:
         msg: >-
           {{ 'Send ' ~ exchange ~ '/out/' ~ bailiwick_organisation ~ '.roster to the other organisation.' if must_send else '' }}
-          {{ 'Your machines have their bundle. Give it, and the code ' ~ organisation_code ~ ', to everybody who sent you a card.'
+          {{ 'Send drill.public from that folder too.' if is_provider and drill_key and not has_bundle else '' }}
+          {{ 'Give ' ~ exchange ~ '/out/' ~ bailiwick_organisation ~ '.bundle, and the code ' ~ organisation_code ~ ', to everybody who sent you a card.'
              ~ ' They also need the digest ' ~ organisation_digest ~ '.'
              if has_bundle else 'Put their next roster into ' ~ exchange ~ '/in, and run this playbook again.' }}

@@ -167,6 +167,10 @@
       ansible.builtin.include_tasks: tasks/join.yml
       when: report is defined or member_role in ['edge', 'desk'] or (member_role != 'vault' and loss_file is file)
 
+    - name: Start the restored vaults
+      ansible.builtin.include_tasks: tasks/start.yml
+      when: report is defined
+
 - name: Say what comes next
   hosts: administrator
   gather_facts: false

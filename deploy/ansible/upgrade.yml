@@ -25,17 +25,11 @@
 
     - name: Restart them
       ansible.builtin.import_tasks: tasks/restart.yml
+      vars: {outdated_units: "{{ outdated.stdout_lines }}"}
       when: outdated.stdout_lines | length > 0
 
     - name: Wait until the service is ready
-      ansible.builtin.uri:
-        url: "{{ ready_url }}"
-        use_proxy: false
-      register: readiness
-      until: readiness.status == 200
-      retries: 300
-      delay: 3
-      when: member_role in service_ports
+      ansible.builtin.import_tasks: tasks/ready.yml
 
 - name: Upgrade the remaining machines
   hosts: people:administrator

@@ -3,6 +3,7 @@
 # The folder on your own machine through which the public files travel.
 exchange: "{{ inventory_dir }}/{{ bailiwick_organisation }}-exchange"
 administrator: "{{ groups.administrator | first }}"
+is_provider: "{{ groups.vault | default([]) | length > 0 }}"
 organisation_folder: /var/lib/bailiwick-org
 # For each region with backups, the name of its key's files without their ending.
 backup_keys: >-
@@ -19,14 +20,54 @@ card_options: >-
      + (['--address', bailiwick_address | default(ansible_host)] if member_role in ['vault', 'edge', 'desk'] else [])
      + bailiwick_card_options | default([]) }}
 
+# A desk's machine also has the recipient of answers and the drill's two members. Each has its own keys and card.
+runs_drill: "{{ bailiwick_drill is defined and inventory_hostname in (groups.desk | default([]))[:1] }}"
+own_member: {name: "{{ inventory_hostname }}", role: "{{ member_role }}", options: "{{ card_options }}", folder: "{{ member_folder }}"}
+answers_member:
+  name: "{{ bailiwick_answers }}"
+  role: recipient
+  options: "{{ bailiwick_answers_options | default([]) }}"
+  user: bailiwick-answers
+  home: /var/lib/bailiwick-answers
+  folder: /var/lib/bailiwick-answers
+drill_home: /var/lib/bailiwick-drill
+drill_members:
+  - {name: drill-backend, role: backend, options: [--store-only], user: bailiwick, home: "{{ drill_home }}", folder: "{{ drill_home }}/backend"}
+  - {name: drill-recipient, role: recipient, options: [--authority, drill], user: bailiwick, home: "{{ drill_home }}", folder: "{{ drill_home }}/recipient"}
+members: "{{ [own_member] + ([answers_member] if bailiwick_answers is defined else []) + (drill_members if runs_drill else []) }}"
+as_member: "{{ 'setpriv --clear-groups --reuid ' ~ item.user ~ ' --regid ' ~ item.user if item.user is defined else '' }}"
+
+# Counsel takes only a key from the provider's file, so the file cannot add another authority to its register.
+drill_file: "{{ exchange }}/{{ 'out' if is_provider else 'in' }}/drill.public"
+drill_key: >-
+  {{ lookup('ansible.builtin.file', drill_file) | regex_search('[0-9a-f]{64}') if bailiwick_drill is defined and drill_file is file else '' }}
+
+# YAML reads Norway's code as false.
+region_options: >-
+  {% for code, regions in (bailiwick_regions | default({})).items() %}{% for region in [regions] | flatten %}
+  --region {{ 'NO' if code is false else code }}={{ region }}{% endfor %}{% endfor %}
+
+has_desk_backup: "{{ bailiwick_desk_backup | default(false) | bool }}"
+desk_backup_folder: /mnt/backups/bailiwick-desk
+answers_profile: /var/lib/bailiwick-answers/profile.toml
+console_config: /etc/bailiwick-console/console.toml
 service_config: /etc/bailiwick/{{ member_role }}{{ '-' ~ bailiwick_committee if member_role == 'approver' else '' }}.toml
 service_unit: bailiwick-{{ member_role }}{{ '@' ~ bailiwick_committee if member_role == 'approver' else '' }}.service
+units: >-
+  {{ [service_unit] + (['bailiwick-key-rotate.timer'] if member_role == 'operator' else [])
+     + (['bailiwick-answers.service'] if bailiwick_answers is defined else [])
+     + (['bailiwick-console.service'] if bailiwick_console is defined else [])
+     + (['bailiwick-mail.service', 'bailiwick-mail-fetch.timer'] if bailiwick_mail is defined else []) }}
+# This command prints the digests of the settings that the units read only when they start. The file has those of their last start.
+print_settings: >-
+  { echo {{ hostvars[administrator].settings_digest }};
+  sha256sum {{ service_config }} {{ console_config }} {{ answers_profile }} /etc/bailiwick/*.writer /etc/bailiwick-mail/mail.env 2>/dev/null || true; }
+settings_in_force: /etc/bailiwick/settings.in-force
 service_ports: {vault: 7421, approver: 7431, edge: 7401, desk: 7421}
 ready_url: http://{{ bailiwick_health | default('127.0.0.1:' ~ service_ports[member_role]) }}/readyz
 operator_command: bailiwick --profile /etc/bailiwick/operator.toml
 
 # For restore.yml.
-is_provider: "{{ groups.vault | default([]) | length > 0 }}"
 vault_regions: "{{ groups.vault | default([]) | map('extract', hostvars, 'bailiwick_region') | unique | list }}"
 restore_name: restore-{{ restore }}
 vault_work: /var/lib/bailiwick/{{ restore_name }}

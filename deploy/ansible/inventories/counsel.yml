@@ -1,4 +1,4 @@
-# Counsel's machines in docs/install.md. provider.yml explains the keys.
+# Counsel's machines in the smallest installation. provider.yml explains the keys.
 all:
   vars:
     bailiwick_organisation: counsel
@@ -6,6 +6,8 @@ all:
     bailiwick_domain: example.org
     ansible_host: "{{ inventory_hostname }}.example.org"
     bailiwick_package: bailiwick_amd64.deb
+    bailiwick_register: register.toml
+    bailiwick_drill: FR
     bailiwick_settings: |
       [metrics]
       listen = "0.0.0.0"
@@ -22,19 +24,13 @@ approver:
   vars:
     bailiwick_console: https://{{ inventory_hostname }}.counsel.example
   hosts:
-    legal-[1:4]:
+    legal-1: {bailiwick_invite: [dora]}
+    legal-2: {bailiwick_invite: [emil]}
+    legal-3: {bailiwick_invite: [fay]}
 
 # Counsel has none of these machines.
 vault:
 edge:
 desk:
 routine:
-
 people:
-  vars:
-    ansible_user: "{{ inventory_hostname }}"
-  hosts:
-    dora: {bailiwick_role: reviewer, bailiwick_card_options: [--for, legal-1]}
-    emil: {bailiwick_role: reviewer, bailiwick_card_options: [--for, legal-2]}
-    fay: {bailiwick_role: reviewer, bailiwick_card_options: [--for, legal-3]}
-    finn: {bailiwick_role: reviewer, bailiwick_card_options: [--for, legal-4]}

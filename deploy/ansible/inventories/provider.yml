@@ -1,22 +1,23 @@
-# The provider's machines in docs/install.md. A machine's name here is its name in the roster, and its group is its role.
+# The provider's machines in the smallest installation. A machine's name here is its name in the roster, and its group is its role.
 all:
   vars:
     bailiwick_organisation: provider
     bailiwick_committee: workflow
+    # Both organisations give the same trust domain, which never changes.
     bailiwick_domain: example.org
     ansible_host: "{{ inventory_hostname }}.example.org"
     # Relative paths start at this file's folder.
     bailiwick_package: bailiwick_amd64.deb
 
-    # Decide before the first record. docs/install.md explains each choice, and none can be made up for later.
-    # - Searches: the policy needs [search], and the recipient `answers` below needs the card option --searches.
-    # - Retention: with a policy that has no [retention], such as minimal.toml, records are lost after 30 days.
-    # - Numbers in use: without phone_counts_from = "end" there, a number expires although the account still has it.
-    # - Residence: with several jurisdictions, your backend must send one with every record.
-    # - Concealed addresses: [edge] below turns them on, as recommended. Your backend should then give each address an id.
     bailiwick_policies: [FR.toml]
+    # For each jurisdiction, the regions whose vaults may store its records.
+    bailiwick_regions: {FR: [eu]}
+    bailiwick_register: register.toml
+    # The jurisdiction in which the drill checks the installation.
+    bailiwick_drill: FR
+    # One clerk types an order in, and another calls the authority back.
+    bailiwick_clerks: [mila, noah]
 
-    # A file with access_key_id and secret_access_key. It may be encrypted with ansible-vault.
     bailiwick_bucket_credentials: bucket.credentials
     bailiwick_settings: |
       [backup.eu]
@@ -40,6 +41,8 @@ all:
 administrator:
   hosts:
     provider:
+      # This machine decrypts the region's backups every week, so it must be in that region.
+      bailiwick_rehearsal: eu
 
 vault:
   vars:
@@ -48,19 +51,43 @@ vault:
     vault-[1:3]:
 
 approver:
+  vars:
+    bailiwick_console: https://{{ inventory_hostname }}.example.org
   hosts:
-    workflow-[1:4]:
+    workflow-1: {bailiwick_invite: [anna]}
+    workflow-2: {bailiwick_invite: [ben]}
+    workflow-3: {bailiwick_invite: [chloe]}
 
 edge:
   hosts:
-    edge-[1:2]:
+    edge-1:
 
 desk:
   hosts:
     desk-1:
       bailiwick_console: https://desk.example.org
+      # The clerks, and the members of the rights panel.
+      bailiwick_invite: [mila, noah, gina, hugo]
+      # The name of the recipient that opens answers for the clerks.
+      bailiwick_answers: answers
+      bailiwick_letterhead: [Example Messenger SAS, "1 rue de l'Exemple, 75001 Paris"]
+      bailiwick_signatory: [Sam Example, Legal department]
+      bailiwick_desk_backup: true
+      bailiwick_mail:
+        address: legal@example.org
+        server: mail.example.org
+        user: legal@example.org
+        password_file: mail.password
+        # The name with which your mail server begins its Authentication-Results headers.
+        authserv_id: mx.example.org
+      # These addresses are told when work is waiting.
+      bailiwick_notices:
+        clerks: [clerks@example.org]
+        workflow: [disclosure@example.org]
+        legal_review: [reviewers@counsel.example]
+        panel: [rights@example.org]
 
-# The operator that does the routine work. The playbooks also run their operator's commands on it.
+# The operator that renews the keys every day, and applies each new bundle.
 routine:
   hosts:
     ops-1:
@@ -70,12 +97,6 @@ people:
   vars:
     ansible_user: "{{ inventory_hostname }}"
   hosts:
-    anna: {bailiwick_role: reviewer, bailiwick_card_options: [--for, workflow-1]}
-    ben: {bailiwick_role: reviewer, bailiwick_card_options: [--for, workflow-2]}
-    chloe: {bailiwick_role: reviewer, bailiwick_card_options: [--for, workflow-3]}
-    dan: {bailiwick_role: reviewer, bailiwick_card_options: [--for, workflow-4]}
     olga: {bailiwick_role: operator}
     omar: {bailiwick_role: operator}
-    mila: {bailiwick_role: clerk}
-    answers: {bailiwick_role: recipient}
     backend-1: {bailiwick_role: backend}

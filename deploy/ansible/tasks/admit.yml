@@ -1,9 +1,14 @@
 - name: Admit what is new
   vars:
-    cards: "{{ pending.stdout_lines | select('search', '[.]card$') | list }}"
+    cards: "{{ pending.stdout_lines | select('search', '[.](card|passkey)$') | list }}"
     policies: "{{ pending.stdout_lines | select('match', 'incoming/.*[.]toml$') | list }}"
-    admit: "{{ ['bailiwick', 'org', 'admit'] + cards + ['--policy'] | product(policies) | flatten + bailiwick_admit_options | default([]) }}"
-  when: (cards + policies) | length > 0
+    lists: "{{ pending.stdout_lines | select('match', 'incoming/(register|clerks|regions)$') | list }}"
+    admit: >-
+      {{ ['bailiwick', 'org', 'admit'] + cards + ['--policy'] | product(policies) | flatten + (region_options or '').split()
+         + (['--register', 'incoming/register'] if 'incoming/register' in lists else [])
+         + ['--clerk'] | product(bailiwick_clerks if 'incoming/clerks' in lists else []) | flatten
+         + bailiwick_admit_options | default([]) }}
+  when: (cards + policies + lists) | length > 0
   block:
     - name: List the cards' codes
       ansible.builtin.command:
@@ -16,7 +21,10 @@
       ansible.builtin.pause:
         prompt: |-
           {{ plan.stderr }}
-          Anyone can make a card in any name. Does each owner have the code that is shown here? Type yes to continue
+          {% if 'incoming/register' in lists %}
+          Your register of authorities changes. {{ "The provider's key for drills is " ~ drill_key ~ '.' if drill_key else '' }}
+          {% endif %}
+          {{ 'Anyone can make a card in any name. Does each owner have the code that is shown here? ' if cards else '' }}Type yes to continue
       register: answer
       failed_when: answer.user_input != 'yes'
 
@@ -28,7 +36,7 @@
 
     - name: Remember the admitted files
       ansible.builtin.command:
-        argv: "{{ ['cp', 'settings.toml'] + cards + policies + ['applied'] }}"
+        argv: "{{ ['cp', 'settings.toml'] + cards + policies + lists + ['applied'] }}"
         chdir: "{{ organisation_folder }}"
       register: admission
       changed_when: true

@@ -1,17 +1,28 @@
-# Makes this machine's keys, and brings its public card to your own machine. The command keeps existing keys.
+# Makes this machine's keys, and brings their public cards to your own machine. The command keeps existing keys.
 - name: Run `node init`
   ansible.builtin.shell: |
-    bailiwick node init {{ ([member_role, inventory_hostname] + card_options) | map('quote') | join(' ') }} \
-      --dir {{ member_folder }} --out {{ member_folder }}/own.card >&2 && cat {{ member_folder }}/own.card
+    set -e
+    {% if item.user is defined %}
+    [ -d {{ item.home }} ] || install -d -o {{ item.user }} -g {{ item.user }} {{ item.home }}
+    {% endif %}
+    {{ as_member }} bailiwick node init {{ ([item.role, item.name] + item.options) | map('quote') | join(' ') }} --dir {{ item.folder }} --out -
   become: "{{ not is_person }}"
-  register: card
+  loop: "{{ members }}"
+  loop_control:
+    label: "{{ item.name }}"
+  register: made
   changed_when: false
 
-- name: Keep the card
+- name: Keep the cards
+  vars:
+    card_file: "{{ exchange }}/cards/{{ item.item.name }}.card"
   ansible.builtin.copy:
-    content: "{{ card.stdout }}\n"
-    dest: "{{ exchange }}/cards/{{ inventory_hostname }}.card"
+    content: "{{ item.stdout }}\n"
+    dest: "{{ card_file }}"
     mode: "0644"
   become: false
   delegate_to: localhost
-  when: lookup('ansible.builtin.file', exchange ~ '/cards/' ~ inventory_hostname ~ '.card', errors='ignore') != card.stdout
+  loop: "{{ made.results }}"
+  loop_control:
+    label: "{{ item.item.name }}"
+  when: card_file is not file or lookup('ansible.builtin.file', card_file) != item.stdout

@@ -1,24 +1,22 @@
-# Brings the files in `own_files`, and the other organisation's roster, to the administrator's machine.
-- name: Make the folders for incoming files
-  ansible.builtin.file:
-    path: "{{ organisation_folder }}/{{ item }}"
-    state: directory
-    mode: "0755"
-  loop: [incoming, applied]
-
-- name: Copy the incoming files
-  ansible.builtin.copy:
-    src: "{{ item }}"
-    dest: "{{ organisation_folder }}/incoming/"
-    mode: "0644"
-  loop: "{{ own_files + query('ansible.builtin.fileglob', exchange ~ '/in/*.roster') }}"
-  loop_control:
-    label: "{{ item | basename }}"
-
+# Brings the files in `own_files`, the texts in `own_texts` and the other organisation's roster to the administrator's machine.
 # Every command of `org` signs a new version, so each file is given to one only once.
-- name: Find the files that are new or have changed
+- name: Copy the incoming files, and list those that are new or have changed
   ansible.builtin.shell:
-    cmd: for file in incoming/* settings.toml; do cmp --silent "$file" "applied/${file#*/}" || echo "$file"; done
+    cmd: |
+      set -e
+      rm -rf incoming
+      mkdir -p incoming applied
+      while IFS=: read -r content name; do
+        [ -z "$name" ] || echo "$content" | base64 --decode >"incoming/$name"
+      done
+      for file in incoming/* settings.toml; do cmp --silent "$file" "applied/${file#*/}" || echo "$file"; done
+    stdin: |
+      {% for file in own_files + query('ansible.builtin.fileglob', exchange ~ '/in/*.roster') %}
+      {{ lookup('ansible.builtin.pipe', 'base64 <' ~ file | quote).split() | join }}:{{ file | basename }}
+      {% endfor %}
+      {% for name, text in (own_texts | default({})).items() if text %}
+      {{ text | b64encode }}:{{ name }}
+      {% endfor %}
     chdir: "{{ organisation_folder }}"
   register: pending
   changed_when: false

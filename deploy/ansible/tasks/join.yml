@@ -27,15 +27,23 @@
       diff: false
       when: member_role == 'vault' and bailiwick_bucket_credentials is defined
 
-    # The file `joined` holds the command that has succeeded. A service takes later bundles by itself.
+    # The file `joined` holds the command that has succeeded. A service takes later bundles by itself, but a console gets
+    # changed settings only from this command.
     - name: Run `node join`
       vars:
-        join: >-
-          bailiwick node join --dir {{ member_folder }} {{ '--start' if starts | default(not is_person) else '' }}
-          {{ '--console ' ~ bailiwick_console | quote if bailiwick_console is defined else '' }}
+        has_console: "{{ bailiwick_console is defined and item.user is not defined }}"
+        join: bailiwick node join --dir {{ item.folder }} {{ '--console ' ~ bailiwick_console | quote if has_console else '' }}
+        done: "{{ join }} {{ hostvars[administrator].settings_digest if has_console else '' }}"
       ansible.builtin.shell: |
-        [ "$(cat {{ member_folder }}/joined 2>/dev/null)" = {{ join | quote }} ] && exit
-        {{ join }} --code {{ hostvars[administrator].organisation_code }} --digest {{ hostvars[administrator].organisation_digest }} &&
-          echo {{ join | quote }} >{{ member_folder }}/joined
+        set -e
+        {% if item.user is defined %}
+        {{ as_member }} sh -ec 'cat >$0.new; mv $0.new $0' {{ item.folder }}/organisation.bundle <{{ member_folder }}/organisation.bundle
+        {% endif %}
+        [ "$(cat {{ item.folder }}/joined 2>/dev/null)" = {{ done | quote }} ] && exit
+        {{ as_member }} {{ join }} --code {{ hostvars[administrator].organisation_code }} --digest {{ hostvars[administrator].organisation_digest }}
+        echo {{ done | quote }} | {{ as_member }} tee {{ item.folder }}/joined
+      loop: "{{ members }}"
+      loop_control:
+        label: "{{ item.name }}"
       register: joining
       changed_when: joining.stdout | length > 0

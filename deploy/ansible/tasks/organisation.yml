@@ -4,16 +4,8 @@
     chdir: "{{ organisation_folder }}"
     creates: state.toml
 
-# The key `backup` sorts first, and the other regions' keys are derived from it.
-- name: Make each region's backup key
-  ansible.builtin.command:
-    cmd: >-
-      bailiwick key generate backup --region {{ item.key }} --out {{ item.value }}.key
-      {{ '' if item.value == 'backup' else '--from backup.key' }}
-    chdir: "{{ organisation_folder }}"
-    # The private key should be moved offline, so its absence means nothing.
-    creates: "{{ item.value }}.writer"
-  loop: "{{ backup_keys | dict2items | sort(attribute='value') }}"
+- name: Make the backup keys
+  ansible.builtin.import_tasks: backup-keys.yml
 
 - name: Write the settings
   ansible.builtin.blockinfile:
@@ -24,6 +16,10 @@
 - name: Copy the cards, the policies and the other organisation's roster
   ansible.builtin.import_tasks: incoming.yml
   vars:
+    own_texts:
+      register: "{{ lookup('ansible.builtin.template', 'register.toml.j2') if bailiwick_register is defined else '' }}"
+      clerks: "{{ bailiwick_clerks | default([]) | join(' ') }}"
+      regions: "{{ region_options }}"
     own_files: >-
-      {{ query('ansible.builtin.fileglob', exchange ~ '/cards/*.card')
+      {{ query('ansible.builtin.fileglob', exchange ~ '/cards/*.card', exchange ~ '/cards/*.passkey')
          + [inventory_dir] | product(bailiwick_policies | default([])) | map('path_join') | list }}

@@ -1,4 +1,5 @@
-- name: Check the configuration with the new program
+# Restarts the units in `outdated_units`.
+- name: Check the configuration
   ansible.builtin.command: bailiwick config check {{ service_config }}
   changed_when: false
 
@@ -26,5 +27,5 @@
       changed_when: true
 
 - name: Restart the units
-  ansible.builtin.command: systemctl restart {{ outdated.stdout_lines | join(' ') }}
+  ansible.builtin.command: systemctl restart {{ outdated_units | join(' ') }}
   changed_when: true

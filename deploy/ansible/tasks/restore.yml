@@ -3,7 +3,6 @@
   block:
     - name: Join without starting
       ansible.builtin.import_tasks: join.yml
-      vars: {starts: false}
 
     - name: Read the backup's key
       ansible.builtin.slurp:

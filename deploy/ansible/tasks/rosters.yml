@@ -34,7 +34,7 @@
 
 - name: Read the organisation's code
   ansible.builtin.shell:
-    cmd: bailiwick org show --output json && ls {{ bailiwick_organisation | quote }}.bundle >&2
+    cmd: bailiwick org show --output json && sha256sum <settings.toml >&2 && ls {{ bailiwick_organisation | quote }}.bundle >&2
     chdir: "{{ organisation_folder }}"
   register: shown
   changed_when: false
@@ -44,6 +44,7 @@
   ansible.builtin.set_fact:
     organisation_code: "{{ (shown.stdout | from_json).code }}"
     organisation_digest: "{{ (shown.stdout | from_json).digest | default('') }}"
+    settings_digest: "{{ shown.stderr | regex_search('(?m)^[0-9a-f]{64}') }}"
     has_bundle: "{{ shown.rc == 0 }}"
 
 - name: Fetch the roster

@@ -1,0 +1,17 @@
+- name: Copy the bucket's credentials
+  ansible.builtin.copy:
+    src: "{{ [inventory_dir, bailiwick_bucket_credentials] | path_join }}"
+    dest: "{{ organisation_folder }}/bucket.credentials"
+    owner: bailiwick-org
+    mode: "0600"
+  diff: false
+
+- name: Rehearse a restore every week
+  vars:
+    unit: bailiwick-rehearsal@{{ bailiwick_rehearsal }}.timer
+  ansible.builtin.shell: |
+    set -e
+    chown --no-dereference bailiwick-org {{ organisation_folder }}/backup.key
+    systemctl is-enabled --quiet {{ unit }} || { systemctl enable --now {{ unit }} && echo started; }
+  register: timer
+  changed_when: "'started' in timer.stdout"
