@@ -200,8 +200,11 @@ class Host:
         if not self.has_key_holder:
             # With the variable below, the tests' program runs the key holder in place of `bailiwick approver`.
             text = text.replace("/usr/bin/bailiwick-keyholder", "/usr/bin/bailiwick approver")
-        text = text.replace("%i", instance[1] if instance else "").replace("/usr/bin/bailiwick", "/home/bin/bailiwick")
+        text = text.replace("%i", instance[1] if instance else "").replace("/usr/bin/bailiwick", "/home/bin/bailiwick").replace("$$", "$")
         settings = dict(re.findall(r"^(\w+)=(.*)", text, re.M))
+        if file := settings.get("EnvironmentFile"):
+            for name, value in re.findall(r"^(\w+)=(.*)", self.path(file).read_text(), re.M):
+                settings["ExecStart"] = settings["ExecStart"].replace(f"${{{name}}}", value)
         self.make_folder(f"/var/lib/{settings['StateDirectory']}", 0o700, settings["User"], settings["Group"])
         may_bind = settings.get("AmbientCapabilities") == "CAP_NET_BIND_SERVICE"
         prefix = self.enter_as(USERS[settings["User"]], ["--inh-caps=+net_bind_service", "--ambient-caps=+net_bind_service"] * may_bind)
