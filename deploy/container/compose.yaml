@@ -137,6 +137,7 @@ services:
     networks: [frames, backends]
     volumes:
       - ./cluster/clients:/etc/bailiwick:ro
+      - ./cluster/clients/data:/var/lib/bailiwick
 
 networks:
   # This network has no route to the outside.

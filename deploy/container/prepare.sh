@@ -60,6 +60,9 @@ for file in "$provider"/*.card "$counsel"/*.card; do
     esac
     printf 'data = "/var/lib/bailiwick"\nhealth = "0.0.0.0:%s"\n' $health >>"$config"
 done
+# A recipient opens nothing unless it can write its access log.
+mkdir cluster/clients/data
+echo 'access_log = "/var/lib/bailiwick/access-log"' >>cluster/clients/desk-1.toml
 # The regions are far apart.
 for config in cluster/vault-*/vault.toml; do printf '\n[raft]\nheartbeat_ms = 150\n' >>"$config"; done
 for shared in trust.toml policies keys; do ln -s intake-1/bundle/$shared cluster/clients/$shared; done

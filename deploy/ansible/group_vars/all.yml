@@ -24,7 +24,7 @@ card_options: >-
 runs_drill: "{{ bailiwick_drill is defined and inventory_hostname in (groups.desk | default([]))[:1] }}"
 own_member: {name: "{{ inventory_hostname }}", role: "{{ member_role }}", options: "{{ card_options }}", folder: "{{ member_folder }}"}
 answers_member:
-  name: "{{ bailiwick_answers }}"
+  name: "{{ bailiwick_answers | default('') }}"
   role: recipient
   options: "{{ bailiwick_answers_options | default([]) }}"
   user: bailiwick-answers

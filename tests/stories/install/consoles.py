@@ -9,7 +9,7 @@ from typing import Any
 
 from follow import REPOSITORY, WORK, Host, address, wait_for
 
-sys.path += [str(REPOSITORY / "tests/stories" / folder) for folder in ["courts", "published_orders"]]
+sys.path.extend(str(REPOSITORY / "tests/stories" / folder) for folder in ["courts", "published_orders"])
 
 from cases import FINDINGS
 from chromium import ARGUMENTS, ChromiumTypist

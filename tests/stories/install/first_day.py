@@ -199,7 +199,9 @@ class FirstDay:
         self.consoles.approve(request)
         passphrase = self.consoles.send_answer(request)
         wait_for(lambda: len(answers()) > before, "the court gets no answer")
-        pdf = subprocess.check_output(["bsdtar", "--passphrase", passphrase, "-xOf", "-", "answer.pdf"], input=answers()[0])
+        pdf = subprocess.check_output(
+            ["bsdtar", "--passphrase", passphrase, "-xOf", "-", "answer.pdf"], input=answers()[0]
+        )
         letter = subprocess.check_output(["pdftotext", "-", "-"], input=pdf).decode()
         for text in [order.reference, order.user.number, "Example Messenger SAS", "Sam Example"]:
             require(text in letter, f"the answer lacks {text}: {letter}")

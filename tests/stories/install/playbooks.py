@@ -104,10 +104,15 @@ def restore(day: FirstDay) -> None:
     print(f"== the restore took {typed} commands")
     losses = json.loads((counsel.exchange / "in/restore-test.loss").read_text())
     require([loss["jurisdiction"] for loss in losses] == ["FR"], f"the list of losses is {losses}")
-    require(list(hosts["provider"].path("/var/lib/bailiwick-org/restore-test/old-logs").glob("FR-*")), "the old log was not kept")
+    require(
+        list(hosts["provider"].path("/var/lib/bailiwick-org/restore-test/old-logs").glob("FR-*")),
+        "the old log was not kept",
+    )
     for host in (hosts[name] for name in follow.VAULTS):
         require(metric(host.name, "group_records", "FR") > traffic.loaded, f"{host.name} lacks records")
-        require(host.path("/var/lib/bailiwick/restore-test/old/data/groups").exists(), f"{host.name} has lost its old data")
+        require(
+            host.path("/var/lib/bailiwick/restore-test/old/data/groups").exists(), f"{host.name} has lost its old data"
+        )
         require(not list(host.root.rglob("backup.key")), f"{host.name} has kept the backup's private key")
     changes = re.findall(r"vault-\d +: ok=\d+ +changed=(\d+)", provider.run(*run))
     require(changes == ["0"] * len(follow.VAULTS), "a further run has changed a restored vault")
