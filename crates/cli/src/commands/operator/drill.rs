@@ -36,7 +36,7 @@ use bailiwick_commands::output::{self, Output};
 use bailiwick_commands::receipt::{invalid_receipt, receipt_failure};
 use bailiwick_daemon::failure::{Failure, FailureKind, ForFile, WithRemedy, chain};
 use bailiwick_daemon::files::read_signing_key;
-use bailiwick_daemon::runtime;
+use bailiwick_daemon::{joined, runtime};
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::attachments_digest;
@@ -70,6 +70,9 @@ const WINDOW: Duration = Duration::from_secs(600);
 /// drill's deadline.
 const HOUR: Duration = Duration::from_secs(3600);
 
+/// The keys of a desk's configuration that make up a profile.
+const DESK_PROFILE_KEYS: [&str; 8] = ["name", "trust_domain", "seeds", "trust", "policies", "signing_key", "tls", "pseudonym_keys"];
+
 /// The plan of a drill. Relative paths are relative to the file.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -79,7 +82,7 @@ pub struct DrillPlan {
     pub jurisdiction: Jurisdiction,
     /// Profile of a backend service, which stores the record.
     pub backend: PathBuf,
-    /// Profile of an intake service, which enters the order.
+    /// Profile of an intake service, or configuration of a desk, which enters the order.
     pub intake: PathBuf,
     /// Profile of a recipient, whose card is next to its private key or in its bundle.
     pub recipient: PathBuf,
@@ -198,7 +201,7 @@ impl<'a> Drill<'a> {
         let reviewers = plan.reviewers.iter().map(|path| Profile::load(path));
         let drill = Self {
             backend: Profile::load(&plan.backend)?,
-            intake: Profile::load(&plan.intake)?,
+            intake: load_intake(&plan.intake)?,
             recipient: Profile::load(&plan.recipient)?,
             reviewers: reviewers.collect::<Result<_, _>>()?,
             until: Instant::now() + Duration::from_secs(plan.deadline_seconds),
@@ -422,6 +425,26 @@ impl<'a> Drill<'a> {
     }
 }
 
+/// Reads the profile that enters the order. A desk's configuration serves as one, so that the drill
+/// needs no clerk's key, which could also sign statements.
+fn load_intake(path: &Path) -> Result<Profile, Failure> {
+    let text = std::fs::read_to_string(path).for_file(path)?;
+    let base = path.parent().unwrap_or(Path::new("."));
+    let desk = (joined::complete(&text, base).ok())
+        .and_then(|text| text.parse::<toml::Table>().ok())
+        .filter(|config| config.contains_key("listen"));
+    let Some(config) = desk else {
+        return Profile::load(path);
+    };
+    let profile: toml::Table = (config.into_iter())
+        .filter(|(key, _)| DESK_PROFILE_KEYS.contains(&key.as_str()))
+        .collect();
+    Profile::parse(&profile.to_string(), base).or_usage(
+        format!("{} is not a desk's configuration", path.display()),
+        "compare it with config/desk.toml",
+    )
+}
+
 /// Fails unless the policy allows drills, which are test disclosures of an invented account.
 fn check(policy: &Policy) -> Result<(), Failure> {
     let drill: Name = DRILL.parse().expect("a word is a name");
@@ -552,6 +575,16 @@ mod tests {
             std::fs::write(path(name), "").unwrap();
             assert_eq!(card(&profile).unwrap(), path(name));
         }
+    }
+
+    #[test]
+    fn a_desks_configuration_serves_as_the_intake_profile() {
+        let samples = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../config");
+        let desk = load_intake(&samples.join("desk.toml")).unwrap();
+        assert_eq!(desk.name.as_str(), "intake-1");
+        assert_eq!(desk.policies, Some(samples.join("policies")));
+        let own = samples.join("profile-intake.toml");
+        assert_eq!(load_intake(&own).unwrap(), Profile::load(&own).unwrap());
     }
 
     #[test]
