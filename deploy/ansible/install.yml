@@ -59,10 +59,10 @@
     - name: Create the organisation, and choose its settings
       ansible.builtin.import_tasks: tasks/organisation.yml
 
-    - name: Check that the drill's key has come with the roster
+    - name: Check that the drill's keys have come with the roster
       ansible.builtin.fail:
-        msg: "{{ drill_file }} is missing, or has no key. The provider sends it with its first roster."
-      when: bailiwick_drill is defined and not drill_key and pending.stdout is search('[.]roster')
+        msg: "{{ drill_file }} is missing, or has no keys. The provider sends it with its first roster."
+      when: bailiwick_drill is defined and not drill_keys and pending.stdout is search('[.]roster')
 
     - name: Admit the cards and policies
       ansible.builtin.import_tasks: tasks/admit.yml
@@ -134,7 +134,7 @@
       ansible.builtin.debug:
         msg: >-
           {{ 'Send ' ~ exchange ~ '/out/' ~ bailiwick_organisation ~ '.roster to the other organisation.' if must_send else '' }}
-          {{ 'Send drill.public from that folder too.' if is_provider and drill_key and not has_bundle else '' }}
+          {{ 'Send drill.public from that folder too.' if is_provider and drill_keys and not has_bundle else '' }}
           {{ 'Give ' ~ exchange ~ '/out/' ~ bailiwick_organisation ~ '.bundle, and the code ' ~ organisation_code ~ ', to everybody who sent you a card.'
              ~ ' They also need the digest ' ~ organisation_digest ~ '.'
              if has_bundle else 'Put their next roster into ' ~ exchange ~ '/in, and run this playbook again.' }}

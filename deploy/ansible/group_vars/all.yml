@@ -37,10 +37,10 @@ drill_members:
 members: "{{ [own_member] + ([answers_member] if bailiwick_answers is defined else []) + (drill_members if runs_drill else []) }}"
 as_member: "{{ 'setpriv --clear-groups --reuid ' ~ item.user ~ ' --regid ' ~ item.user if item.user is defined else '' }}"
 
-# Counsel takes only a key from the provider's file, so the file cannot add another authority to its register.
+# Counsel takes only two keys from the provider's file, so the file cannot add another authority to its register.
 drill_file: "{{ exchange }}/{{ 'out' if is_provider else 'in' }}/drill.public"
-drill_key: >-
-  {{ lookup('ansible.builtin.file', drill_file) | regex_search('[0-9a-f]{64}') if bailiwick_drill is defined and drill_file is file else '' }}
+drill_keys: >-
+  {{ lookup('ansible.builtin.file', drill_file) | regex_findall('[0-9a-f]{64}') if bailiwick_drill is defined and drill_file is file else [] }}
 
 # YAML reads Norway's code as false.
 region_options: >-

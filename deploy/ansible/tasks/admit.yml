@@ -22,7 +22,7 @@
         prompt: |-
           {{ plan.stderr }}
           {% if 'incoming/register' in lists %}
-          Your register of authorities changes. {{ "The provider's key for drills is " ~ drill_key ~ '.' if drill_key else '' }}
+          Your register of authorities changes. {{ "The drill's keys are " ~ drill_keys | join(' and ') ~ '.' if drill_keys else '' }}
           {% endif %}
           {{ 'Anyone can make a card in any name. Does each owner have the code that is shown here? ' if cards else '' }}Type yes to continue
       register: answer

@@ -4,17 +4,19 @@
     cmd: |
       set -e
       if [ ! -e officer-drill.key ]; then
-        bailiwick key generate reviewer --out officer-drill.key >officer-drill.public
+        # The register needs a key for the authority too, but nothing is ever signed with it.
+        bailiwick key generate reviewer --out unused.key >drill.public
+        rm unused.key
+        bailiwick key generate reviewer --out officer-drill.key >>drill.public
         chown bailiwick officer-drill.key
       fi
       [ -e drill.toml ] || install -m 0644 /dev/stdin drill.toml
-      [ -e drill-intake.toml ] || echo 'bundle = "organisation.bundle"' | install -m 0644 /dev/stdin drill-intake.toml
-      grep --only-matching --extended-regexp '[0-9a-f]{64}' officer-drill.public
+      grep --only-matching --extended-regexp '[0-9a-f]{64}' drill.public
     chdir: /etc/bailiwick
     stdin: |
       jurisdiction = "{{ bailiwick_drill }}"
       backend = "/var/lib/bailiwick-drill/backend/profile.toml"
-      intake = "drill-intake.toml"
+      intake = "desk.toml"
       recipient = "/var/lib/bailiwick-drill/recipient/profile.toml"
       officer = "officer-drill"
       officer_key = "officer-drill.key"
@@ -24,10 +26,10 @@
   register: officer
   changed_when: false
 
-- name: Keep the public key
+- name: Keep the public keys
   ansible.builtin.copy:
     content: "{{ officer.stdout }}\n"
     dest: "{{ drill_file }}"
     mode: "0644"
   delegate_to: localhost
-  when: drill_key != officer.stdout
+  when: drill_keys != officer.stdout_lines

@@ -4,7 +4,6 @@
     set -e
     for person in {{ bailiwick_invite | map('quote') | join(' ') }}; do
       grep --quiet --no-messages --line-regexp --fixed-strings "$person" /etc/bailiwick/invited && continue
-      echo "Invitation for $person"
       bailiwick console invite "$person" --keep-passkeys {{ '--signs' if member_role == 'desk' else '' }} --config {{ console_config }}
       echo "$person" >>/etc/bailiwick/invited
     done

@@ -94,10 +94,11 @@ class Consoles(ChromiumTypist):
         self.press(SIGN, "/sign-in")
 
     def sign(self, button: str, path: str = "") -> None:
-        """Presses a button, and signs on the next page unless the button has done that."""
-        self.press(button, path)
-        if self.find(f"{LOGGED}, {SIGN}", part="tagName") == "BUTTON":
-            self.press(SIGN)
+        """Signs what a button stands for. Some forms replace their button with the one for the passkey."""
+        self.find(button, path)
+        if not self.run("return document.querySelector(arguments[0]).closest('[data-sign-here]')", button):
+            self.press(button)
+        self.press(SIGN)
         self.find(LOGGED)
 
     def enter(self, order: Order) -> str:

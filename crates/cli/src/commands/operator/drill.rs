@@ -71,7 +71,16 @@ const WINDOW: Duration = Duration::from_secs(600);
 const HOUR: Duration = Duration::from_secs(3600);
 
 /// The keys of a desk's configuration that make up a profile.
-const DESK_PROFILE_KEYS: [&str; 8] = ["name", "trust_domain", "seeds", "trust", "policies", "signing_key", "tls", "pseudonym_keys"];
+const DESK_PROFILE_KEYS: [&str; 8] = [
+    "name",
+    "trust_domain",
+    "seeds",
+    "trust",
+    "policies",
+    "signing_key",
+    "tls",
+    "pseudonym_keys",
+];
 
 /// The plan of a drill. Relative paths are relative to the file.
 #[derive(Clone, Debug, Deserialize)]
