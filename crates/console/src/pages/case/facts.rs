@@ -14,6 +14,7 @@ use bailiwick_types::time::MICROS_PER_MINUTE;
 use bailiwick_types::{Name, Timestamp};
 
 use crate::moments;
+use crate::pages::desk::until;
 use crate::visit::Visit;
 use crate::words::{arrival, case, codes, offences, typing};
 
@@ -333,8 +334,15 @@ pub(in crate::pages) fn period(language: Language, order: &Order) -> Vec<Fact> {
     }
     vec![
         fact(language.of(case::FROM), instant(language, order.scope.from)),
-        fact(language.of(case::TO), instant(language, order.scope.to)),
+        fact(language.of(case::TO), instant(language, period_end(order))),
     ]
+}
+
+/// Returns the end of the order's period as its original gives it, so that the two can be compared.
+pub(super) fn period_end(order: &Order) -> Timestamp {
+    until::as_written(order.scope.to, Some(order.scope.from))
+        .minute()
+        .start()
 }
 
 /// Describes how many records would be disclosed.

@@ -8,7 +8,7 @@ use bailiwick_policy::Order;
 use bailiwick_types::Slot;
 use bailiwick_types::account::number_or_address;
 
-use super::facts::order;
+use super::facts::{order, period_end};
 use crate::moments;
 use crate::pages::cases::case_number;
 use crate::pages::sign::confirmation_texts;
@@ -94,7 +94,7 @@ pub(in crate::pages) fn summary(
         .iter()
         .any(|subject| number_or_address(subject).is_some());
     let period = (!scope.is_current).then(|| {
-        let [from, to] = [scope.from, scope.to].map(|at| moments::at(language, at));
+        let [from, to] = [scope.from, period_end(order)].map(|at| moments::at(language, at));
         cases::period(language, &from, &to)
     });
     let sentences: Vec<String> = [
@@ -123,6 +123,23 @@ pub(in crate::pages) fn summary(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_period_ends_as_the_original_says() {
+        let mut order =
+            Order::parse(include_str!("../../../../../config/order.json")).expect("an order");
+        for (minutes, end) in [(21, "18:20"), (60, "19:00")] {
+            order.scope.to = order
+                .scope
+                .from
+                .plus(std::time::Duration::from_secs(60 * minutes));
+            let text = summary(Language::English, "Amtsgericht", Purpose::History, &order);
+            assert!(
+                text.contains(&format!("to 20 Nov 2026, {end} UTC")),
+                "{text}"
+            );
+        }
+    }
 
     #[test]
     fn an_address_is_named_with_its_port_and_time() {

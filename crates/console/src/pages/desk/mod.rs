@@ -47,7 +47,7 @@ mod signer;
 mod statement;
 mod tasks;
 mod typing;
-mod until;
+pub(super) mod until;
 mod upload;
 mod voided;
 

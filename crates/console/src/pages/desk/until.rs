@@ -55,12 +55,16 @@ pub(super) fn parse_end(text: &str, start: Option<Timestamp>) -> Option<Timestam
 
 /// Formats an exclusive end as a clerk would type it.
 pub(super) fn format_end(end: Timestamp, start: Option<Timestamp>) -> String {
-    let last = if is_whole_hours(start, end) {
+    local(&as_written(end, start).to_string())
+}
+
+/// Returns the time that an original gives for an exclusive end.
+pub(in crate::pages) fn as_written(end: Timestamp, start: Option<Timestamp>) -> Timestamp {
+    if is_whole_hours(start, end) {
         end
     } else {
         end.minus(Duration::from_micros(1))
-    };
-    local(&last.to_string())
+    }
 }
 
 fn is_whole_hours(start: Option<Timestamp>, end: Timestamp) -> bool {
