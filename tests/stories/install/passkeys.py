@@ -18,7 +18,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 PROGRAM, WORK = sys.argv[1], Path(sys.argv[2])
-POLICY = Path(__file__).resolve().parents[3] / "config/policies/minimal.toml"
+CONFIG = Path(__file__).resolve().parents[3] / "config"
 PATIENCE = 180
 NUMBER = "+33199001234"
 PORTS = itertools.count(9000)
@@ -135,7 +135,7 @@ class Lawyer:
         wait_for(lambda: "/cases/FR/" in self.load("/"), f"{self.name} sees no request")
         case = find("(/cases/FR/[0-9a-f]+)", self.load("/"))
         page = self.load(case)
-        answers = dict.fromkeys(re.findall(r'name="(q\d+)"', page), "yes")
+        answers = dict.fromkeys(re.findall('name="([^"]+)" value="yes"', page), "yes")
         self.sign(self.submit(page, f"{case}/review", answers | {"decision": "approve"}), f"{case}/decide", "decide")
 
 
@@ -173,7 +173,7 @@ def admit_provider() -> dict[str, str]:
     roles = {member.split()[1]: member.split()[0] for member in members}
     for name, member in zip(roles, members, strict=True):
         run(f"node init {member} --dir {name}")
-    (WORK / "FR.toml").write_text(POLICY.read_text())
+    (WORK / "FR.toml").write_text((CONFIG / "policies/minimal.toml").read_text())
     run(f"org admit {' '.join(f'{name}.card' for name in roles)} --policy FR.toml --yes --dir provider")
     return roles
 
@@ -224,7 +224,7 @@ def disclose(lawyers: list[Lawyer]) -> None:
         "--recipient mila/bundle/keys/answers.card.toml"
     )
     wait_for(lambda: state() == "in-review", "the request does not reach the reviewers")
-    (WORK / "checklist.txt").write_text("Yes to every question.\n")
+    (WORK / "checklist.txt").write_text((CONFIG / "checklist.txt").read_text().replace("\n", " yes\n"))
     for person in ["anna", "ben"]:
         run(f"--profile {person}/profile.toml review approve 2027/1 --checklist checklist.txt --yes")
     for lawyer in lawyers[:2]:
