@@ -115,7 +115,7 @@
       const offer = new DOMParser().parseFromString(html, "text/html").querySelector("h1 ~ form[data-offer]");
       // The ordinary button stays, and shows what went wrong.
       if (!offer || before !== edits) return;
-      if (form.dataset.signLabel) offer.querySelector("button:not([data-development])").textContent = form.dataset.signLabel;
+      if (form.dataset.signLabel) offer.querySelector(".yes:not([data-development])")?.replaceChildren(form.dataset.signLabel);
       place.replaceChildren(...offer.parentElement.querySelectorAll("h1 ~ :not([data-back])"));
       enhance(place);
       place.tabIndex = -1;

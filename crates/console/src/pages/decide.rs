@@ -12,7 +12,7 @@ use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::second_look::{LookAction, SecondLookStatement};
 
 use super::case::earlier_answers::{self, Questionnaire};
-use super::case::facts::describe_selection;
+use super::case::facts::{self, describe_selection};
 use super::case::links::questions_asked;
 use super::case::{Answers, Question, incomplete};
 use super::sign::{SigningPrompt, Statement, path_of, to_sign};
@@ -121,12 +121,14 @@ fn sentence(visit: &Visit, file: &CaseFile, decision: Decision) -> String {
     let request = &file.request;
     let records = describe_selection(visit.language, request);
     let authority = visit.console.authority(&request.authority);
+    let targets = file.order.as_ref().map_or(0, |order| order.accounts.len());
     let asked = DecisionSummary {
         authority: &authority,
         reference: &request.reference,
         recipient: request.recipient.as_str(),
         records: &records,
-        accounts: file.order.as_ref().map_or(0, |order| order.accounts.len()),
+        // One number or address can lead to several accounts.
+        accounts: facts::request(file).map_or(targets, |request| request.subject_count()),
     };
     describe_decision(visit.language, decision, request.purpose, &asked)
 }

@@ -9,14 +9,14 @@ use bailiwick_api::console::CaseFile;
 use bailiwick_api::desk::OfRequest;
 use bailiwick_casework::lookup::CaseReply;
 use bailiwick_envelope::order::attachments_digest;
-use bailiwick_envelope::request::{DisclosureRequest, Purpose};
-use bailiwick_envelope::{Canonical, sha256};
+use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::sha256;
 use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Digest, SubjectPseudonym};
 use futures::future::join_all;
 
-use super::agenda;
 use super::questions::{CITATION, Question, Topic};
+use super::{agenda, facts};
 use crate::session::Review;
 use crate::visit::Visit;
 
@@ -150,8 +150,7 @@ fn order_questions(reply: &CaseReply) -> BTreeSet<String> {
 }
 
 fn subjects(file: &CaseFile) -> Option<BTreeSet<SubjectPseudonym>> {
-    let bytes = hex::decode(&file.request.to_sign.request).ok()?;
-    let request = DisclosureRequest::from_bytes(&bytes).ok()?;
+    let request = facts::request(file)?;
     Some(request.scope.iter().map(|line| line.subject).collect())
 }
 

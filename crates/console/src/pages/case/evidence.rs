@@ -5,14 +5,14 @@ use bailiwick_api::console::CaseFile;
 use bailiwick_casework::lookup::CaseReply;
 use bailiwick_policy::OutcomeKind;
 
-use super::agenda::rule_results;
+use super::agenda::{rule_question, rule_results};
 use super::facts::{self, Fact, Section, fact};
 use super::questions::Topic;
 use super::{addresses, doubts, links};
 use crate::pages::desk::lookup::{describe_account, describe_loss};
 use crate::pages::jurisdiction_sentence;
 use crate::texts::judgement as text;
-use crate::words::{self, Text, arrival, case, codes};
+use crate::words::{self, Text, arrival, case, codes, reasons};
 
 /// Returns the evidence for a topic, and removes it from `sections`, which are folded away.
 pub(super) fn take(
@@ -34,7 +34,7 @@ pub(super) fn take(
     sections.retain(|section| !section.facts.is_empty());
     let file = &reply.file;
     match topic {
-        Topic::Order => evidence.push(statements(language, file)),
+        Topic::Order => evidence.extend([confirmation(language, file), statements(language, file)]),
         Topic::Rights => evidence.extend([
             fact(language.of(text::STATE), file.request.forum.as_str()),
             clerks_findings(language, file),
@@ -78,6 +78,18 @@ fn labels(topic: Topic) -> &'static [Text] {
 fn list(name: &'static str, values: impl IntoIterator<Item = String>) -> Fact {
     let values = values.into_iter().map(Into::into).collect();
     Fact { name, values }
+}
+
+/// Says whether a seal or a call-back takes the place of the officer's signature. This routine
+/// finding has no question of its own.
+fn confirmation(language: Language, file: &CaseFile) -> Fact {
+    let reason = rule_results(file)
+        .filter(|rule| rule.rule == "R02" && rule_question(rule).is_none())
+        .find_map(|rule| rule.reason.as_deref());
+    list(
+        language.of(case::SIGNATURE),
+        reason.map(|reason| reasons::translate(language, reason).text),
+    )
 }
 
 /// Says who has signed which statement, such as the call-back.

@@ -6,7 +6,8 @@ use std::collections::BTreeMap;
 use bailiwick_answer::Language;
 use bailiwick_api::console::{CaseFile, FoundDay};
 use bailiwick_api::desk::RequestDetail;
-use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::Canonical;
+use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_policy::vocabulary::Extent;
 use bailiwick_policy::{Order, UtcOffset};
 use bailiwick_types::account::number_or_address;
@@ -121,6 +122,12 @@ pub(in crate::pages) fn issued(language: Language, at: Timestamp, offset: UtcOff
 pub(in crate::pages) fn order(file: &CaseFile) -> Option<Order> {
     let text = file.order.as_ref()?.text.as_deref()?;
     Order::parse(text).ok()
+}
+
+/// Decodes the request of a case. Returns `None` if it is missing or invalid.
+pub(in crate::pages) fn request(file: &CaseFile) -> Option<DisclosureRequest> {
+    let bytes = hex::decode(&file.request.to_sign.request).ok()?;
+    DisclosureRequest::from_bytes(&bytes).ok()
 }
 
 /// Builds all sections of facts for a case.

@@ -128,6 +128,7 @@ async fn three_judgements_follow_their_evidence_and_are_signed_as_asked() {
     let mut rest = page.as_str();
     for text in [
         "<dt>Issued</dt>",
+        "confirmed it in a call-back",
         "<li>Is the order authentic?</li>",
         "id=\"q-genuine\"",
         "<dt>Offence</dt>",
@@ -245,4 +246,13 @@ async fn a_change_or_a_decision_taken_back_brings_all_judgements_back() {
     ada.say_yes(&THREE).await;
     ada.show(2, Purpose::Search, 0);
     assert_eq!(ada.page().await.questions(), THREE, "nothing was signed");
+}
+
+#[tokio::test]
+async fn the_signed_sentence_counts_accounts_and_not_targets() {
+    let mut ada = Reviewer::new();
+    ada.show(1, Purpose::Identify, 7);
+    ada.edit_order(|order| order.accounts.push("203.0.113.7".to_owned()));
+    let prompt = ada.say_yes(&THREE).await.text;
+    assert!(prompt.contains(" of 1 account to "), "{prompt}");
 }
