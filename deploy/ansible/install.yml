@@ -111,7 +111,7 @@
       ansible.builtin.include_tasks: tasks/apply-settings.yml
       when: "'outdated' in starting.stdout_lines | default([])"
 
-- name: Check the backups after a restart
+- name: Check the backups
   hosts: routine
   gather_facts: false
   any_errors_fatal: true
@@ -119,7 +119,7 @@
   tasks:
     - name: Wait for the backups
       ansible.builtin.include_tasks: tasks/await-backups.yml
-      when: groups.vault | map('extract', hostvars) | selectattr('readiness', 'defined') | list | length > 0
+      when: hostvars[administrator].has_bundle
 
 - name: Say what comes next
   hosts: administrator

@@ -14,5 +14,5 @@
 
     - name: Stop at a backup that fails
       ansible.builtin.fail:
-        msg: "The backups fail with the new settings: {{ errors | join('; ') }}. Correct the inventory, and run this playbook again."
+        msg: "The backups fail: {{ errors | join('; ') }}. Correct the inventory or the target, and run this playbook again."
       when: errors | length > 0

@@ -23,8 +23,8 @@ KEY_DIGEST = (
 )
 
 
-def court_order(court: str, number: int) -> Order:
-    fields = {"authority": court, "legal_basis": "CPP 60-1"} | NUMBER | offence("fraud", "escroquerie")
+def court_order(number: int) -> Order:
+    fields = {"legal_basis": "CPP 60-1"} | NUMBER | offence("fraud", "escroquerie")
     return Order(f"order-{number}", User("FR", number), "Give us the phone number of {account}.", fields)
 
 

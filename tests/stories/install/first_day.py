@@ -176,7 +176,7 @@ class FirstDay:
         self.change_register("suspend", "drill")
         code, output = self.desk.run("systemctl start bailiwick-drill")
         print(output)
-        require(code != 0 and "refused" in output, "the suspended authority can still order")
+        require(code != 0 and "invalid_issuing_authority" in output, "the suspended authority can still order")
 
     def count(self) -> None:
         require(all(step in self.followed for step in self.steps), "the story has left out a command of the README")
@@ -186,15 +186,15 @@ class FirstDay:
         print(f"== all people together have typed {commands} commands, and had {words} words to read")
 
     def store_number(self, number: int) -> None:
-        user = court_order(COURT, number).user
+        user = court_order(number).user
         record = f"--account {user.account} --residence FR --phone {user.number}"
         self.check("backend-1", f"bailiwick record put {record} --at $(date -u -d '30 days ago' +%FT%TZ)")
 
     def answer_order(self, number: int) -> None:
         """A court e-mails an order, and must find the user's number in the answer that it gets back."""
-        order = court_order(COURT, number)
+        order = court_order(number)
         before = len(answers())
-        mail_server.deliver(COURT_ADDRESS, f"Requisition {order.reference}", order.original())
+        mail_server.deliver(COURT_ADDRESS, f"Requisition {order.reference}", order.text.format(account=order.user.account))
         request = self.consoles.enter(order)
         self.consoles.approve(request)
         passphrase = self.consoles.send_answer(request)
