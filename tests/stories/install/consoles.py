@@ -104,7 +104,7 @@ class Consoles(ChromiumTypist):
     def enter(self, order: Order) -> str:
         """Has both clerks enter and confirm the order on their list. Returns its request, as in `FR/ID`."""
         self.sign_in("mila")
-        path = self.find("table.cases a[href*='/orders/']", "/", "pathname")
+        path = self.find("table.cases a[href*='/orders/']:not([href*='notice'])", "/", "pathname")
         self.submit(self.type_order(path, order), "/enter", FINDINGS)
         request = self.find("a[href*='/requests/']", part="pathname")
         self.sign("button[value='transcribed']", request)
@@ -117,6 +117,8 @@ class Consoles(ChromiumTypist):
             self.sign_in(reviewer)
             self.find("button[value='approve']", f"/cases/{request}")
             self.run("document.querySelectorAll('input[type=radio][value=yes]').forEach((yes) => yes.click())")
+            # The note that the answers are saved moves the button.
+            self.find("[data-status]:not(:empty)")
             self.sign("button[value='approve']")
 
     def send_answer(self, request: str) -> str:
