@@ -1,14 +1,15 @@
-//! Finds the open requests that a change of policy has voided. Approvers will release none of them,
+//! Finds the requests that a change of policy has voided. Approvers will release none of them,
 //! but say so only when they next assess one.
 
 use bailiwick_api::desk::RequestDetail;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::case::RequestView;
-use bailiwick_types::{Digest, Jurisdiction};
+use bailiwick_types::{Digest, Jurisdiction, RequestState};
 
 use crate::Desk;
 
-/// Returns whether an open request names an outdated policy, and nobody has refused it. A new request
+/// Returns whether a request whose records are unopened names an outdated policy, and nobody has refused it. A new request
 /// would drop that refusal.
 fn is_voided(view: &RequestView, current: impl Fn(Jurisdiction) -> Option<Digest>) -> bool {
     let request = &view.request;
@@ -19,18 +20,20 @@ fn is_voided(view: &RequestView, current: impl Fn(Jurisdiction) -> Option<Digest
         .map(|approval| approval.statement.decision);
     let votes = view.case.iter().flat_map(|case| &case.panel);
     let mut decisions = reviews.chain(votes.map(|vote| vote.decision));
-    view.state.is_open()
+    (view.state.is_open() || view.state == RequestState::Disclosed)
         && (differs(request.jurisdiction, request.custody_policy)
             || differs(request.forum, request.forum_policy))
         && !decisions.any(|decision| matches!(decision, Decision::Refuse(_)))
 }
 
 impl Desk {
-    /// Marks a voided request as one to enter again, unless its order was withdrawn or corrected.
+    /// Marks a voided request as one to enter again, unless it has expired, or its order was withdrawn or corrected.
     pub(crate) fn mark_voided(&self, view: &RequestView, detail: &mut RequestDetail) {
         if is_voided(view, |place| {
             Some(self.policies.get(&place)?.policy.digest())
-        }) && let Some((_, case, _)) = self.inbox.of_request(detail.jurisdiction, view.id)
+        }) && detail.unsent == Some(true)
+            && clock::now() < view.request.not_after
+            && let Some((_, case, _)) = self.inbox.of_request(detail.jurisdiction, view.id)
             && !case.mail.versions.is_withdrawn()
             && !case.mail.versions.is_replaced(view.id)
         {
@@ -43,12 +46,11 @@ impl Desk {
 mod tests {
     use bailiwick_envelope::case::Awaited;
     use bailiwick_testkit::requests::{in_review, request};
-    use bailiwick_types::RequestState;
 
     use super::*;
 
     #[test]
-    fn only_an_open_request_under_another_policy_is_voided() {
+    fn only_an_unfinished_request_under_another_policy_is_voided() {
         let (old, new) = (Digest([1; 32]), Digest([2; 32]));
         let mut view = in_review(request("DE"), Awaited::Recipient);
         for (state, policies, expected) in [
@@ -56,6 +58,7 @@ mod tests {
             (RequestState::InReview, (old, new), true),
             (RequestState::Incomplete, (new, old), true),
             (RequestState::Approved, (old, old), true),
+            (RequestState::Disclosed, (old, old), true),
             (RequestState::Withdrawn, (old, old), false),
             (RequestState::Recalled, (old, old), false),
             (RequestState::Refused, (old, old), false),

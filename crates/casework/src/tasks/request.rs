@@ -167,7 +167,7 @@ impl RequestStanding {
 
 /// Lists a request's tasks, with each duty at most once. The first is the one to do next.
 pub fn request_tasks(request: &RequestStanding, now: Timestamp) -> Vec<CaseTask> {
-    if request.is_wrongly_entered && request.state.is_open() {
+    if request.is_wrongly_entered && !request.state.is_end() {
         return vec![request.task(Duty::EnterAgain, None)];
     }
     let after_review = request.duty_after_review(now);

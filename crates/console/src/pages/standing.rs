@@ -316,7 +316,7 @@ fn label(reader: &Reader<'_>, detail: &RequestFacts<'_>) -> codes::State {
             reader.language.of(cases::MISSED_MEANING),
             "no",
         ),
-        _ if standing.is_wrongly_entered && state.is_open() => (
+        _ if standing.is_wrongly_entered && !state.is_end() => (
             reader.language.of(cases::VOIDED),
             reader.language.of(cases::VOIDED_MEANING),
             "open",

@@ -243,6 +243,7 @@ table! {
     "GET /requests/{jurisdiction}/{request}/original", Clerk | Panel, BeforePanel;
     "GET /requests/{jurisdiction}/{request}/original/{file}/{item}", Clerk | Panel, BeforePanel;
     "POST /requests/{jurisdiction}/{request}/withdraw", Clerk, Jurisdiction;
+    "POST /requests/{jurisdiction}/{request}/renew", Clerk, Jurisdiction;
     "POST /requests/{jurisdiction}/{request}/letter", Clerk, Jurisdiction;
     "POST /letter.pdf", Clerk, Always;
     "POST /requests/{jurisdiction}/{request}/sent", Clerk, Jurisdiction;

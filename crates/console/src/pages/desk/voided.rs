@@ -24,7 +24,7 @@ pub(super) fn is_voided(detail: &RequestDetail) -> bool {
     let mut assessments = detail.case.iter().flat_map(|case| &case.assessments);
     detail.wrongly_entered == Some(true)
         && detail.unsent == Some(true)
-        && (detail.state.is_open()
+        && (!detail.state.is_end()
             || assessments.any(|said| said.rule.as_deref() == Some(POLICY_RULE)))
 }
 
@@ -86,7 +86,7 @@ pub(super) async fn finish(visit: &Visit, id: Digest, draft: &OrderDraft) -> Res
         },
     );
     let detail: RequestDetail = visit.read(&of).await?;
-    if detail.state.is_open() {
+    if is_voided(&detail) && !detail.state.is_end() {
         let path = format!("{}/withdrawal", visit.upstream_path(&of));
         let reason = "it was entered again under a new policy".to_owned();
         let _: RequestDetail = visit.post(&path, &Withdrawal { reason }).await?;

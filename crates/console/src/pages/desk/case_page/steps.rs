@@ -182,7 +182,7 @@ impl StepContext<'_> {
         }
         step.mark = match next.duty {
             Duty::Send | Duty::Letter => Some(visit.say(desk::SENT)),
-            Duty::EnterAgain if detail.state.is_open() => None,
+            Duty::EnterAgain if !detail.state.is_end() => None,
             Duty::EnterAgain | Duty::Missed => Some(visit.say(desk::DONE)),
             Duty::Find if detail.state != RequestState::Disclosed => Some(visit.say(desk::DONE)),
             _ => None,
