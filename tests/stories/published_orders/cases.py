@@ -115,6 +115,8 @@ class Case:
     def check_records(self) -> None:
         self.clerk.send(self.offered(self.clerk, f"{self.request_path}/answer"), {"files": ""})
         package = zipfile.ZipFile(io.BytesIO(self.download(f"/packages/{self.requests[-1]}")))
+        cover = subprocess.check_output(["pdftotext", "-", "-"], input=package.read("answer.pdf")).decode()
+        assert self.arrival[:8] in cover, f"the package's letter lacks the case number: {cover}"
         records = json.loads(package.read("records.json"))
         disclosed = sorted((row["at"], row["account"], row["value"], row.get("port")) for row in records)
         assert disclosed == self.order.records(), f"the answer has {disclosed} instead of {self.order.records()}"
