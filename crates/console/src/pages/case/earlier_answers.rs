@@ -22,7 +22,7 @@ use crate::visit::Visit;
 
 /// The questions that one reviewer must answer to approve a request.
 pub(in crate::pages) struct Questionnaire {
-    /// The questions about each of [`Topic::ALL`]. A topic that was judged before has none.
+    /// The questions about each of [`Topic::ALL`]. A topic that was judged before has only its findings.
     pub(super) topics: [Vec<Question>; 3],
     /// The requests for which the reviewer has judged those topics.
     pub(super) earlier: Vec<OfRequest>,
@@ -37,14 +37,16 @@ impl Questionnaire {
         let Some(reviews) = standing_reviews(visit, reply).await else {
             return full;
         };
-        let [_, mut rights, mut request] = full.topics.clone();
+        let [mut order, mut rights, mut request] = full.topics.clone();
+        // The same finding can have a new cause, such as another unread message.
+        order.retain(|question| question.is_finding());
         if !has_new_people(&reply.file, &reviews) {
-            rights.clear();
+            rights.retain(|question| question.is_finding());
         }
         request.retain(|question| *question != Question::Matches);
         request.push(Question::Stands);
         let short = Self {
-            topics: [Vec::new(), rights, request],
+            topics: [order, rights, request],
             earlier: reviews.iter().map(|review| review.of).collect(),
         };
         // An answer that the reviewer has already given for this request must not disappear.
@@ -82,19 +84,18 @@ pub(in crate::pages) fn note(visit: &Visit, of: OfRequest, reply: &CaseReply) {
 }
 
 /// Returns the visitor's last full review of this order, and the later ones that judged further
-/// people. Returns `None` unless all their decisions since then are approvals that still stand.
+/// people. Returns `None` unless all their decisions on it are approvals that still stand.
 async fn standing_reviews(visit: &Visit, reply: &CaseReply) -> Option<Vec<Review>> {
     let file = &reply.file;
     if file.taken_back || !file.now.approve || file.order.as_ref()?.refusal.is_some() {
         return None;
     }
-    let mut signed = visit.session.signed_reviews(order_digest(file)?);
+    let signed = visit.session.signed_reviews(order_digest(file)?);
     let last_full = signed
         .iter()
         .rposition(|(_, answers)| Question::Genuine.answer(answers).is_some())?;
-    let signed = signed.split_off(last_full);
     let questions = order_questions(reply);
-    if signed
+    if signed[last_full..]
         .iter()
         .any(|(review, _)| review.questions != questions || review.of.request == file.request.id)
     {
@@ -109,6 +110,7 @@ async fn standing_reviews(visit: &Visit, reply: &CaseReply) -> Option<Vec<Review
     }
     let about_people = signed
         .into_iter()
+        .skip(last_full)
         .filter(|(_, answers)| Question::Rights.answer(answers).is_some());
     Some(about_people.map(|(review, _)| review).collect())
 }
@@ -140,7 +142,7 @@ fn order_digest(file: &CaseFile) -> Option<Digest> {
     ))
 }
 
-/// Returns the keys of the questions that can carry over. They change with the findings.
+/// Returns the keys of the questions under the first two judgements. They change with the findings.
 fn order_questions(reply: &CaseReply) -> BTreeSet<String> {
     [Topic::Order, Topic::Rights]
         .into_iter()

@@ -341,15 +341,23 @@ pub(in crate::pages) fn period(language: Language, order: &Order) -> Vec<Fact> {
     }
     vec![
         fact(language.of(case::FROM), instant(language, order.scope.from)),
-        fact(language.of(case::TO), instant(language, period_end(order))),
+        fact(language.of(case::TO), period_end(language, order)),
     ]
 }
 
-/// Returns the end of the order's period as its original gives it, so that the two can be compared.
-pub(super) fn period_end(order: &Order) -> Timestamp {
-    until::as_written(order.scope.to, Some(order.scope.from))
-        .minute()
-        .start()
+/// Returns the last second of the order's period, because its exclusive end would look later than
+/// the original's "until 09:20" or "until 3 November". Whole hours within a day keep their end.
+pub(super) fn period_end(language: Language, order: &Order) -> Value {
+    let end = order.scope.to;
+    let start = Some(order.scope.from).filter(|_| !end.0.is_multiple_of(DAY));
+    let last = until::as_written(end, start);
+    let mut value = instant(language, last);
+    if last != end {
+        let time = value.instant.get(11..19).unwrap_or_default();
+        value.text = format!("{}, {time} UTC", moments::day(language, last));
+        value.instant = last.minute().start().to_string();
+    }
+    value
 }
 
 /// Describes how many records would be disclosed.

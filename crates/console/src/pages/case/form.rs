@@ -134,6 +134,10 @@ impl Answers {
         citations: &str,
     ) -> Result<Result<(Decision, String), OpenInput>, PageError> {
         let decided = match self.field("decision") {
+            // The page may have asked about a finding that has gone since.
+            "approve" if Question::all().any(|question| self.verdict(question) == Some(false)) => {
+                Err(OpenInput::Questions)
+            }
             "approve" => asked
                 .iter()
                 .map(|question| {

@@ -94,8 +94,8 @@ pub(in crate::pages) fn summary(
         .iter()
         .any(|subject| number_or_address(subject).is_some());
     let period = (!scope.is_current).then(|| {
-        let [from, to] = [scope.from, period_end(order)].map(|at| moments::at(language, at));
-        cases::period(language, &from, &to)
+        let from = moments::at(language, scope.from);
+        cases::period(language, &from, &period_end(language, order).text)
     });
     let sentences: Vec<String> = [
         Some(cases::demand(
@@ -128,7 +128,7 @@ mod tests {
     fn a_period_ends_as_the_original_says() {
         let mut order =
             Order::parse(include_str!("../../../../../config/order.json")).expect("an order");
-        for (minutes, end) in [(21, "18:20"), (60, "19:00")] {
+        for (minutes, end) in [(21, "18:20:59"), (60, "19:00"), (360, "23:59:59")] {
             order.scope.to = order
                 .scope
                 .from

@@ -256,3 +256,23 @@ async fn the_signed_sentence_counts_accounts_and_not_targets() {
     let prompt = ada.say_yes(&THREE).await.text;
     assert!(prompt.contains(" of 1 account to "), "{prompt}");
 }
+
+#[tokio::test]
+async fn a_finding_is_asked_for_every_request_and_its_no_outlasts_it() {
+    let mut ada = Reviewer::new();
+    ada.set("mail", json!({"has_unread": true}));
+    let finding = ada.page().await.questions().remove(0);
+    let finding = finding.as_str();
+    ada.approve(&[finding, THREE[0], THREE[1], THREE[2]]).await;
+    ada.show(2, Purpose::Search, 0);
+    assert_eq!(ada.page().await.questions(), [finding, "q-stands"]);
+
+    ada.set("mail", json!({}));
+    let mut fields = THREE.map(|name| (name, "yes")).to_vec();
+    fields.extend([(finding, "no"), ("decision", "approve")]);
+    let path = format!("{}/review", ada.path);
+    assert_eq!(
+        ada.world.post(&path, &fields, &ada.cookie).await.status,
+        422
+    );
+}
