@@ -15,6 +15,7 @@ use bailiwick_devcluster::stage::home;
 use bailiwick_shard::ownership::{CommandOwner, owner_of_command};
 use bailiwick_storage::{Disk, LogRecord, OsDisk, Wal, WalOptions, inspect_entries};
 use bailiwick_tests::joiner::{copy_folder, operated, refused};
+use bailiwick_tests::lying_vault::LyingVault;
 use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed, inside, ip, window};
 use bailiwick_transport::{
     CallError, ConnectOptions, Connection, ExpectedPeer, Operation, StreamError,
@@ -109,6 +110,26 @@ async fn only_a_listed_voter_confirms_a_freeze(cluster: &Running) -> anyhow::Res
     Ok(())
 }
 
+async fn a_false_leaders_error_does_not_end_a_freeze(cluster: &Running) -> anyhow::Result<()> {
+    let garble = |operation, reply: bytes::Bytes| match operation {
+        Operation::Freeze => bytes::Bytes::from_static(b"malformed"),
+        _ => reply,
+    };
+    let liar = LyingVault::start(cluster, &[OPERATOR], Arc::new(garble)).await?;
+    let reach = Cluster::new(ClusterOptions {
+        seeds: vec![liar.address.clone()],
+        tls: cluster.tls(OPERATOR)?,
+        deadline: PATIENCE,
+    });
+    let operator = Operator::new(reach.clone());
+    ensure!(operator.freeze("DE".parse()?, true, "a drill").await.is_err());
+    // The client still has the false description.
+    reach.set_seeds(cluster.vaults());
+    let voters = ["vault-1".parse()?].into();
+    ensure!(operator.freeze_and_confirm("DE".parse()?, "a drill", &voters).await?);
+    Ok(())
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn disallowed_placement_is_refused_and_planted_files_are_reported() -> anyhow::Result<()> {
     let mut cluster = cluster(binary(), &[]).await?;
@@ -167,6 +188,7 @@ async fn disallowed_placement_is_refused_and_planted_files_are_reported() -> any
     }
 
     only_a_listed_voter_confirms_a_freeze(&cluster).await?;
+    a_false_leaders_error_does_not_end_a_freeze(&cluster).await?;
 
     // Each replica's placement has an explanation, and no data is anywhere else.
     let explain = ["operator", "placement", "explain", "--jurisdiction", "FR"];

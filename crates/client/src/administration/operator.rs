@@ -314,7 +314,7 @@ impl Operator {
 
     /// Freezes a jurisdiction, and returns whether one of its `voters` has confirmed that.
     ///
-    /// Any vault can pose as the leader. If an unlisted one answers, this client and its clones keep to the
+    /// Any vault can pose as the leader. Unless a listed one accepts, this client and its clones keep to the
     /// voters' regions from then on, and the freeze is sent again.
     ///
     /// # Errors
@@ -334,15 +334,16 @@ impl Operator {
         };
         let send =
             || cluster.ask_with_name(shard, calls::FREEZE.unsigned(), &message, Duration::ZERO);
-        if voters.contains(&send().await?.0) {
-            return Ok(true);
-        }
+        let first = match send().await {
+            Ok((leader, _)) if voters.contains(&leader) => return Ok(true),
+            first => first,
+        };
         cluster.set_voters(jurisdiction, voters.clone());
-        if send()
-            .await
-            .is_ok_and(|(leader, _)| voters.contains(&leader))
-        {
-            return Ok(true);
+        match (first, send().await) {
+            (_, Ok((leader, _))) if voters.contains(&leader) => return Ok(true),
+            (Err(_), Err(failure @ CallFailure::Deadline { outcome_unknown: true, .. }))
+            | (Err(failure), Err(_)) => return Err(failure),
+            _ => {}
         }
         // The leader may be a replacement that the trust file does not list yet.
         let is_frozen = |status: NodeStatus| {
