@@ -110,6 +110,13 @@ pub fn run_with_regions(
             .context("cannot read which nodes were given up for lost")?;
         let host = Host::start(host).context("cannot open the stores")?;
         let roster_regions = RosterRegions::load(accepted.clone(), regions_file, &host)?;
+        if roster_regions.is_missing()
+            && config.seeds.iter().any(|seed| seed.region != config.region)
+        {
+            tracing::warn!(
+                "this vault has no file of regions, so a lying directory could take records abroad: see docs/operators/hand-written.md"
+            );
+        }
         let follow = roster_regions.clone().follow(host.clone());
         tokio::spawn(stop.clone().run_until_cancelled_owned(follow));
         let mut registry = prometheus_client::registry::Registry::default();

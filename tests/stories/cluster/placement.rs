@@ -122,11 +122,20 @@ async fn a_false_leaders_error_does_not_end_a_freeze(cluster: &Running) -> anyho
         deadline: PATIENCE,
     });
     let operator = Operator::new(reach.clone());
-    ensure!(operator.freeze("DE".parse()?, true, "a drill").await.is_err());
+    ensure!(
+        operator
+            .freeze("DE".parse()?, true, "a drill")
+            .await
+            .is_err()
+    );
     // The client still has the false description.
     reach.set_seeds(cluster.vaults());
     let voters = ["vault-1".parse()?].into();
-    ensure!(operator.freeze_and_confirm("DE".parse()?, "a drill", &voters).await?);
+    ensure!(
+        operator
+            .freeze_and_confirm("DE".parse()?, "a drill", &voters)
+            .await?
+    );
     Ok(())
 }
 

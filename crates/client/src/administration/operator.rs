@@ -341,7 +341,15 @@ impl Operator {
         cluster.set_voters(jurisdiction, voters.clone());
         match (first, send().await) {
             (_, Ok((leader, _))) if voters.contains(&leader) => return Ok(true),
-            (Err(_), Err(failure @ CallFailure::Deadline { outcome_unknown: true, .. }))
+            (
+                Err(_),
+                Err(
+                    failure @ CallFailure::Deadline {
+                        outcome_unknown: true,
+                        ..
+                    },
+                ),
+            )
             | (Err(failure), Err(_)) => return Err(failure),
             _ => {}
         }

@@ -42,6 +42,10 @@ impl RosterRegions {
         Ok(Arc::new(regions))
     }
 
+    pub(crate) fn is_missing(&self) -> bool {
+        self.table.load().is_none()
+    }
+
     /// Keeps the host's ceiling up to date. Never returns.
     pub(crate) async fn follow(self: Arc<Self>, host: Arc<Host>) {
         let mut reported = None;

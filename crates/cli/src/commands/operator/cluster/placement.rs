@@ -153,8 +153,9 @@ fn conclude(
                 .flat_map(violations_of)
                 .collect::<Vec<_>>()
                 .join("; "),
-            "disconnect the nodes from the network, find out how the files got there, then delete \
-             them",
+            "if only the roster lacks a region, correct the roster or run `operator jurisdiction \
+             change`, and delete nothing. Otherwise disconnect the nodes from the network, find out \
+             how the files got there, then delete them",
         ));
     }
     if document.clean {
