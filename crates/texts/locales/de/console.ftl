@@ -912,6 +912,7 @@ desk-send-answer-hint = Laden Sie die Antwort herunter, senden Sie sie an die Be
 desk-enter-again = Anordnung noch einmal eintragen
 desk-enter-again-hint = Die Ausschussmitglieder beanstanden, wie dieses Ersuchen eingetragen wurde, und nicht die Anordnung: Der Behörde ist nichts mitzuteilen. Berichtigen Sie, was sie beanstanden, und legen Sie die Anordnung noch einmal ab.
 desk-voided-hint = Die Regeln haben sich geändert, und die Behörde wartet noch. Die nächste Seite enthält die ganze Anordnung und die früheren Feststellungen. Hat dieses Ersuchen weniger verlangt, schränken Sie es wieder ein. Danach unterschreiben alle das neue Ersuchen.
+desk-was-narrowed = Das frühere Ersuchen umfasste nur einen Teil der Anordnung. Ich habe seinen Verlauf geprüft und unten nichts gewählt, was abgelehnt oder zurückgezogen wurde.
 desk-done = Als erledigt vermerken
 desk-replace = Weniger verlangen oder berichtigen
 desk-replace-hint = Ein neues Ersuchen tritt an die Stelle dieses Ersuchens, und alle entscheiden neu.

@@ -908,6 +908,7 @@ desk-send-answer-hint = Téléchargez la réponse, envoyez-la à l'autorité, pu
 desk-enter-again = Saisir à nouveau l'injonction
 desk-enter-again-hint = Les membres des comités ont refusé la manière dont cette demande a été saisie, et non l'injonction : il n'y a rien à écrire à l'autorité. Corrigez ce qu'ils contestent, puis déposez à nouveau l'injonction.
 desk-voided-hint = Les règles ont changé, et l'autorité attend toujours. La page suivante reprend toute l'injonction et les constats antérieurs. Si cette demande était plus restreinte, restreignez-la à nouveau. Chacun signe ensuite la nouvelle demande.
+desk-was-narrowed = La demande antérieure ne couvrait qu'une partie de l'injonction. J'ai vérifié son historique, et n'ai rien choisi ci-dessous qui ait été refusé ou retiré.
 desk-done = Marquer comme fait
 desk-replace = Demander moins ou corriger
 desk-replace-hint = Une nouvelle demande remplace celle-ci, et tout le monde décide à nouveau.

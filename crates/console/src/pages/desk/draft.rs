@@ -91,6 +91,8 @@ pub(super) struct ReplacedRequest {
     pub(super) reference: String,
     /// Whether a change of policy is the reason.
     pub(super) is_voided: bool,
+    /// Whether the voided request may have asked for less than its order.
+    pub(super) is_partial: bool,
 }
 
 /// The format in which an order arrived.

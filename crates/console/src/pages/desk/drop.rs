@@ -154,6 +154,7 @@ async fn earlier(visit: &Visit, of: OfRequest) -> Result<ReplacedRequest, PageEr
     let detail: RequestDetail = visit.read(&of).await?;
     Ok(ReplacedRequest {
         is_voided: false,
+        is_partial: false,
         of,
         generation: detail.generation,
         reference: detail.reference,

@@ -520,7 +520,7 @@ pub(crate) async fn enter(
     let is_entered = outcomes.iter().any(|attempt| attempt.outcome.is_ok());
     let has_failure = outcomes.iter().any(|attempt| attempt.outcome.is_err());
     if is_entered && !has_failure {
-        visit.optional(Box::pin(voided::finish(&visit, id, &draft)).await);
+        visit.optional(Box::pin(voided::finish(&visit, id, &draft, ask.search.is_some())).await);
     }
     let allowed = policy.map_or(u32::MAX, |policy| policy.limits().max_records);
     let mut requests = Vec::new();

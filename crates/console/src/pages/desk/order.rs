@@ -89,6 +89,8 @@ pub(super) struct OrderSection {
     /// The fingerprints of the saved fields, which the form sends back.
     seen: String,
     is_to_sign: bool,
+    /// Whether the clerk must confirm the scope, because it replaces a request for less than the order.
+    may_widen: bool,
     entry: Option<EntryForm>,
 }
 
@@ -108,7 +110,7 @@ impl OrderSection {
     /// Returns what would be found, and the fields that enter the request after a search as it stands.
     /// Returns `None` if the clerk has anything to decide or to check on the order's page.
     pub(super) fn confirmation(self) -> Option<(Vec<String>, HiddenFields)> {
-        let is_plain = !self.has_objection() && self.warnings.is_empty();
+        let is_plain = !self.has_objection() && self.warnings.is_empty() && !self.may_widen;
         let mut fields = self.entry.filter(|_| is_plain)?.as_it_stands()?;
         fields.push((merge::SEEN, self.seen));
         Some((self.places, fields))
@@ -367,6 +369,7 @@ pub(super) async fn section(
         remarks: said::remarks(visit.language, &draft),
         typing: TypingForm::new(visit, &draft, &stand, query, unsaved),
         seen: merge::fingerprints(&draft.typed),
+        may_widen: draft.replaces.iter().any(|earlier| earlier.is_partial),
         is_to_sign: matches!(&stand.order, Some(Ok(_))) && evidence == Evidence::Missing,
         entry,
         shell: Shell::for_visit(visit, visit.say(desk::AN_ORDER)),

@@ -38,6 +38,16 @@ pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Respon
         return Ok(Redirect::to(&visit.console.address(&visit.path)).into_response());
     };
     let id = kept.arrival;
+    let (case, outline) = order_case::read(&visit, id, None).await?;
+    let is_whole = outline.parts.iter().any(|part| {
+        let has_all = !part.is_narrowed && part.targets.len() == outline.targets.len();
+        part.request == of.request && has_all
+    });
+    // The outline calls a narrowed request whole if another one, even a refused one, has the rest.
+    let has_sibling = case.requests.iter().any(|other| {
+        other.id != of.request
+            && (other.jurisdiction, other.purpose) == (of.jurisdiction, detail.purpose)
+    });
     let mut draft = OrderDraft::clone(&*arrival::load(&visit, id).await?);
     let findings = kept.findings.as_deref().map(IntakeFindings::parse);
     draft.findings = findings.and_then(Result::ok).unwrap_or_default();
@@ -47,25 +57,22 @@ pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Respon
         generation: detail.generation,
         reference: detail.reference,
         is_voided: true,
+        is_partial: !is_whole || has_sibling,
     });
     visit.session.keep_order(id, draft);
     let mut path = format!("/orders/{id}");
     if detail.purpose != Purpose::Search {
-        let (case, _) = order_case::read(&visit, id, None).await?;
         let searched = case
             .requests
             .iter()
             .rfind(|other| other.purpose == Purpose::Search && other.state.is_disclosed());
         if let Some(searched) = searched {
             let (jurisdiction, request) = (searched.jurisdiction, searched.id);
-            return Box::pin(search::run(
-                visit,
-                CasePath(OfRequest {
-                    jurisdiction,
-                    request,
-                }),
-            ))
-            .await;
+            let searched = OfRequest {
+                jurisdiction,
+                request,
+            };
+            return Box::pin(search::show_result(visit, searched, true)).await;
         }
         path.push_str("?only=accounts");
     }
@@ -74,7 +81,12 @@ pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Respon
 
 /// Takes the voided request off the to-do list, once `draft` has been entered in its place. The vaults
 /// replace neither a refused request nor one that is being released.
-pub(super) async fn finish(visit: &Visit, id: Digest, draft: &OrderDraft) -> Result<(), PageError> {
+pub(super) async fn finish(
+    visit: &Visit,
+    id: Digest,
+    draft: &OrderDraft,
+    is_search: bool,
+) -> Result<(), PageError> {
     let Some(of) = draft.voided() else {
         return Ok(());
     };
@@ -86,11 +98,14 @@ pub(super) async fn finish(visit: &Visit, id: Digest, draft: &OrderDraft) -> Res
         },
     );
     let detail: RequestDetail = visit.read(&of).await?;
-    if is_voided(&detail) && !detail.state.is_end() {
+    if !is_voided(&detail) || is_search != (detail.purpose == Purpose::Search) {
+        return Ok(());
+    }
+    if !detail.state.is_end() {
         let path = format!("{}/withdrawal", visit.upstream_path(&of));
         let reason = "it was entered again under a new policy".to_owned();
         let _: RequestDetail = visit.post(&path, &Withdrawal { reason }).await?;
-    } else if is_voided(&detail) {
+    } else {
         let path = format!("/v1/letters/{}/{}/sent", of.jurisdiction, of.request);
         let _: Nothing = visit.post(&path, &Nothing {}).await?;
     }

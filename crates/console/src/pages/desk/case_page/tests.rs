@@ -116,6 +116,7 @@ async fn a_voided_request_is_offered_again_with_its_findings_and_a_refused_one_i
         assert_eq!(page.contains(&renew), is_offered, "{page}");
         let opened = world.post(&renew, &[], &ada).await;
         let form = world.get(opened.location(), &ada).await.text;
+        assert_eq!(form.contains("was-narrowed"), is_offered, "{form}");
         assert_eq!(
             form.contains(r#"value="lawyer" checked"#),
             is_offered,

@@ -29,9 +29,15 @@ use crate::words::{desk, layout};
 
 /// `POST /requests/{jurisdiction}/{request}/search`: runs the search, or fetches its kept result. It does
 /// the same for the order's approved searches in other jurisdictions, with which the result is compared.
-pub(in crate::pages::desk) async fn run(
+pub(super) async fn run(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
+    Box::pin(show_result(visit, of, false)).await
+}
+
+/// Runs a search. `renews` says that the request which follows will replace a voided one.
+pub(in crate::pages::desk) async fn show_result(
     visit: Visit,
-    CasePath(of): CasePath,
+    of: OfRequest,
+    renews: bool,
 ) -> Result<Response, PageError> {
     visit.console.packages.as_ref().ok_or(PageError::NotFound)?;
     if let Some(refusal) = mailbox::refuse_while_held_back(&visit, &of).await? {
@@ -75,7 +81,8 @@ pub(in crate::pages::desk) async fn run(
     let known = Arc::make_mut(&mut draft.found);
     known.retain(|(place, _)| results.iter().all(|(fetched, _)| fetched != place));
     known.extend(results);
-    if draft.voided().is_none() {
+    if !renews {
+        draft.replaces.take_if(|earlier| earlier.is_voided);
         let findings = kept.findings.as_deref().map(IntakeFindings::parse);
         draft.findings = findings.and_then(Result::ok).unwrap_or_default();
     }
