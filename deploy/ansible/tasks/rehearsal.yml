@@ -5,6 +5,7 @@
     owner: bailiwick-org
     mode: "0600"
   diff: false
+  when: bailiwick_bucket_credentials is defined
 
 - name: Rehearse a restore every week
   vars:

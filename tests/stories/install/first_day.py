@@ -194,7 +194,9 @@ class FirstDay:
         """A court e-mails an order, and must find the user's number in the answer that it gets back."""
         order = court_order(number)
         before = len(answers())
-        mail_server.deliver(COURT_ADDRESS, f"Requisition {order.reference}", order.text.format(account=order.user.account))
+        mail_server.deliver(
+            COURT_ADDRESS, f"Requisition {order.reference}", order.text.format(account=order.user.account)
+        )
         request = self.consoles.enter(order)
         self.consoles.approve(request)
         passphrase = self.consoles.send_answer(request)
