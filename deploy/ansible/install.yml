@@ -50,12 +50,27 @@
       ansible.builtin.include_tasks: tasks/drill.yml
       when: runs_drill
 
+    # Only the playbook writes drill.public, so a drill that was set up by hand stays.
+    - name: Delete the keys of a drill that has left the inventory
+      ansible.builtin.shell:
+        cmd: >-
+          systemctl disable --now bailiwick-drill.timer &&
+          rm -rf {{ drill_home }} officer-drill.key drill.toml drill.public
+        chdir: /etc/bailiwick
+        removes: drill.public
+      become: true
+      when: "'desk' in group_names and bailiwick_drill is not defined"
+
 - name: Sign the roster and the bundle
   hosts: administrator
   gather_facts: false
   any_errors_fatal: true
   become: true
   tasks:
+    - name: Remove a drill that has left the inventory
+      ansible.builtin.include_tasks: tasks/remove-drill.yml
+      when: bailiwick_drill is not defined and drill_file is file and (exchange ~ '/cards/drill-recipient.card') is file
+
     - name: Create the organisation, and choose its settings
       ansible.builtin.import_tasks: tasks/organisation.yml
 
@@ -130,7 +145,7 @@
         # The provider's first acceptance puts the pseudonym keys into its roster.
         must_send: >-
           {{ (admission is changed and pending.stdout is search('(?m)^incoming/(?!register$|.*[.]roster$)'))
-             or (is_provider and answer is not skipped) }}
+             or removal | default({}) is changed or (is_provider and answer is not skipped) }}
       ansible.builtin.debug:
         msg: >-
           {{ 'Send ' ~ exchange ~ '/out/' ~ bailiwick_organisation ~ '.roster to the other organisation.' if must_send else '' }}

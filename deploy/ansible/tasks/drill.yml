@@ -11,6 +11,7 @@
         chown bailiwick officer-drill.key
       fi
       [ -e drill.toml ] || install -m 0644 /dev/stdin drill.toml
+      sed --in-place 's/^jurisdiction = .*/jurisdiction = "{{ bailiwick_drill }}"/' drill.toml
       grep --only-matching --extended-regexp '[0-9a-f]{64}' drill.public
     chdir: /etc/bailiwick
     stdin: |

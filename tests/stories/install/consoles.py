@@ -94,10 +94,8 @@ class Consoles(ChromiumTypist):
         self.press(SIGN, "/sign-in")
 
     def sign(self, button: str, path: str = "") -> None:
-        """Signs what a button stands for. Some forms replace their button with the one for the passkey."""
+        """Waits until a page offers a decision or a statement, and signs it there."""
         self.find(button, path)
-        if not self.run("return document.querySelector(arguments[0]).closest('[data-sign-here]')", button):
-            self.press(button)
         self.press(SIGN)
         self.find(LOGGED)
 

@@ -83,6 +83,7 @@ class FirstDay:
         self.admit_passkeys()
         self.run_drill()
         self.finish()
+        self.remove_drill()
         self.count()
 
     def write_inventories(self) -> None:
@@ -177,6 +178,18 @@ class FirstDay:
         code, output = self.desk.run("systemctl start bailiwick-drill")
         print(output)
         require(code != 0 and "invalid_issuing_authority" in output, "the suspended authority can still order")
+
+    def remove_drill(self) -> None:
+        for administrator in self.both:
+            substitute(administrator.folder / f"{administrator.name}.yml", "^ *bailiwick_drill: .*", "")
+        require("Send " in self.provider.run("install.yml"), "the provider is not told to send its roster")
+        self.provider.send(self.counsel)
+        self.counsel.run("install.yml")
+        for name in follow.ADMINS:
+            self.check(name, f"""grep {COURT} register.toml && ! grep '"drill"' register.toml""")
+        self.check("provider", "bailiwick org show >shown && grep backend-1 shown && ! grep drill- shown")
+        self.check("desk-1", "test ! -e /etc/bailiwick/officer-drill.key -a ! -e /var/lib/bailiwick-drill")
+        self.check("olga", "bailiwick status --check")
 
     def count(self) -> None:
         require(all(step in self.followed for step in self.steps), "the story has left out a command of the README")
