@@ -9,7 +9,7 @@ use super::Arguments;
 
 /// The guides to check, and folders of them. Every option that they mention belongs to `bailiwick`,
 /// except on lines that run another program.
-const PAGES: [&str; 10] = [
+const PAGES: [&str; 11] = [
     "auditors/audit.md",
     "backends",
     "backup.md",
@@ -17,6 +17,7 @@ const PAGES: [&str; 10] = [
     "command-line",
     "operators/recover-group.md",
     "operators/restore-by-hand.md",
+    "operators/snapshots.md",
     "reference/legal-process.md",
     "reviewers",
     "runbooks.md",
