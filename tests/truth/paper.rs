@@ -222,10 +222,22 @@ impl<'a> Office<'a> {
         Ok(case)
     }
 
+    /// Follows the page's advice when a jurisdiction has not answered its look-up, as during a repair.
+    fn reload_if_advised(&mut self) -> Result<()> {
+        wait_for(|| {
+            if !self.mila.page.contains("Reload this page to ask again.") {
+                return Ok(Some(()));
+            }
+            let path = self.mila.path.clone();
+            self.mila.load(&path).map(|()| None)
+        })
+    }
+
     /// Enters the order on the current page. If several people match a target, the clerk takes the
     /// first, or nobody. The clerk never takes those whose records came after the order.
     fn enter(&mut self) -> Result<Vec<Request>> {
         let order = self.clerk.order;
+        self.reload_if_advised()?;
         let offers = self.mila.page.split("<fieldset").filter_map(|group| {
             let mut subjects = order.targets.iter().map(Target::subject);
             let target =

@@ -92,6 +92,8 @@ pub(crate) struct Desk {
     pub(crate) found: Mutex<Vec<EnterFound>>,
     /// The case reference of every account lookup.
     pub(crate) looked: Mutex<Vec<String>>,
+    /// A jurisdiction that answers no lookup.
+    pub(crate) silent: Mutex<Option<Jurisdiction>>,
     /// Every request whose records were asked for, with the files for its answer.
     pub(crate) opened: Mutex<Vec<ToOpen>>,
     /// The signing rights of every user, or `None` to simulate an earlier release that does not
@@ -280,6 +282,9 @@ async fn look(
         .lock()
         .expect("unpoisoned")
         .push(asked.reference);
+    if *desk.silent.lock().expect("unpoisoned") == Some(of.jurisdiction) {
+        return Json(LookupReply::unknown(of.jurisdiction));
+    }
     let spellings = Spellings::new(&asked.accounts).expect("accounts");
     let found = spellings
         .ids()

@@ -98,6 +98,7 @@ arrival-has-records = Zu { $target } gibt es Datensätze in { $places }.
 arrival-has-no-records = Zu { $target } gibt es keine solchen Datensätze. Vergleichen Sie die Schreibweise mit dem Original, auch die Großschreibung.
 arrival-lower-case-has-records = Zu { $lower } gibt es Datensätze in { $places }, aber die Anordnung nennt { $target }. Nur diese Schreibweise wird erfasst. Falls die Behörde das andere Konto meint, bitten Sie sie um eine Berichtigung.
 arrival-may-have-records = Zu { $target } kann es Datensätze in { $places } geben. Dort ließ sich das nicht prüfen.
+arrival-look-again = Laden Sie diese Seite neu, um erneut zu fragen. Sonst können in der Antwort Datensätze fehlen.
 arrival-needs-search = { $target } erfordert eine Suche.
 arrival-over-cap = Mindestens { $matched } Datensätze passen, also mehr als die Höchstzahl im Formular. Verlangt die Anordnung sie alle, erhöhen Sie die Höchstzahl.
 arrival-over-policy = Mindestens { $matched } Datensätze passen, und die Regeln erlauben { $allowed } je Ersuchen. Gehen Sie zurück zur Anordnung, und verlangen Sie weniger Konten oder einen kürzeren Zeitraum.

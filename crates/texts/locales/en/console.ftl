@@ -127,6 +127,8 @@ arrival-lower-case-has-records = { $lower } has records in { $places }, but the 
 # Values: $target, $places
 arrival-may-have-records = { $target } may have records in { $places }, where it could not be checked.
 
+arrival-look-again = Reload this page to ask again. Otherwise the answer may lack records.
+
 # Values: $target
 arrival-needs-search = { $target } needs a search.
 

@@ -98,6 +98,7 @@ arrival-has-records = Données trouvées pour { $target } : { $places }.
 arrival-has-no-records = Aucune donnée de ce type pour { $target }. Comparez son orthographe à l'original, majuscules comprises.
 arrival-lower-case-has-records = Il existe des données pour { $lower } ({ $places }), mais l'injonction désigne { $target }. Seule cette graphie est saisie. Si l'autorité vise l'autre compte, demandez-lui un rectificatif.
 arrival-may-have-records = Il peut y avoir des données pour { $target } là où la vérification a échoué : { $places }.
+arrival-look-again = Rechargez cette page pour réessayer. Sinon, des données peuvent manquer dans la réponse.
 arrival-needs-search = { $target } nécessite une recherche.
 arrival-over-cap = Au moins { $matched } enregistrements correspondent, soit plus que la limite du formulaire. Si l'injonction les demande tous, relevez la limite.
 arrival-over-policy = Au moins { $matched } enregistrements correspondent, et les règles en permettent { $allowed } par demande. Revenez à l'injonction, et demandez moins de comptes ou une période plus courte.

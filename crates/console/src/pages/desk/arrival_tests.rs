@@ -679,6 +679,30 @@ async fn the_page_says_if_only_the_lower_case_form_of_an_account_has_records() {
 }
 
 #[tokio::test]
+async fn a_reload_asks_only_the_jurisdiction_that_did_not_answer() {
+    let desk = desk("accepts_call_backs = true");
+    *desk.silent.lock().expect("unpoisoned") = "DE".parse().ok();
+    let world = World::at(&desk);
+    let mila = world.cookie();
+    let (order, _) = dropped(&world, &[SCAN], &mila).await;
+    let page = type_in(&world, &order, &[("scope.subjects", "ada")], &mila).await;
+    assert_says(
+        &page,
+        &["No answer from DE", "Reload this page to ask again."],
+    );
+
+    *desk.silent.lock().expect("unpoisoned") = None;
+    desk.looked.lock().expect("unpoisoned").clear();
+    for _ in 0..2 {
+        assert_says(
+            &world.get(&order, &mila).await,
+            &["There are records in DE."],
+        );
+    }
+    assert_eq!(desk.looked.lock().expect("unpoisoned").len(), 1);
+}
+
+#[tokio::test]
 async fn the_page_finds_a_uuid_in_the_other_letter_case() {
     let world = World::at(&desk("accepts_call_backs = true"));
     let mila = world.cookie();

@@ -43,7 +43,8 @@ impl Lookup {
     }
 
     /// Looks up the accounts among the targets in `ask`, for the order `id`. The result is cached, because every lookup
-    /// is logged and counts towards a daily limit. Call this only for an order that can be entered.
+    /// is logged and counts towards a daily limit. Only a jurisdiction that did not answer is asked again.
+    /// Call this only for an order that can be entered.
     pub(super) async fn for_order(
         visit: &Visit,
         office: &OfficeDetail,
@@ -51,14 +52,19 @@ impl Lookup {
         draft: &OrderDraft,
         (mut ask, last_address): (AskedHoldings, Option<&str>),
     ) -> Self {
-        if let Some(known) = &draft.lookup {
-            return known.clone();
-        }
         ask.accounts.retain(|target| is_account(target));
         if ask.accounts.is_empty() {
             return Self::default();
         }
-        let mut lookup = Self::everywhere(visit, office, &ask, last_address).await;
+        let mut lookup = match draft.lookup.clone() {
+            None => Self::everywhere(visit, office, &ask, last_address).await,
+            Some(mut known) => {
+                if !known.ask_again(visit, &ask, last_address).await {
+                    return known;
+                }
+                known
+            }
+        };
         lookup.hints = lower_case::hints(visit, office, (ask, last_address), &lookup).await;
         let known = OrderDraft {
             lookup: Some(lookup.clone()),
@@ -66,6 +72,26 @@ impl Lookup {
         };
         visit.session.keep_order(id, known);
         lookup
+    }
+
+    /// Asks the jurisdictions that have not answered yet, and returns whether any of them answers now.
+    async fn ask_again(
+        &mut self,
+        visit: &Visit,
+        ask: &AskedHoldings,
+        last_address: Option<&str>,
+    ) -> bool {
+        let silent = self.places().unknown;
+        let looks = silent
+            .iter()
+            .copied()
+            .map(|place| look(visit, place, ask, last_address));
+        for (place, reply) in join_all(looks).await {
+            if let Some(earlier) = self.replies.iter_mut().find(|(other, _)| *other == place) {
+                earlier.1 = reply;
+            }
+        }
+        self.places().unknown != silent
     }
 
     /// Ignores the phone numbers that were replaced before the period, which no answer discloses.

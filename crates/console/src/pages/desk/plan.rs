@@ -92,6 +92,9 @@ pub(super) async fn disclosure(
     };
     let plan = plan(&demand, draft.lists.policy.as_slice(), &lookups, options);
     let mut lines = lookup.lines(visit.language, &scope.subjects, !people.is_empty());
+    if !lookup.places().unknown.is_empty() {
+        lines.push(visit.say(crate::words::arrival::LOOK_AGAIN).to_owned());
+    }
     if last_address.is_some() && !demand.accounts.is_empty() {
         lines.push(visit.say(crate::words::desk::ONLY_NEWEST).to_owned());
     }
