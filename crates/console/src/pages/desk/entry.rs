@@ -450,6 +450,18 @@ pub(crate) async fn enter(
         return Ok(outdated);
     }
     let given = EntryFields(given);
+    if let Some(earlier) = draft.replaces.as_ref().filter(|earlier| earlier.is_partial)
+        && given.first_value("was-narrowed").is_none()
+    {
+        let lines =
+            [desk::WAS_NARROWED, words::typing::FILL_IN].map(|text| visit.say(text).to_owned());
+        let problem = EntryResult::problem(earlier.of.jurisdiction, lines.into());
+        return Ok(entered_page(
+            &visit,
+            visit.say(desk::NOT_READY),
+            vec![problem],
+        ));
+    }
     let package = draft.package().ok_or(PageError::Malformed)?;
     let order = Order::parse(&package.order).map_err(|_| PageError::Malformed)?;
     let ask = given.request(&draft, &package, &order)?;

@@ -5,12 +5,14 @@ use std::sync::Arc;
 
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_api::desk::{Nothing, OfRequest, RequestDetail, Withdrawal};
+use bailiwick_daemon::clock;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::IntakeFindings;
 use bailiwick_types::Digest;
 
 use super::arrival;
 use super::draft::{OrderDraft, ReplacedRequest};
+use super::office::messages::Messages;
 use super::office::{order_case, search};
 use super::request::kept_order;
 use crate::page_error::PageError;
@@ -24,6 +26,7 @@ pub(super) fn is_voided(detail: &RequestDetail) -> bool {
     let mut assessments = detail.case.iter().flat_map(|case| &case.assessments);
     detail.wrongly_entered == Some(true)
         && detail.unsent == Some(true)
+        && clock::now() < detail.lapses.0
         && (!detail.state.is_end()
             || assessments.any(|said| said.rule.as_deref() == Some(POLICY_RULE)))
 }
@@ -39,6 +42,11 @@ pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Respon
     };
     let id = kept.arrival;
     let (case, outline) = order_case::read(&visit, id, None).await?;
+    // A case no longer lists the requests of a corrected order.
+    let is_current = case.requests.iter().any(|other| other.id == of.request);
+    if !is_current || Messages::read(&visit, id).await?.is_withdrawn() {
+        return Ok(Redirect::to(&visit.console.address(&visit.path)).into_response());
+    }
     let is_whole = outline.parts.iter().any(|part| {
         let has_all = !part.is_narrowed && part.targets.len() == outline.targets.len();
         part.request == of.request && has_all
@@ -72,11 +80,21 @@ pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Respon
                 jurisdiction,
                 request,
             };
-            return Box::pin(search::show_result(visit, searched, true)).await;
+            return Box::pin(search::run(visit, CasePath(searched))).await;
         }
         path.push_str("?only=accounts");
     }
     Ok(Redirect::to(&visit.console.address(&path)).into_response())
+}
+
+/// Returns whether `draft` replaces a request for records that is still voided. The result of a search
+/// then serves that entry.
+pub(super) async fn follows_search(visit: &Visit, draft: &OrderDraft) -> Result<bool, PageError> {
+    let Some(of) = draft.voided() else {
+        return Ok(false);
+    };
+    let detail: RequestDetail = visit.read(&of).await?;
+    Ok(is_voided(&detail) && detail.purpose != Purpose::Search)
 }
 
 /// Takes the voided request off the to-do list, once `draft` has been entered in its place. The vaults

@@ -104,7 +104,13 @@ async fn changed_case(
 async fn a_voided_request_is_offered_again_with_its_findings_and_a_refused_one_is_not() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();
-    let id = two_parts(&world, &ada, Status::Refused(Vec::new())).await;
+    let id = changed_case(&world, &ada, Status::Refused(Vec::new()), |case, _| {
+        case.requests.push(RequestDetail {
+            id: VOIDED,
+            ..request()
+        });
+    })
+    .await;
     let mut kept = KeptOrder::new(ORDER.to_owned(), id);
     kept.findings = Some(r#"{"protected": ["lawyer"]}"#.to_owned());
     world
@@ -121,6 +127,23 @@ async fn a_voided_request_is_offered_again_with_its_findings_and_a_refused_one_i
             form.contains(r#"value="lawyer" checked"#),
             is_offered,
             "{form}"
+        );
+    }
+    let form = [
+        ("recipient", "desk-1"),
+        ("kind", "ip"),
+        ("account", "account-4711"),
+        ("was-narrowed", "checked"),
+    ];
+    for (sent, is_stopped) in [(&form[..3], true), (&form[..], false)] {
+        let page = world
+            .post(&format!("/orders/{id}/enter"), sent, &ada)
+            .await
+            .text;
+        assert_eq!(
+            page.contains("covered only a part of the order"),
+            is_stopped,
+            "{page}"
         );
     }
 }

@@ -22,22 +22,16 @@ use crate::pages::desk::entry::accounts_of;
 use crate::pages::desk::fields::{Choice, Field};
 use crate::pages::desk::find_order::read_found;
 use crate::pages::desk::order::{OrderSection, section};
-use crate::pages::desk::{arrival, found};
+use crate::pages::desk::{arrival, found, voided};
 use crate::visit::{CasePath, Visit};
 use crate::words::office::{forms, order_case, search as w};
 use crate::words::{desk, layout};
 
 /// `POST /requests/{jurisdiction}/{request}/search`: runs the search, or fetches its kept result. It does
 /// the same for the order's approved searches in other jurisdictions, with which the result is compared.
-pub(super) async fn run(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
-    Box::pin(show_result(visit, of, false)).await
-}
-
-/// Runs a search. `renews` says that the request which follows will replace a voided one.
-pub(in crate::pages::desk) async fn show_result(
+pub(in crate::pages::desk) async fn run(
     visit: Visit,
-    of: OfRequest,
-    renews: bool,
+    CasePath(of): CasePath,
 ) -> Result<Response, PageError> {
     visit.console.packages.as_ref().ok_or(PageError::NotFound)?;
     if let Some(refusal) = mailbox::refuse_while_held_back(&visit, &of).await? {
@@ -81,7 +75,7 @@ pub(in crate::pages::desk) async fn show_result(
     let known = Arc::make_mut(&mut draft.found);
     known.retain(|(place, _)| results.iter().all(|(fetched, _)| fetched != place));
     known.extend(results);
-    if !renews {
+    if !voided::follows_search(&visit, &draft).await? {
         draft.replaces.take_if(|earlier| earlier.is_voided);
         let findings = kept.findings.as_deref().map(IntakeFindings::parse);
         draft.findings = findings.and_then(Result::ok).unwrap_or_default();
