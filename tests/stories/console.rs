@@ -302,7 +302,7 @@ impl Story<'_> {
         self.inspect("case").await?;
         Box::pin(self.is_called_away(case)).await?;
         self.answer_checklist().await?;
-        browser.find(SIGN).await?;
+        browser.find(KEPT).await?;
         self.inspect("decide").await?;
         authenticator.verifies(false).await?;
         self.is_refused().await?;
