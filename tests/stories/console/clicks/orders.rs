@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_answer::pdf::text_of;
+use bailiwick_devcluster::console::example;
 use bailiwick_devcluster::layout::{BACKEND, Layout};
 use bailiwick_devcluster::mail::RECORDS;
 use bailiwick_devcluster::mailbox;
@@ -183,6 +184,12 @@ impl Order {
             let file = folder.path().join(name).display().to_string();
             std::fs::write(&file, table)?;
             said(["--profile", &profile, "record", "import", &file]).await?;
+        }
+        if self.searches > 0 {
+            // Reviewers are also asked unless the audit log covered the records by the order's date.
+            // That takes ten minutes, or another case.
+            let other = example::enter(layout).await?;
+            example::approve(layout, &other).await?;
         }
         self.issued_at = Timestamp::from_seconds((bailiwick_client::now().seconds() / 60 + 1) * 60);
         Ok(())
