@@ -70,8 +70,7 @@ async fn send_freeze(
             "treat {code} as not frozen. Check your trust file, and run the command again. If that \
              fails too, stop the approvers and the edges"
         );
-        Failure::new(
-            FailureKind::Unknown,
+        Failure::refused(
             format!("the freeze of {code} is not confirmed"),
             why,
             remedy,
