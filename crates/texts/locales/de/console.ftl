@@ -646,7 +646,7 @@ codes-category-traffic = Verkehrsdaten, darunter IP-Adressen über einen Zeitrau
 codes-purpose-identify = Eine Person identifizieren
 codes-purpose-history = Die im Zeitverlauf benutzten Adressen feststellen
 codes-purpose-search = Feststellen, wem eine Telefonnummer oder IP-Adresse gehört
-codes-none = Keine: Es wird nur festgestellt, wem eine Nummer oder Adresse gehört
+codes-none = Keine: Es wird nur festgestellt, wer eine Nummer oder Adresse genutzt hat
 codes-instrument-production = Europäische Herausgabeanordnung
 codes-instrument-preservation = Europäische Sicherungsanordnung
 codes-priority-routine = Gewöhnlich
@@ -659,7 +659,7 @@ codes-seat-seat = Sitz
 ## codes, state: The states of a search.
 
 codes-search-state-disclosed = Suche möglich
-codes-search-state-disclosed-meaning = Der Empfänger kann feststellen, wem die Nummer oder Adresse gehört.
+codes-search-state-disclosed-meaning = Der Empfänger kann feststellen, wer die Nummer oder Adresse genutzt hat.
 codes-search-state-delivered = Suche erledigt
 codes-search-state-delivered-meaning = Der Empfänger hat gesucht und kennt das Ergebnis.
 codes-search-state-no-data = Nichts zu durchsuchen
@@ -791,7 +791,7 @@ decide-answers = Ihre Antworten, deren Prüfsumme Sie unterschreiben
 decide-sign = Mit Ihrem Passkey unterschreiben
 decide-rule = Wird Ihr Sicherheitsschlüssel zu einem anderen Zeitpunkt verlangt, brechen Sie ab und rufen Sie uns an.
 decide-back = Zurück zum Vorgang, ohne zu unterschreiben
-decide-search-approval = Sie genehmigen, dass { $recipient } feststellt, wem die Telefonnummern und IP-Adressen im Ersuchen { $reference } ({ $authority }) gehören. Es werden keine Datensätze herausgegeben.
+decide-search-approval = Sie genehmigen, dass { $recipient } feststellt, wer die Telefonnummern und IP-Adressen im Ersuchen { $reference } ({ $authority }) genutzt hat. Es werden keine Datensätze herausgegeben.
 decide-refusal = Sie lehnen das Ersuchen { $reference } ({ $authority }) ab. Ihr Grund: { $reason }.
 decide-take-back = Sie nehmen Ihre Entscheidung über das Ersuchen { $reference } ({ $authority }) zurück.
 
@@ -907,7 +907,7 @@ desk-download-pdf = Als PDF herunterladen
 desk-unprintable = Das PDF kann diese Zeichen nicht darstellen. Entfernen Sie sie, oder laden Sie es erneut herunter, um stattdessen ihre Codes zu drucken:
 desk-sent = Als versandt vermerken
 desk-sent-hint = Der Fall bleibt mit seiner Frist unter „Zu erledigen“, bis Sie vermerken, dass die Antwort oder die Ablehnung an die Behörde versandt wurde.
-desk-answer-due = Der Behörde zu antworten bis
+desk-answer-due = Antwort an die Behörde bis
 desk-send-answer = Antwort versenden
 desk-send-answer-hint = Laden Sie die Antwort herunter, senden Sie sie an die Behörde und markieren Sie sie dann als gesendet.
 desk-enter-again = Anordnung noch einmal eintragen

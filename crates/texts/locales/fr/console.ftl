@@ -150,7 +150,7 @@ typing-not-given = Non indiqué
 typing-implied-end = L'injonction n'indique pas de fin, celle-ci s'applique donc.
 typing-both = Les deux
 typing-title = Saisir le texte de l'injonction
-typing-asked = Que demande l'autorité ?
+typing-asked = Quelles données sont demandées ?
 typing-asked-hint = Les adresses à un moment donné identifient une personne, et un historique montre son activité. Les deux exigent une période. La dernière adresse n'en a pas.
 typing-number = Seulement le numéro de téléphone
 typing-number-last = Le numéro de téléphone et la dernière adresse IP
@@ -642,7 +642,7 @@ codes-category-traffic = Données de trafic, dont des adresses IP sur une pério
 codes-purpose-identify = Identifier une personne
 codes-purpose-history = Retracer les adresses utilisées dans le temps
 codes-purpose-search = Identifier la personne derrière un numéro de téléphone ou une adresse IP
-codes-none = Aucune donnée : il s'agit seulement de rechercher à qui appartient un numéro ou une adresse
+codes-none = Aucune donnée : il s'agit seulement de rechercher qui a utilisé un numéro ou une adresse
 codes-instrument-production = Injonction européenne de production
 codes-instrument-preservation = Injonction européenne de conservation
 codes-priority-routine = Ordinaire
@@ -655,7 +655,7 @@ codes-seat-seat = siège
 ## codes, state: The states of a search.
 
 codes-search-state-disclosed = Recherche possible
-codes-search-state-disclosed-meaning = Le destinataire peut rechercher à qui appartient le numéro ou l'adresse.
+codes-search-state-disclosed-meaning = Le destinataire peut rechercher qui a utilisé le numéro ou l'adresse.
 codes-search-state-delivered = Recherche faite
 codes-search-state-delivered-meaning = Le destinataire a fait la recherche et en connaît le résultat.
 codes-search-state-no-data = Rien à rechercher
@@ -787,7 +787,7 @@ decide-answers = Vos réponses : vous en signez une somme de contrôle
 decide-sign = Signer avec votre clé d'accès
 decide-rule = Si votre clé de sécurité vous est demandée à un autre moment, arrêtez-vous et appelez-nous.
 decide-back = Retour au dossier, sans signer
-decide-search-approval = Vous approuvez que { $recipient } recherche à qui appartiennent les numéros de téléphone et les adresses IP visés par la demande { $reference } ({ $authority }). Aucune donnée n'est communiquée.
+decide-search-approval = Vous approuvez que { $recipient } recherche qui a utilisé les numéros de téléphone et les adresses IP visés par la demande { $reference } ({ $authority }). Aucune donnée n'est communiquée.
 decide-refusal = Vous refusez la demande { $reference } ({ $authority }). Votre motif : { $reason }.
 decide-take-back = Vous retirez votre décision sur la demande { $reference } ({ $authority }).
 
