@@ -13,7 +13,9 @@ import follow
 from follow import HAS_USERS, PEOPLE, SERVERS, SPARES, Host, address, check_owners, order_steps, read_guide, require, wait_for
 
 # These guides need another set-up, or other tests follow them.
-OTHER_GUIDES = ["desk-backup", "hand-written", "invitations", "mail", "publishing", "restore", "restore-by-hand", "sizing", "succession"]
+OTHER_GUIDES = [
+    "desk-backup", "drill", "hand-written", "invitations", "mail", "passkey-reviewers", "publishing", "restore", "restore-by-hand", "sizing", "succession",
+]
 GUIDES = sorted(f"operators/{page.name}" for page in (follow.REPOSITORY / "docs/operators").iterdir() if page.stem not in OTHER_GUIDES)
 PAGES = ["runbooks.md", "backup.md", "reference/signed-commands.md", *GUIDES]
 # follow.py has followed these sections.
