@@ -45,7 +45,7 @@ arrival-arrived-at = Date de réception (UTC)
 arrival-arrived-hint = Le délai légal court à partir de cette date. Si vous ne l'indiquez pas, c'est la réception du courriel par votre serveur qui compte, ou le moment présent.
 arrival-to-enter = Saisir l'injonction
 arrival-to-preserve = Conserver les données
-arrival-aim = Communication ou conservation ?
+arrival-aim = Communication ou conservation ?
 arrival-disclose = La communication de données
 arrival-preserve = La conservation de données, sans les communiquer
 arrival-choose-authority = Choisissez d'abord l'autorité qui l'a envoyée.
@@ -150,7 +150,7 @@ typing-not-given = Non indiqué
 typing-implied-end = L'injonction n'indique pas de fin, celle-ci s'applique donc.
 typing-both = Les deux
 typing-title = Saisir le texte de l'injonction
-typing-asked = Quelles données sont demandées ?
+typing-asked = Quelles données sont demandées ?
 typing-asked-hint = Les adresses à un moment donné identifient une personne, et un historique montre son activité. Les deux exigent une période. La dernière adresse n'en a pas.
 typing-number = Seulement le numéro de téléphone
 typing-number-last = Le numéro de téléphone et la dernière adresse IP
@@ -2041,7 +2041,7 @@ team-order-changed = Rien n'a été saisi, car l'injonction a été modifiée ap
 team-differs-from-entered = Cette injonction a été modifiée après sa saisie, et sa demande ne contient pas les modifications. Saisissez-la de nouveau pour les appliquer. Cela met fin à ses demandes antérieures.
 team-previous-logged = Votre décision sur le dossier précédent est inscrite au journal
 team-next-is-open = Cette page montre votre dossier suivant. Vous avez statué sur :
-team-next-task = Cette page montre votre tâche suivante. Vous avez signé pour :
+team-next-task = Cette page montre votre tâche suivante. Vous avez signé pour :
 
 ## todo
 
