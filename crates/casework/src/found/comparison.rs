@@ -22,7 +22,7 @@ pub struct Comparison {
     /// The people of other jurisdictions whom the order can mean.
     pub people: Vec<FoundPerson>,
     /// How many people of other jurisdictions fit only by records that are late or may be forged.
-    /// It is zero if the order can mean nobody here, because they then put nothing here in doubt.
+    /// The count is zero if this jurisdiction has no match that those people could put in doubt.
     pub rivals: usize,
 }
 

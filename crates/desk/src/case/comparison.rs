@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Case;
 
-/// What clerks have said about an e-mail and the earlier cases of its authority.
+/// The clerks' statements about an e-mail and the earlier cases of its authority.
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Comparison {

@@ -28,7 +28,7 @@ pub(crate) struct MailRecord {
     /// Whether the e-mail needs no `comparison`, because it is the copy for a further order, or because
     /// a clerk said what it is before the desk kept comparisons.
     pub(crate) is_explained: bool,
-    /// What clerks have said about the authority's earlier cases. Without it, the e-mail holds back
+    /// The clerks' statements about the authority's earlier cases. Without them, the e-mail holds back
     /// only the cases that it matches.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) comparison: Option<Comparison>,
@@ -45,7 +45,7 @@ pub(crate) struct MailRecord {
     /// The registered authorities that have the sender's address, which may be forged.
     pub(crate) authorities: Vec<Name>,
     pub(crate) address: Option<String>,
-    /// What was known about the sender on arrival. Earlier releases did not record it.
+    /// The result of checking the sender on arrival. Earlier releases did not record it.
     pub(crate) check: Option<SenderCheck>,
     /// Whether a registered authority calls the e-mail urgent.
     pub(crate) is_urgent: bool,

@@ -1,5 +1,5 @@
-//! Every question that the console can ask before a decision. The English wording is signed,
-//! whatever the page's language, and never names a person.
+//! Every question that the console can ask before a decision. A reviewer signs the English
+//! wording, even on a translated page. No question names a person.
 
 use bailiwick_answer::Language;
 use bailiwick_envelope::sha256;
