@@ -154,6 +154,7 @@ words! {
         PolicyWithoutInstruments = "policy: it states no instruments, so the rule has nothing to go by",
         OrderUnknown = "order: nothing of it was handed to this verifier",
         SentenceNotStated = "offence.maximum_years: not stated, and this category of data has a threshold",
+        NotADrill = "instrument: a drill needs the authority drill, the instrument drill and only accounts that begin with drill-",
     }
 }
 

@@ -24,7 +24,7 @@ pub(crate) fn for_reason(language: Language, reason: Reason) -> (&'static str, S
         ForumDoesNotReach | InstrumentNeedsAssistance | InstrumentDoesNotReach => {
             ("instrument", ASSISTANCE)
         }
-        InstrumentUnknown | SubjectAccessByAuthority | OfficeWithOtherInstrument => {
+        InstrumentUnknown | SubjectAccessByAuthority | OfficeWithOtherInstrument | NotADrill => {
             ("instrument", COMPARE)
         }
         InstrumentNotForCategory | KindNotOfInstrument => ("instrument", INSTRUMENT),

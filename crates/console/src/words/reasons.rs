@@ -67,6 +67,7 @@ fn texts_of(reason: Reason) -> Text {
         Reason::AuthorityNotCompetent => AUTHORITY_NOT_COMPETENT,
         Reason::SubjectAccessByAuthority => SUBJECT_ACCESS_BY_AUTHORITY,
         Reason::OfficeWithOtherInstrument => OFFICE_WITH_OTHER_INSTRUMENT,
+        Reason::NotADrill => NOT_A_DRILL,
         Reason::IssuerNotAllowed => ISSUER_NOT_ALLOWED,
         Reason::ValidatorMissing => VALIDATOR_MISSING,
         Reason::ValidatorNotAllowed => VALIDATOR_NOT_ALLOWED,

@@ -1,6 +1,7 @@
 //! Rules R01 to R09, which check the order's authority, authenticity and instrument.
 
 use bailiwick_envelope::approval::RefusalCode as Code;
+use bailiwick_envelope::ticket::DRILL;
 use bailiwick_types::{Name, Timestamp};
 
 use super::process::{call_back_fault, missing_evidence};
@@ -17,7 +18,7 @@ use crate::vocabulary::AuthorityStatus;
 /// Checks R01: the policy lists the authority, or admits it from the register. If the verifier has the
 /// order, the authority must also be active in the verifier's own register, with a pinned key. A policy
 /// without instruments never accepts a call-back in place of that key. The instrument
-/// `subject-access` is reserved for the provider's own offices.
+/// `subject-access` is reserved for the provider's own offices, and drills for invented accounts.
 pub(super) fn authority_known(context: &Context<'_>) -> Ruling {
     let asked = &context.facts.request.authority;
     let listed = &context.policy.reach().authorities;
@@ -30,6 +31,9 @@ pub(super) fn authority_known(context: &Context<'_>) -> Ruling {
         return fail(code, reason);
     }
     let Some(case) = context.facts.case else {
+        if asked.as_str() == DRILL {
+            return fail(invalid, Reason::NotADrill);
+        }
         // The order is not available. A policy without instruments needs only its list of allowed
         // authorities. In a policy with instruments, rule R02 fails for the missing order.
         return passed(evidence);
@@ -44,6 +48,7 @@ pub(super) fn authority_known(context: &Context<'_>) -> Ruling {
         _ if context.is_from_own_office() && !context.claims_subject_access() => {
             fail(invalid, Reason::OfficeWithOtherInstrument)
         }
+        _ if misuses_drill(case) => fail(invalid, Reason::NotADrill),
         None => fail(invalid, Reason::AuthorityNotRegistered),
         Some(known) if known.name != *asked => fail(invalid, Reason::OtherAuthorityRegistered),
         Some(known) if known.status != AuthorityStatus::Active => {
@@ -63,6 +68,21 @@ pub(super) fn authority_known(context: &Context<'_>) -> Ruling {
             fail(Code::Authenticity, Reason::AuthorityWithoutKey)
         }
         Some(_) => passed(evidence),
+    }
+}
+
+/// Returns whether the order has the drill's authority or instrument, but is not a drill.
+///
+/// # Security
+/// The provider holds the key of that authority. An order with that instrument leads to no notice,
+/// and is left out of the yearly figures.
+fn misuses_drill(case: &CaseFacts) -> bool {
+    let order = &case.order;
+    let is_invented = |subject: &String| subject.starts_with("drill-");
+    match (order.authority.as_str(), order.instrument.as_str()) {
+        (DRILL, DRILL) => !order.scope.subjects.iter().all(is_invented),
+        (DRILL, _) | (_, DRILL) => true,
+        _ => false,
     }
 }
 

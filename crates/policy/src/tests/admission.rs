@@ -30,6 +30,10 @@ fn an_unlisted_authority_needs_its_state_its_kind_and_a_logged_entry() {
             DRILL,
         ] {
             (world.request.authority, world.case.order.authority) = (name(id), name(id));
+            if id == DRILL {
+                world.case.order.instrument = name(DRILL);
+                world.case.order.scope.subjects = vec!["drill-01".to_owned()];
+            }
             for bits in 0..32 {
                 let [is_court, is_active, is_logged, is_registered, is_handed] =
                     [1, 2, 4, 8, 16].map(|bit| bits & bit != 0);
@@ -57,6 +61,41 @@ fn an_unlisted_authority_needs_its_state_its_kind_and_a_logged_entry() {
             }
         }
     }
+}
+
+#[test]
+fn a_drill_cannot_ask_about_a_real_user() {
+    let mut world = World::new();
+    world.policy = european("\"polizei-berlin\"]", "\"polizei-berlin\", \"drill\"]");
+    let (court, usual) = ("amtsgericht-berlin", world.case.order.instrument.clone());
+    for (authority, instrument, subjects, passes) in [
+        (DRILL, DRILL, &["drill-01"][..], true),
+        (DRILL, DRILL, &["alice"], false),
+        (DRILL, DRILL, &["driller"], false),
+        (DRILL, DRILL, &["drill-01", "alice"], false),
+        (DRILL, DRILL, &["+4915120000001"], false),
+        (DRILL, usual.as_str(), &["drill-01"], false),
+        (court, DRILL, &["drill-01"], false),
+        (court, usual.as_str(), &["drill-01", "alice"], true),
+    ] {
+        world.request.authority = name(authority);
+        world.case.authority.as_mut().unwrap().name = name(authority);
+        let order = &mut world.case.order;
+        (order.authority, order.instrument) = (name(authority), name(instrument));
+        order.scope.subjects = subjects.iter().copied().map(String::from).collect();
+        let outcome = world.outcome(RuleId::R01);
+        assert_eq!(
+            outcome == Outcome::Pass,
+            passes,
+            "{authority} {instrument} {subjects:?}"
+        );
+    }
+    (world.request.authority, world.handed) = (name(DRILL), false);
+    assert_ne!(
+        world.outcome(RuleId::R01),
+        Outcome::Pass,
+        "without an order"
+    );
 }
 
 #[test]

@@ -1563,6 +1563,7 @@ reasons-issuer-in-other-role = Laut Register handelt die Behörde in einer ander
 reasons-authority-not-competent = Die Behörde ist für solche Daten nicht zuständig.
 reasons-subject-access-by-authority = Nur die eigene Stelle des Anbieters darf das Auskunftsersuchen eines Nutzers weitergeben.
 reasons-office-with-other-instrument = Die eigene Stelle des Anbieters darf nur Auskunftsersuchen von Nutzern weitergeben.
+reasons-not-a-drill = Eine Übung braucht die Behörde und die Anordnungsart für Übungen und darf nur nach erfundenen Konten fragen.
 reasons-issuer-not-allowed = Wer die Anordnung erlassen hat, darf solche Daten nicht verlangen.
 reasons-validator-missing = Keine zuständige Stelle hat die Anordnung bestätigt.
 reasons-validator-not-allowed = Die bestätigende Stelle darf solche Daten selbst nicht verlangen.

@@ -1913,6 +1913,7 @@ reasons-issuer-in-other-role = According to the register, the authority acts in 
 reasons-authority-not-competent = The authority is not competent for this category of data.
 reasons-subject-access-by-authority = Only the provider's own office may pass on a user's request for their own data.
 reasons-office-with-other-instrument = The provider's own office may only pass on users' requests for their own data.
+reasons-not-a-drill = A drill needs the drill's own authority and kind of order, and may only ask about invented accounts.
 reasons-issuer-not-allowed = The issuer of the order may not ask for this category of data.
 reasons-validator-missing = No competent authority has validated the order.
 reasons-validator-not-allowed = The validating authority may not ask for this category of data itself.

@@ -1559,6 +1559,7 @@ reasons-issuer-in-other-role = Selon le registre, l'autorité agit en une autre 
 reasons-authority-not-competent = L'autorité n'est pas compétente pour ces données.
 reasons-subject-access-by-authority = Seul le service interne du fournisseur peut transmettre la demande d'accès d'un utilisateur.
 reasons-office-with-other-instrument = Le service interne du fournisseur ne peut transmettre que les demandes d'accès des utilisateurs.
+reasons-not-a-drill = Un exercice exige l'autorité et le type d'injonction réservés aux exercices, et ne peut porter que sur des comptes fictifs.
 reasons-issuer-not-allowed = L'auteur de l'injonction n'a pas le droit de demander ces données.
 reasons-validator-missing = Aucune autorité compétente n'a validé l'injonction.
 reasons-validator-not-allowed = L'autorité qui a validé l'injonction n'a pas elle-même le droit de demander ces données.
