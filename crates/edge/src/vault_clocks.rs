@@ -10,7 +10,7 @@ use bailiwick_client::{SendError, calls};
 use bailiwick_daemon::clock;
 use bailiwick_daemon::current::Current;
 use bailiwick_types::limits::HEADER_CLOCK_SKEW;
-use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
+use bailiwick_types::{Jurisdiction, NodeId, ShardId, Timestamp};
 use futures::StreamExt;
 use futures::future::join_all;
 use futures::stream::FuturesUnordered;
@@ -71,19 +71,37 @@ impl Edge {
         self.vault_times(served).await
     }
 
+    /// Asks the jurisdictions' vaults for the time. The answer is never cached, because a paused machine
+    /// cannot tell how old it is: its monotonic clock stops too.
     pub(super) async fn vault_times(&self, jurisdictions: BTreeSet<Jurisdiction>) -> VaultTimes {
-        let readings: Vec<_> = jurisdictions
-            .into_iter()
-            .map(|of| async move { Some((of, self.vault_time(of).await?)) })
-            .collect();
-        join_all(readings).await.into_iter().flatten().collect()
+        let mut times = VaultTimes::new();
+        if !jurisdictions.is_empty()
+            && let Some(description) = self.last_description().await
+        {
+            let shared = group_by_voters(&description, jurisdictions);
+            let readings: Vec<_> = shared
+                .keys()
+                .map(|voters| self.read_clocks(&description, voters))
+                .collect();
+            let readings = join_all(readings).await;
+            for (jurisdictions, time) in shared.into_values().zip(readings) {
+                times.extend(jurisdictions.into_iter().filter_map(|of| Some((of, time?))));
+            }
+        }
+        times
     }
 
-    /// Asks a jurisdiction's vaults for the time. The answer is never cached, because a paused machine
-    /// cannot tell how old it is: its monotonic clock stops too.
     pub(super) async fn vault_time(&self, jurisdiction: Jurisdiction) -> Option<Timestamp> {
-        let description = self.last_description().await?;
-        let voters = &description.group(ShardId::home(jurisdiction))?.voters;
+        self.vault_times([jurisdiction].into())
+            .await
+            .remove(&jurisdiction)
+    }
+
+    async fn read_clocks(
+        &self,
+        description: &ClusterDescription,
+        voters: &BTreeSet<NodeId>,
+    ) -> Option<Timestamp> {
         let cluster = &self.cluster;
         let mut answers: FuturesUnordered<_> = voters
             .iter()
@@ -118,6 +136,21 @@ impl Edge {
         let described = timeout(ANSWER_TIMEOUT, self.cluster.describe()).await;
         described.ok()?.ok()
     }
+}
+
+/// Groups the jurisdictions by their voters, so that many jurisdictions on the same vaults need one reading.
+fn group_by_voters(
+    description: &ClusterDescription,
+    jurisdictions: BTreeSet<Jurisdiction>,
+) -> BTreeMap<BTreeSet<NodeId>, Vec<Jurisdiction>> {
+    let mut shared: BTreeMap<BTreeSet<NodeId>, Vec<Jurisdiction>> = BTreeMap::new();
+    for jurisdiction in jurisdictions {
+        if let Some(group) = description.group(ShardId::home(jurisdiction)) {
+            let voters = group.voters.iter().copied().collect();
+            shared.entry(voters).or_default().push(jurisdiction);
+        }
+    }
+    shared
 }
 
 fn lock(clocks: &Mutex<VaultClocks>) -> MutexGuard<'_, VaultClocks> {
