@@ -292,7 +292,7 @@ mod tests {
         );
         for (obstacle, text) in [
             ("own-request", "others must decide on it"),
-            ("decided", "Your organisation has decided"),
+            ("decided", "shares your seat has decided"),
         ] {
             let mut case = world.approver.case.lock().expect("unpoisoned").clone();
             case.now.obstacle = Some(obstacle.to_owned());

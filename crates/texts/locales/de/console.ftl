@@ -753,7 +753,7 @@ codes-statement-withdrawn = erklärt, dass die Behörde die Anordnung zurückgez
 ## codes, obstacle: Explains why a reviewer cannot decide on a case, given the approver's code for
 ## the reason.
 
-codes-obstacle-decided = Ihre Organisation hat in diesem Vorgang bereits entschieden.
+codes-obstacle-decided = Für Ihren Platz wurde in diesem Vorgang bereits entschieden.
 codes-obstacle-own-request = Sie haben dieses Ersuchen eingetragen, also müssen andere darüber entscheiden.
 codes-obstacle-key-too-new = Einige dieser Datensätze sind älter als Ihr Passkey. Er gilt für sie nur in Ersuchen, die einen Tag nach seiner Zertifizierung eingetragen wurden. Entscheiden Sie mit einer älteren Schlüsseldatei („bailiwick review“), oder lassen Sie das Ersuchen später neu eintragen.
 codes-obstacle-no-key = Die Vertrauensdatei Ihrer Organisation nennt Ihren Passkey nicht. Wenden Sie sich an die Person, die sie führt.

@@ -933,7 +933,7 @@ codes-statement-withdrawn = states that the authority has withdrawn the order
 ## codes, obstacle: Explains why a reviewer cannot decide on a case, given the approver's code for
 ## the reason.
 
-codes-obstacle-decided = Your organisation has decided on this case already.
+codes-obstacle-decided = You or a colleague who shares your seat has decided on this case already.
 codes-obstacle-own-request = You entered this request, so others must decide on it.
 codes-obstacle-key-too-new = Some of these records are older than your passkey, which counts for them only in requests entered a day after its certification. Decide with an older key file (“bailiwick review”), or have the request entered again later.
 codes-obstacle-no-key = Your organisation's trust file does not name your passkey. Ask whoever keeps that file.

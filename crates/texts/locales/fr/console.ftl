@@ -749,7 +749,7 @@ codes-statement-withdrawn = déclare que l'autorité a retiré l'injonction
 ## codes, obstacle: Explains why a reviewer cannot decide on a case, given the approver's code for
 ## the reason.
 
-codes-obstacle-decided = Votre organisation s'est déjà prononcée dans ce dossier.
+codes-obstacle-decided = Une décision a déjà été prise pour votre siège dans ce dossier.
 codes-obstacle-own-request = Vous avez saisi cette demande : d'autres doivent en décider.
 codes-obstacle-key-too-new = Certaines de ces données sont antérieures à votre clé d'accès, qui ne vaut pour elles que dans les demandes saisies un jour après sa certification. Décidez avec un fichier de clé plus ancien (« bailiwick review »), ou faites saisir la demande à nouveau plus tard.
 codes-obstacle-no-key = Le fichier de confiance de votre organisation ne mentionne pas votre clé d'accès. Adressez-vous à la personne qui le tient.
