@@ -1,63 +1,155 @@
-//! Generates the command reference, docs/reference/commands.md, from clap's description of the command line.
+//! Generates the command reference from clap's description of the command line: an index, and one page for each
+//! group of `--help`.
+
+use std::collections::BTreeMap;
 
 use clap::{Arg, Command};
 
 use super::cell;
 use crate::help::{self, GROUPS};
 
+/// The folder of the groups' pages. The index is beside it, and has the same name.
+pub(super) const FOLDER: &str = "docs/reference/commands";
+
+/// An argument is described once if at least this many commands of a page give it the same description.
+const MIN_SHARED_USES: usize = 3;
+
 const INTRODUCTION: &str = "\
 # Command reference
-This page lists every command of `bailiwick`, with the same text that its `--help` prints. [The tutorial](../start/tutorial.md) shows
+These pages list every command of `bailiwick`, with the same text that its `--help` prints. [The tutorial](../start/tutorial.md) shows
 the most common commands in use.
 ";
 
-/// Returns the text of docs/reference/commands.md.
-pub(super) fn page() -> String {
+const SEE_ALSO: &str = "\
+See also the [options and exit codes of all commands](../commands.md#options-and-exit-codes-of-all-commands).
+";
+
+const SHARED_INTRODUCTION: &str = "\
+## Shared arguments
+A description here applies only to the commands that list the argument as shared.
+";
+
+/// Returns the text of every page, by its path in the repository.
+pub(super) fn pages() -> BTreeMap<String, String> {
     let mut root = help::command();
     root.build();
-    let mut page = format!("{INTRODUCTION}\n| Group | Commands |\n|---|---|\n");
+    for name in subcommands(&root).map(Command::get_name) {
+        assert!(
+            GROUPS.iter().any(|(_, names)| names.contains(&name)),
+            "`{name}` has no reader; add it to `help::GROUPS`"
+        );
+    }
+    let mut pages = BTreeMap::from([(format!("{FOLDER}.md"), index(&root))]);
     for (title, names) in GROUPS {
+        let path = format!("{FOLDER}/{}", file_name(title));
+        pages.insert(path, group_page(&root, title, names));
+    }
+    pages
+}
+
+fn file_name(title: &str) -> &'static str {
+    match title {
+        "Try it out" => "newcomers.md",
+        "For backend engineers" => "backends.md",
+        "For clerks and recipients" => "clerks.md",
+        "For reviewers" => "reviewers.md",
+        "For policy authors" => "policy-authors.md",
+        "For auditors and the public" => "auditors.md",
+        "For operators" => "operators.md",
+        "Services" => "services.md",
+        _ => panic!("the group {title:?} has no page"),
+    }
+}
+
+fn index(root: &Command) -> String {
+    let mut page = format!("{INTRODUCTION}\n| Page | Commands |\n|---|---|\n");
+    for (title, names) in GROUPS {
+        let file = file_name(title);
         let links: Vec<String> = names
             .iter()
-            .map(|name| format!("[`{name}`](#bailiwick-{name})"))
+            .map(|name| format!("[`{name}`](commands/{file}#bailiwick-{name})"))
             .collect();
-        page += &format!("| {title} | {} |\n", links.join(", "));
+        page += &format!("| [{title}](commands/{file}) | {} |\n", links.join(", "));
     }
     page += "\n## Options and exit codes of all commands\n";
-    page += &table(root.get_arguments().filter(|option| option.is_global_set()));
-    page += &closing_text(&root);
-    for name in GROUPS.iter().flat_map(|(_, names)| names.iter()) {
-        let command = root.find_subcommand(name).expect("a command");
-        page += &section(command, "bailiwick", "##");
+    let global = root.get_arguments().filter(|option| option.is_global_set());
+    page += &table(global.map(row));
+    page += &closing_text(root);
+    page
+}
+
+fn group_page(root: &Command, title: &str, names: &[&str]) -> String {
+    let commands: Vec<&Command> = names
+        .iter()
+        .map(|name| root.find_subcommand(name).expect("a command"))
+        .collect();
+    let shared = shared_rows(&commands);
+    let mut page = format!("# Commands: {}\n{SEE_ALSO}", title.to_lowercase());
+    for command in commands {
+        page += &section(command, "bailiwick", "##", &shared);
+    }
+    if !shared.is_empty() {
+        page += &format!("\n{SHARED_INTRODUCTION}\n{}", table(shared.into_iter()));
     }
     page
 }
 
-/// Describes a command and all commands below it.
-fn section(command: &Command, parent: &str, level: &str) -> String {
+/// Returns the table rows of the arguments that these commands, and those below them, share. Only an argument's
+/// most common description is shared, so that its name identifies one row.
+fn shared_rows(commands: &[&Command]) -> Vec<String> {
+    let mut uses: BTreeMap<String, BTreeMap<String, usize>> = BTreeMap::new();
+    let mut pending = commands.to_vec();
+    while let Some(command) = pending.pop() {
+        pending.extend(subcommands(command));
+        for argument in arguments(command) {
+            let rows = uses.entry(argument.to_string()).or_default();
+            *rows.entry(row(argument)).or_default() += 1;
+        }
+    }
+    uses.into_values()
+        .filter_map(|rows| rows.into_iter().max_by_key(|(_, count)| *count))
+        .filter(|(_, count)| *count >= MIN_SHARED_USES)
+        .map(|(text, _)| text)
+        .collect()
+}
+
+/// Describes a command and all commands below it. An argument whose row is in `shared` is only named.
+fn section(command: &Command, parent: &str, level: &str, shared: &[String]) -> String {
     let path = format!("{parent} {}", command.get_name());
     let about = command.get_long_about().or(command.get_about());
     let about = sentence(&about.map(ToString::to_string).unwrap_or_default());
     let mut text = format!("\n{level} {path}\n{about}\n");
-    let own: Vec<&Arg> = command
-        .get_arguments()
-        .filter(|argument| !argument.is_global_set() && !argument.is_hide_set())
-        .filter(|argument| !["help", "version"].contains(&argument.get_id().as_str()))
-        .collect();
-    if !own.is_empty() || !command.has_subcommands() {
+    let (named, own): (Vec<&Arg>, Vec<&Arg>) =
+        arguments(command).partition(|argument| shared.contains(&row(argument)));
+    if !own.is_empty() || !named.is_empty() || !command.has_subcommands() {
         text += &format!("\n```text\n{}\n```\n", command.clone().render_usage());
     }
     if !own.is_empty() {
-        text += &format!("\n{}", table(own.into_iter()));
+        text += &format!("\n{}", table(own.into_iter().map(row)));
+    }
+    if !named.is_empty() {
+        let names: Vec<String> = named.iter().map(|name| format!("`{name}`")).collect();
+        let names = names.join(", ");
+        text += &format!("\n[Shared arguments](#shared-arguments): {names}.\n");
     }
     text += &closing_text(command);
-    text.extend(
-        command
-            .get_subcommands()
-            .filter(|verb| !verb.is_hide_set() && verb.get_name() != "help")
-            .map(|verb| section(verb, &path, "###")),
-    );
+    text.extend(subcommands(command).map(|verb| section(verb, &path, "###", shared)));
     text
+}
+
+/// Returns the visible commands directly below a command.
+fn subcommands(command: &Command) -> impl Iterator<Item = &Command> {
+    command
+        .get_subcommands()
+        .filter(|verb| !verb.is_hide_set() && verb.get_name() != "help")
+}
+
+/// Returns a command's visible arguments, without those that all commands take.
+fn arguments(command: &Command) -> impl Iterator<Item = &Arg> {
+    command
+        .get_arguments()
+        .filter(|argument| !argument.is_global_set() && !argument.is_hide_set())
+        .filter(|argument| !["help", "version"].contains(&argument.get_id().as_str()))
 }
 
 /// Returns the text that follows the options in a command's help, such as an example.
@@ -69,8 +161,8 @@ fn closing_text(command: &Command) -> String {
         .unwrap_or_default()
 }
 
-fn table<'a>(arguments: impl Iterator<Item = &'a Arg>) -> String {
-    let rows: String = arguments.map(row).collect();
+fn table(rows: impl Iterator<Item = String>) -> String {
+    let rows: String = rows.collect();
     format!("| Argument | Description |\n|---|---|\n{rows}")
 }
 

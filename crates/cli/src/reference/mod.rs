@@ -1,4 +1,4 @@
-//! Generates the manual's two reference pages from the code, and tests that the pages in docs/ are current.
+//! Generates the reference of commands and configuration, and tests that the pages in docs/ are current.
 //!
 //! To rewrite the pages, run `BAILIWICK_WRITE_REFERENCE=1 cargo test -p bailiwick-cli --lib reference`.
 
@@ -41,7 +41,19 @@ fn assert_current(page: &str, text: &str) {
 
 #[test]
 fn the_reference_of_commands_is_current() {
-    assert_current("docs/reference/commands.md", &commands::page());
+    let pages = commands::pages();
+    for (page, text) in &pages {
+        assert_current(page, text);
+    }
+    let folder = repository().join(commands::FOLDER);
+    for entry in std::fs::read_dir(folder).expect("the folder is readable") {
+        let name = entry.expect("the folder is readable").file_name();
+        let page = format!("{}/{}", commands::FOLDER, name.display());
+        assert!(
+            !page.ends_with(".md") || pages.contains_key(&page),
+            "{page} is no longer generated; delete it"
+        );
+    }
 }
 
 #[test]
