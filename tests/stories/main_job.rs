@@ -431,6 +431,11 @@ async fn an_order_is_assessed_before_it_is_reviewed() -> anyhow::Result<()> {
 
         let lives = Duration::from_secs(10);
         let (view, asleep) = ticketed(cluster, "ordered", lives).await?;
+        // An approver that woke up earlier would refuse the ticket, because it has no order.
+        eventually("its expiry", lives + PATIENCE, || async {
+            Ok((!cluster.view(view.id).await?.state.is_open()).then_some(()))
+        })
+        .await?;
         drop(asleep);
         let auditor = cluster.stage.profile(AUDITOR).map_err(failed)?;
         let trust = auditor.trust_file().map_err(failed)?;

@@ -193,14 +193,15 @@ impl KnownCase {
             .and_then(|history| history.logged())
             .ok_or(CaseRefusal::NotLogged)?;
         let document = subjects.document();
+        let logged = sources.follower.order_history().case(id);
         let facts = match &document.case {
+            // Reports count a request by its ticket, which could call it a drill.
+            None if logged.and_then(CaseHistory::order).is_some() => {
+                return Err(CaseRefusal::OtherTicket);
+            }
             None => None,
             Some(case) => {
-                let logged = sources
-                    .follower
-                    .order_history()
-                    .case(id)
-                    .ok_or(CaseRefusal::NoTicket)?;
+                let logged = logged.ok_or(CaseRefusal::NoTicket)?;
                 let order = read_order(case, logged, request)?;
                 check_scope(&order, request, subjects, place.logged_at)?;
                 subjects

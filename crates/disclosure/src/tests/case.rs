@@ -25,6 +25,7 @@ use bailiwick_policy::register::contact_digest;
 use bailiwick_types::limits::STAMP_LEAD;
 use bailiwick_types::{Category, Digest, Minute, Role, Timestamp};
 
+use super::continuation::continue_log;
 use super::world::{NOON, name, pseudonym_key, seat, signing_key, subject};
 use crate::assess::Judgement;
 use crate::case::CaseRefusal;
@@ -107,6 +108,13 @@ fn a_ticket_of_another_officer_is_refused() {
     let (request, _) = story.seal(filing);
     let case = story.world.submit(&request);
     assert_eq!(story.case_refusal(&case), CaseRefusal::NoTicket);
+    // A clerk adds a ticket to a request that has no order.
+    let mut story = Story::new();
+    let filing = story.filing(1);
+    let (request, ticket) = story.seal(filing);
+    let request = story.world.with_document(request);
+    let case = story.submit(request, ticket);
+    assert_eq!(story.case_refusal(&case), CaseRefusal::OtherTicket);
 }
 
 /// Attack (`pseudonym_checked_by_each_role`, end to end): a clerk or a vault swaps the subject. The
@@ -546,4 +554,40 @@ fn an_order_without_a_period_covers_only_the_current_number() {
             assert_eq!(story.case_refusal(&case), beyond, "{minutes_ago}");
         }
     }
+}
+
+/// Attack: the vaults are rolled back in order to reset an officer's daily budget, or to lift an
+/// authority's suspension.
+#[test]
+fn continued_log_keeps_officer_budgets_and_suspensions() {
+    let (authority, digest) = (name("parquet-paris"), Digest([1; 32]));
+    let mut story = Story::new();
+    story.world.trust.budget.orders.requests_per_officer_day = 1;
+    story
+        .world
+        .log_leaf(LeafContent::AuthorityChange(AuthorityChange {
+            authority: authority.clone(),
+            digest,
+        }));
+    let released = story.submit_filing(story.filing(1));
+    story.approve(&released);
+    story.run_release_checks(&released).unwrap();
+
+    continue_log(&mut story.world, 3);
+    let again = story.submit_filing(story.other_case(3));
+    story.approve(&again);
+    let expected = PolicyRefusal::OrderBudget {
+        what: "orders of the officer",
+        used: 1,
+        more: 1,
+        budget: 1,
+    };
+    assert_eq!(
+        story.run_release_checks(&again),
+        Err(ReleaseRefusal::Policy(expected))
+    );
+    assert_eq!(
+        story.world.follower.order_history().authority(&authority),
+        Some(digest)
+    );
 }

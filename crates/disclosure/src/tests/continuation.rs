@@ -5,18 +5,16 @@
 use std::time::Duration;
 
 use bailiwick_envelope::IdentityKey;
-use bailiwick_envelope::change::{AuthorityChange, LoggedOrder};
 use bailiwick_envelope::continuation::{
     Continuation, LogBefore, SignedContinuation, TreeHead, next_origin,
 };
 use bailiwick_envelope::departed_members::FormerMember;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::roster::Departure;
-use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_types::limits::STAMP_LEAD;
 use bailiwick_types::{Digest, Role};
 
-use super::world::{Case, NOON, ORIGIN, World, france, name, seat, signing_key};
+use super::world::{NOON, ORIGIN, World, france, name, seat, signing_key};
 use crate::checks::{FrozenRefusal, PolicyRefusal, RequestRefusal};
 use crate::continuation::{AcceptedContinuation, ContinuationRefusal};
 use crate::follower::{FollowError, LogFollower};
@@ -98,9 +96,7 @@ fn continued_log_keeps_budgets_and_voids_requests() {
     };
     assert!(is_undelivered(&world));
 
-    announce_continuation(&mut world, 3);
-    let signed = continuation_signed_by(&world, &quorum_seats());
-    start_continued_log(&mut world, signed);
+    continue_log(&mut world, 3);
     for void in [&open, &released] {
         let refusal = world.release_refusal(void, seat);
         let not_there = RequestRefusal::NotIncluded { size: 3 };
@@ -131,62 +127,11 @@ fn continued_log_keeps_budgets_and_voids_requests() {
     assert!(world.approvable(&again, seat).is_ok());
 }
 
-/// Logs the ticket of a request's order, as a vault would.
-fn log_ticket(world: &mut World, case: &Case) {
-    let ticket = OrderTicket {
-        forum: france(),
-        instrument: name("requisition"),
-        authority: name("tribunal-paris"),
-        officer: name("officer-martin"),
-        order: case.request.documents,
-        priority: TicketPriority::Routine,
-        signature: None,
-    };
-    world.log_leaf(LeafContent::Order(Box::new(LoggedOrder {
-        request: case.request.id(),
-        subjects: 1,
-        ticket,
-    })));
-}
-
-/// Attack: the vaults are rolled back in order to reset an officer's daily budget, or to lift an
-/// authority's suspension.
-#[test]
-fn continued_log_keeps_officer_budgets_and_suspensions() {
-    let seat = seat(Role::Workflow, 1);
-    let authority = name("tribunal-paris");
-    let digest = Digest([1; 32]);
-    let mut world = World::new();
-    world.trust.budget.orders.requests_per_officer_day = 1;
-    world.log_leaf(LeafContent::AuthorityChange(AuthorityChange {
-        authority: authority.clone(),
-        digest,
-    }));
-    let released = world.approved_case();
-    log_ticket(&mut world, &released);
-    let approvable = world.approvable(&released, seat).unwrap();
-    drop(world.release_order(approvable).unwrap());
-
-    announce_continuation(&mut world, 3);
-    let signed = continuation_signed_by(&world, &quorum_seats());
-    start_continued_log(&mut world, signed);
-    let again = world.submit(&world.request(3));
-    log_ticket(&mut world, &again);
-    world.approve_by_quorums(&again);
-    let expected = PolicyRefusal::OrderBudget {
-        what: "orders of the officer",
-        used: 1,
-        more: 1,
-        budget: 1,
-    };
-    assert_eq!(
-        world.release_refusal(&again, seat),
-        ReleaseRefusal::Policy(expected)
-    );
-    assert_eq!(
-        world.follower.order_history().authority(&authority),
-        Some(digest)
-    );
+/// Cuts the log to its first leaves, and continues it under a new origin.
+pub(super) fn continue_log(world: &mut World, kept_leaves: usize) {
+    announce_continuation(world, kept_leaves);
+    let signed = continuation_signed_by(world, &quorum_seats());
+    start_continued_log(world, signed);
 }
 
 #[test]
@@ -198,9 +143,7 @@ fn a_freeze_goes_on_until_it_is_ended() {
         by: name("operator"),
     });
     world.sync();
-    announce_continuation(&mut world, 2);
-    let signed = continuation_signed_by(&world, &quorum_seats());
-    start_continued_log(&mut world, signed);
+    continue_log(&mut world, 2);
     let case = world.submit(&world.request(3));
     world.approve_by_quorums(&case);
     let frozen = FrozenRefusal::Frozen { index: 2 };
