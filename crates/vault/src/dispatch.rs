@@ -39,6 +39,7 @@ use super::messages::{decode_message, encode_message};
 use super::placement::reconciler::STEP_GROUP;
 use super::proposals::CallContext;
 use super::records::shared_calls;
+use super::retention::earlier_owners::EarlierOwners;
 
 /// The transport's error code for every `Refusal`. The payload carries the actual variant.
 const REFUSED: u16 = 1;
@@ -205,9 +206,9 @@ impl Vault {
             answer_signed(calls::END_NUMBERS, |m, p| self.end_numbers(call, m, p));
             answer_signed(calls::DELETE_ACCOUNT, |m, p| self.unless_grown(m.shard, self.delete_account(call, m, p)));
             answer(calls::READ_ACCOUNT_DELETIONS, |m| self.read_account_deletions(name, m));
-            answer(calls::READ_EARLIER_DELETIONS, |m| self.read_earlier_deletions(name, m));
-            answer(calls::HAS_EARLIER_OWNER, |m| self.has_earlier_owner(peer, m));
-            answer(calls::READ_PART_DELETIONS, |m| self.read_part_deletions(peer, m));
+            answer(calls::READ_EARLIER_DELETIONS, |m| EarlierOwners(self).read_earlier_deletions(name, m));
+            answer(calls::HAS_EARLIER_OWNER, |m| EarlierOwners(self).has_earlier_owner(peer, m));
+            answer(calls::READ_PART_DELETIONS, |m| EarlierOwners(self).read_part_deletions(peer, m));
             answer(calls::READ_KEPT_BY_POLICY, |m| self.read_kept_by_policy(name, m));
             answer(calls::READ_RETENTION, |m| self.read_retention(m));
             answer(calls::READ_LOG_TIME, |m| self.read_log_time(m));

@@ -24,15 +24,19 @@ const CURRENT_NUMBER_SLACK: Duration = Duration::from_secs(15 * 60);
 
 type Deletions = Vec<(SubjectPseudonym, Minute)>;
 
-impl Vault {
+/// Answers the calls about deleted owners of a request's accounts.
+#[derive(Clone, Copy)]
+pub(crate) struct EarlierOwners<'a>(pub(crate) &'a Vault);
+
+impl EarlierOwners<'_> {
     /// Returns whether any account of an open request was deleted before the request's entry. The
     /// reply names neither the account nor the time, because nothing has been approved yet.
     pub(crate) async fn has_earlier_owner(
-        &self,
+        self,
         peer: &Identity,
         ReadOrder { shard, request }: ReadOrder,
     ) -> Result<bool, Refusal> {
-        self.check_enrolled(peer, shard).await?;
+        self.0.check_enrolled(peer, shard).await?;
         let view = self.request_about_accounts(shard, request).await?;
         if !view.state.is_open() {
             return Err(Refusal::NotFound(format!("open request {request}")));
@@ -43,11 +47,11 @@ impl Vault {
     /// Returns the deletions of a released request's accounts up to its entry. If the request has a
     /// period, those outside that period are left out.
     pub(crate) async fn read_earlier_deletions(
-        &self,
+        self,
         recipient: &Name,
         ReadOrder { shard, request }: ReadOrder,
     ) -> Result<Deletions, Refusal> {
-        self.check_released(recipient, shard, request).await?;
+        self.0.check_released(recipient, shard, request).await?;
         let view = self.request_about_accounts(shard, request).await?;
         let mut deletions = self.deletions_before_entry(shard, &view).await?;
         let is_for_last_address = view.request.asks_for_last_address();
@@ -66,34 +70,36 @@ impl Vault {
 
     /// Tells the home group's leader about the deletions in this partition.
     pub(crate) async fn read_part_deletions(
-        &self,
+        self,
         peer: &Identity,
         (shard, subjects): (ShardId, Vec<SubjectPseudonym>),
     ) -> Result<Deletions, Refusal> {
-        self.check_home(peer, shard.jurisdiction)?;
-        self.query(shard, move |store| {
-            query::subject_deletions(store, &subjects)
-        })
-        .await
+        self.0.check_home(peer, shard.jurisdiction)?;
+        self.0
+            .query(shard, move |store| {
+                query::subject_deletions(store, &subjects)
+            })
+            .await
     }
 
     async fn request_about_accounts(
-        &self,
+        self,
         shard: ShardId,
         request: RequestId,
     ) -> Result<RequestView, Refusal> {
-        self.linearizable_request(shard, request)
+        self.0
+            .linearizable_request(shard, request)
             .await?
             .filter(|view| view.request.purpose != Purpose::Search)
             .ok_or_else(|| Refusal::NotFound(format!("request {request}")))
     }
 
     async fn deletions_before_entry(
-        &self,
+        self,
         home: ShardId,
         view: &RequestView,
     ) -> Result<Deletions, Refusal> {
-        let layout = self.layout(home).await?;
+        let layout = self.0.layout(home).await?;
         let mut partitions = BTreeMap::<u16, BTreeSet<SubjectPseudonym>>::new();
         for line in &view.request.scope {
             let partition = layout.of_numbers(&line.subject);
@@ -106,12 +112,14 @@ impl Vault {
         for (partition, subjects) in partitions {
             let (shard, subjects) = (ShardId { partition, ..home }, Vec::from_iter(subjects));
             deletions.extend(if shard == home {
-                self.query(shard, move |store| {
-                    query::subject_deletions(store, &subjects)
-                })
-                .await?
+                self.0
+                    .query(shard, move |store| {
+                        query::subject_deletions(store, &subjects)
+                    })
+                    .await?
             } else {
-                self.call_group(shard, calls::READ_PART_DELETIONS, &(shard, subjects))
+                self.0
+                    .call_group(shard, calls::READ_PART_DELETIONS, &(shard, subjects))
                     .await?
             });
         }

@@ -2,7 +2,7 @@
 //! traces from the disk.
 
 mod compaction;
-mod earlier_owners;
+pub(crate) mod earlier_owners;
 mod holds;
 mod maintenance;
 mod pace;
