@@ -308,14 +308,14 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("records.csv");
         let mut journal = open(&file, FILE, "a");
-        let begun = Instant::now();
-        for batch in 0..100 {
+        journal.answer(0, 1000, vec![]).unwrap();
+        // The last save stays recent, however slowly the test runs.
+        *journal.saved_at.as_mut().unwrap() += 3600 * SAVED_EVERY;
+        for batch in 1..100 {
             journal.answer(batch, 1000 * (batch + 1), vec![]).unwrap();
         }
         let saved = open(&file, FILE, "a").answered();
-        assert!(saved >= 1000, "the first is saved at once");
-        // No later batch was saved, unless the loop took longer than the save interval.
-        assert!(saved == 1000 || begun.elapsed() >= SAVED_EVERY);
+        assert_eq!(saved, 1000, "only the first batch is saved at once");
         journal.save().unwrap();
         assert_eq!(open(&file, FILE, "a").answered(), 100_000);
     }

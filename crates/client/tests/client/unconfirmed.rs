@@ -95,7 +95,7 @@ fn seal_with(cluster: &Cluster, first_key: &str) -> Sealing {
 impl Voters {
     /// Starts the voters. The first acknowledges the `swallowed` operations without storing
     /// anything. The second lags for the first `behind` queries about blocks.
-    async fn start(swallowed: &'static [Operation], behind: usize) -> Self {
+    async fn start(swallowed: &'static [Operation], behind: usize, deadline: Duration) -> Self {
         let world = World::new();
         let mut listeners = Vec::new();
         let mut addresses = Vec::new();
@@ -155,7 +155,7 @@ impl Voters {
         });
 
         // The edge has only the first voter as a seed, and learns of the second from it.
-        let cluster = cluster(&[&first], "edge", DEADLINE);
+        let cluster = cluster(&[&first], "edge", deadline);
         Self {
             first,
             second,
@@ -185,7 +185,7 @@ impl Voters {
 
 #[tokio::test]
 async fn blocks_that_a_vault_swallows_are_sent_again_through_another() {
-    let voters = Voters::start(&[Operation::AppendRecords], 0).await;
+    let voters = Voters::start(&[Operation::AppendRecords], 0, DEADLINE).await;
     voters.put(1).await;
     voters.put(2).await;
     let swallowed = voters.first.asked(Operation::AppendRecords);
@@ -208,7 +208,7 @@ async fn blocks_that_a_vault_swallows_are_sent_again_through_another() {
 #[tokio::test]
 async fn nothing_is_sealed_under_a_session_that_one_vault_alone_calls_open() {
     let swallowed = &[Operation::OpenSession, Operation::AppendRecords];
-    let voters = Voters::start(swallowed, 0).await;
+    let voters = Voters::start(swallowed, 0, DEADLINE).await;
     voters.put(1).await;
     assert!(voters.first.asked(Operation::AppendRecords).is_empty());
     assert_eq!(voters.second.asked(Operation::AppendRecords).len(), 1);
@@ -217,7 +217,7 @@ async fn nothing_is_sealed_under_a_session_that_one_vault_alone_calls_open() {
 
 #[tokio::test]
 async fn a_voter_that_is_behind_is_asked_again_and_raises_no_alarm() {
-    let voters = Voters::start(&[], 1).await;
+    let voters = Voters::start(&[], 1, PATIENCE).await;
     voters.put(1).await;
     assert!(voters.sealing.unconfirmed() > Duration::ZERO);
     voters
@@ -233,7 +233,7 @@ async fn a_voter_that_is_behind_is_asked_again_and_raises_no_alarm() {
 
 #[tokio::test]
 async fn a_new_vault_is_not_avoided_for_the_blocks_of_an_old_one_of_its_name() {
-    let voters = Voters::start(&[], 1).await;
+    let voters = Voters::start(&[], 1, DEADLINE).await;
     voters.put(1).await;
     // The group is restored without the block, and the edge gets a new trust file.
     voters.group.lock().expect("not poisoned").blocks.clear();
@@ -250,7 +250,7 @@ async fn a_new_vault_is_not_avoided_for_the_blocks_of_an_old_one_of_its_name() {
 
 #[tokio::test]
 async fn the_loss_of_a_confirmed_block_raises_the_alarm() {
-    let voters = Voters::start(&[], 0).await;
+    let voters = Voters::start(&[], 0, DEADLINE).await;
     voters.put(1).await;
     voters
         .until("the second voter has it", |voters| {
