@@ -77,6 +77,26 @@ fn an_idle_group_wakes_at_once_and_replaces_a_silent_leader_within_two_elections
     });
 }
 
+/// The leader of an idle group hears from its majority only once per lease.
+#[test]
+fn an_idle_group_reports_its_leader_all_the_time() {
+    simulate(1, async || {
+        let scenario = Scenario::start(timings()).await;
+        let (voters, group) = (scenario.cluster.members(&scenario.group), scenario.group.id);
+        let is_idle = |node: &Arc<Node>| node.host().unwrap().is_idle(group);
+        within(RECOVERY, until(|| voters.iter().all(is_idle))).await;
+        let end = Instant::now() + timings().patience() * 2;
+        while Instant::now() < end {
+            for node in &voters {
+                let mut statuses = node.host().unwrap().group_status().into_iter();
+                let status = statuses.find(|status| status.id == group).unwrap();
+                assert_eq!(status.leader, Some(scenario.leader.id));
+            }
+            sleep(Duration::from_millis(20)).await;
+        }
+    });
+}
+
 #[test]
 fn all_voters_report_a_lost_majority_within_twice_their_patience() {
     simulate(1, async || {

@@ -1,8 +1,6 @@
 //! Tests that a leader is no longer reported once it has lost its majority, or once its followers
-//! stop hearing it. A group that is merely idle must keep its leader.
+//! stop hearing it.
 #![allow(clippy::unwrap_used)] // A test that cannot go on has failed.
-
-use std::time::{Duration, Instant};
 
 use crate::support::{Cluster, GROUP, quick, steady, until};
 use bailiwick_consensus::GroupSpec;
@@ -59,29 +57,6 @@ async fn the_last_of_three_names_no_leader() {
     // The node does not start reporting a leader again later.
     tokio::time::sleep(quick().patience()).await;
     assert_eq!(told(&cluster, last), [None; 3]);
-}
-
-/// The leader of an idle group hears from its majority only once per lease, and must still be
-/// reported all the time.
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_group_at_rest_has_a_leader_all_the_time() {
-    let cluster = Cluster::of_three(steady()).await;
-    let leader = cluster.leader().await;
-    cluster.propose(b"one").await;
-    until("all three to rest", || {
-        let mut nodes = 1..=3;
-        nodes
-            .all(|id| cluster.host(id).is_idle(GROUP))
-            .then_some(())
-    })
-    .await;
-    let until = Instant::now() + cluster.timings.patience() + Duration::from_secs(1);
-    while Instant::now() < until {
-        for id in 1..=3 {
-            assert_eq!(cluster.status(id).leader, Some(NodeId(leader)), "node {id}");
-        }
-        tokio::time::sleep(Duration::from_millis(20)).await;
-    }
 }
 
 /// Only one of five nodes reaches all the others, and the leader reaches only that node. That node
