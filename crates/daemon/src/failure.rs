@@ -255,12 +255,32 @@ pub fn chain(error: &dyn std::error::Error) -> String {
         }
         source = error.source();
     }
-    text.replace('\n', " ")
+    Vec::from_iter(text.lines().filter_map(without_drawing)).join(" ")
+}
+
+/// Keeps only the quoted line of the TOML parser's drawing, whose margin and carets mean nothing on one line.
+fn without_drawing(line: &str) -> Option<String> {
+    match line.split_once(" |") {
+        Some((margin, _)) if margin.trim().is_empty() => None,
+        Some((margin, quoted)) if margin.parse::<u32>().is_ok() => {
+            Some(format!("(`{}`):", quoted.trim()))
+        }
+        _ => Some(line.to_owned()),
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_toml_error_reads_well_on_one_line() {
+        let parsed = toml::from_str::<std::collections::BTreeMap<String, u16>>("\nport = true\n");
+        assert_eq!(
+            chain(&parsed.expect_err("not a number")),
+            "TOML parse error at line 2, column 8 (`port = true`): invalid type: boolean `true`, expected u16"
+        );
+    }
 
     #[test]
     fn a_failure_is_three_lines() {
