@@ -7,7 +7,8 @@ use axum::response::Response;
 use bailiwick_api::edge::{FieldError, FieldErrorCode};
 use bailiwick_client::normalise::record_text::RecordText;
 use bailiwick_client::normalise::{
-    ContentTag, NormalisedEnding, NormalisedRecord, Rules, Unserved, former_ending,
+    ContentTag, NormalisedEnding, NormalisedRecord, RecordKey, Rules, Unserved, format_record_id,
+    former_ending,
 };
 use bailiwick_client::retention::{check_retention, may_be_due, replaced_numbers};
 use bailiwick_client::sealing::random_record_id;
@@ -49,17 +50,60 @@ impl ValidRecord {
             due_at: (terms.get(&custody)).map(|terms| terms.due_at(category, at.minute())),
         }
     }
+}
 
-    /// Takes over a derived content tag, and the derived id unless the record has its own. A concealed
-    /// address takes neither.
-    pub(super) fn set_identity(&mut self, (id, content): (RecordId, ContentTag)) {
-        if self.is_concealed {
-            return;
+/// Gives each of a call's records its derived content tag, and its derived id unless it has its own. A
+/// concealed address gets neither.
+pub(super) fn set_identities<'a>(
+    key: &RecordKey,
+    records: impl Iterator<Item = &'a mut ValidRecord>,
+    derived: Vec<(RecordId, ContentTag)>,
+) {
+    let mut with_derived_id = Vec::with_capacity(derived.len());
+    for (valid, (id, content)) in records.zip(derived) {
+        if valid.is_concealed {
+            continue;
         }
-        self.content = content;
-        if !self.has_own_id {
-            self.record.id = id;
+        valid.content = content;
+        if !valid.has_own_id {
+            valid.record.id = id;
+            with_derived_id.push(valid);
         }
+    }
+    let stored_as = |valid: &ValidRecord| (valid.record.id, valid.record.custody);
+    with_derived_id.sort_by_key(|valid| stored_as(valid));
+    for same_id in with_derived_id.chunk_by_mut(|a, b| stored_as(a) == stored_as(b)) {
+        separate_values(key, same_id);
+    }
+}
+
+/// Derives new ids for records that have derived the same one from different values, because the vaults
+/// would keep only the first. No record keeps the shared id, under which either may be stored already.
+///
+/// # Security
+/// The values are told apart by their order in the call, so an id still depends on only two bytes of
+/// its value's hash. No account has a control character, so none can derive one of the new ids.
+fn separate_values(key: &RecordKey, same_id: &mut [&mut ValidRecord]) {
+    let is_repeated =
+        |pair: &[&mut ValidRecord]| pair[0].record.plaintext == pair[1].record.plaintext;
+    if same_id.windows(2).all(is_repeated) {
+        return;
+    }
+    let mut values = Vec::new();
+    for ValidRecord {
+        record, content, ..
+    } in same_id
+    {
+        let value = &record.plaintext;
+        let place = values
+            .iter()
+            .position(|known| *known == value)
+            .unwrap_or(values.len());
+        if place == values.len() {
+            values.push(value);
+        }
+        let name = format!("{}\0{place}", format_record_id(&record.id));
+        (record.id, *content) = key.identify_as(&name, value);
     }
 }
 
@@ -194,9 +238,7 @@ impl Edge {
             .flatten()
             .map(|valid| (valid.record.account.as_str(), &valid.record.plaintext));
         let derived = self.record_key.identify_each(contents);
-        for (valid, derived) in records.iter_mut().flatten().zip(derived) {
-            valid.set_identity(derived);
-        }
+        set_identities(&self.record_key, records.iter_mut().flatten(), derived);
     }
 
     /// Identifies valid records, and refuses those of a stolen backend, those in the future, and those

@@ -1,21 +1,25 @@
 //! Tests that no acknowledged record is lost when vaults are added, replaced and removed while
 //! records arrive.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
-use bailiwick_api::edge::{PutRecords, PutRecordsReply, RecordStatus};
+use bailiwick_api::edge::{PutRecords, PutRecordsReply, RecordInput, RecordStatus};
 use bailiwick_client::edge_http::EdgeFailure;
 use bailiwick_client::intake::Intake;
+use bailiwick_client::normalise::{RangePolicy, RecordKey, Rules, identify};
 use bailiwick_commands::connect::edge;
 use bailiwick_devcluster::layout::{BACKEND, INTAKE};
 use bailiwick_devcluster::stage::home;
 use bailiwick_tests::http::get;
 use bailiwick_tests::joiner::{Joiner, operated, refused};
-use bailiwick_tests::{Running, cluster, eventually, failed, inside, ip, window};
+use bailiwick_tests::{
+    Running, cluster, eventually, failed, inside, ip, prepared_cluster, rewrite, window,
+};
 use serde_json::Value;
 use tokio::sync::Mutex;
 
@@ -47,6 +51,41 @@ struct Inflow {
 /// Returns the account to which a batch's records belong.
 fn account(batch: usize) -> String {
     format!("inflow-{batch}")
+}
+
+/// Returns a batch's records, which differ only in their addresses.
+fn logins(batch: usize) -> Vec<RecordInput> {
+    let at = inside(window(), 5);
+    let login = |n| ip(&account(batch), "FR", &format!("192.0.2.{n}"), 1024, &at);
+    (1..=BATCH).map(login).collect()
+}
+
+/// Gives the edge a record key under which two records of every batch derive the same id. About one
+/// key in 85 does that.
+fn use_colliding_key(root: &Path) -> anyhow::Result<()> {
+    let rules = Rules {
+        served: BTreeSet::from(["FR".parse()?]),
+        ranges: RangePolicy {
+            allow_documentation: true,
+        },
+        ..Rules::default()
+    };
+    for seed in 0..10_000_u32 {
+        let bytes = bailiwick_envelope::sha256(&seed.to_be_bytes()).0;
+        let (key, mut ids) = (RecordKey::new(bytes), BTreeSet::new());
+        for login in logins(0) {
+            ids.insert(identify(login, &rules, bailiwick_client::now(), &key)?.0.id);
+        }
+        if ids.len() < BATCH {
+            let file = root.join("record.key");
+            bailiwick_daemon::files::write_secret(&file, &bytes)?;
+            return rewrite(&root.join("edge-1/edge-1.toml"), |config| {
+                config.insert("record_key".into(), file.display().to_string().into());
+                Ok(())
+            });
+        }
+    }
+    bail!("no key makes two ids collide")
 }
 
 /// Returns why a call was not completely stored, or `None` if it was.
@@ -90,22 +129,12 @@ impl Inflow {
         let count = acknowledged.clone();
         let noted = last.clone();
         let task = tokio::spawn(async move {
-            let at = inside(window(), 5);
             let mut whole = Vec::new();
             for batch in 0.. {
                 if over.load(Ordering::Relaxed) {
                     break;
                 }
-                let record = |n| {
-                    ip(
-                        &account(batch),
-                        "FR",
-                        &format!("192.0.2.{}", n + 1),
-                        1024,
-                        &at,
-                    )
-                };
-                let records = (0..BATCH).map(record).collect();
+                let records = logins(batch);
                 let begun = Instant::now();
                 let put = client.put(&PutRecords { records }).await;
                 // Records that are not acknowledged may or may not be stored.
@@ -316,7 +345,7 @@ async fn nodes_join_drain_are_replaced_and_leave_while_records_come_in() -> anyh
 /// it returns after all, the replicas stay where they have moved.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
-    let mut cluster = cluster(binary(), &[]).await?;
+    let mut cluster = prepared_cluster(binary(), &[], use_colliding_key).await?;
     hurry(&cluster).await?;
     let mut seventh = Joiner::new(&cluster, binary(), 7, "eu")?;
     let join = [

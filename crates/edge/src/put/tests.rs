@@ -1,5 +1,6 @@
 //! Runs a call through the edge's steps from its JSON body to a block's wire form, without vaults.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
@@ -16,7 +17,7 @@ use bailiwick_threshold::{
     pseudonym,
 };
 use bailiwick_transport::{TlsFiles, TlsIdentity};
-use bailiwick_types::{Role, Slot, Threshold};
+use bailiwick_types::{RecordId, Role, Slot, Threshold};
 
 use super::*;
 use crate::config::EdgeConfig;
@@ -138,13 +139,17 @@ fn production_body() -> String {
     format!(r#"{{"records":[{}]}}"#, records.join(","))
 }
 
-fn prepare(edge: &Edge, mut records: Vec<Admission>) -> PreparedCall {
+fn prepare(edge: &Edge, records: Vec<Admission>) -> PreparedCall {
+    prepare_under(edge, 1, records)
+}
+
+fn prepare_under(edge: &Edge, key: u16, mut records: Vec<Admission>) -> PreparedCall {
     edge.identify(&mut records);
-    let first_key = KeyChoice {
-        newest: 1,
-        stored: 1,
+    let choice = KeyChoice {
+        newest: key,
+        stored: key,
     };
-    let keys = records.iter().flatten().map(|_| Ok(first_key)).collect();
+    let keys = records.iter().flatten().map(|_| Ok(choice)).collect();
     edge.prepare(records, keys)
 }
 
@@ -216,6 +221,83 @@ fn every_record_of_a_call_gets_its_own_values() -> anyhow::Result<()> {
         assert_eq!(prepared.identifier, Some(identifier));
         assert_eq!(prepared.account.as_ref(), Some(&record.account));
     }
+    Ok(())
+}
+
+/// Returns the ids of a call whose records are stored under the pseudonym key `number`.
+fn ids_of(edge: &Edge, number: u16, records: &[&str]) -> anyhow::Result<Vec<RecordId>> {
+    let body = format!(r#"{{"records":[{}]}}"#, records.join(","));
+    let records = edge.validate_batch(&name("backend-1"), body.as_bytes())?;
+    let call = prepare_under(edge, number, records);
+    Ok(call
+        .records
+        .iter()
+        .map(|prepared| prepared.record.record)
+        .collect())
+}
+
+/// Among a thousand values of one account and instant, about seven pairs derive the same id.
+#[test]
+fn different_values_of_a_call_never_share_a_derived_id() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let edge = sample_edge(folder.path())?;
+    let kinds: [fn(usize) -> String; 3] = [
+        |n| format!(r#""phone":{{"number":"+3361234{n:04}","confirmed_at""#),
+        |n| {
+            format!(
+                r#""ip":{{"address":"80.1.{}.{}","seen_at""#,
+                n / 250,
+                n % 250
+            )
+        },
+        |n| format!(r#""ip":{{"address":"2a01:cb00::{n}","seen_at""#),
+    ];
+    for (kind, key) in kinds.into_iter().flat_map(|kind| [(kind, 1), (kind, 2)]) {
+        let record = |n| {
+            format!(
+                r#"{{"account":"a","residence":"FR",{}:1700000000}}}}"#,
+                kind(n)
+            )
+        };
+        let records: Vec<String> = (0..RECORDS).map(record).collect();
+        let records: Vec<&str> = records.iter().map(String::as_str).collect();
+        let ids = ids_of(&edge, key, &records)?;
+        assert_eq!(BTreeSet::from_iter(&ids).len(), RECORDS);
+
+        let mut alone = BTreeMap::<RecordId, Vec<usize>>::new();
+        for (place, record) in records.iter().enumerate() {
+            alone
+                .entry(ids_of(&edge, key, &[record])?[0])
+                .or_default()
+                .push(place);
+        }
+        assert!(alone.len() < RECORDS, "no ids collide");
+        for (usual, places) in alone {
+            assert_eq!(ids.contains(&usual), places.len() == 1);
+            // Neither repetitions nor the call's other records change an id.
+            let twice = places.repeat(2).into_iter();
+            let (again, expected): (Vec<_>, Vec<_>) =
+                twice.map(|place| (records[place], ids[place])).unzip();
+            assert_eq!(ids_of(&edge, key, &again)?, expected);
+        }
+    }
+    Ok(())
+}
+
+/// The vaults then refuse the second record as a conflict.
+#[test]
+fn different_values_keep_an_id_that_the_backend_gave_to_both() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let own = RecordId([5; 16]);
+    let [first, second] = [1, 2].map(|digit| {
+        let phone = format!(r#""number":"+3361234567{digit}","confirmed_at":1700000000"#);
+        format!(
+            r#"{{"id":"{}","account":"a","phone":{{{phone}}}}}"#,
+            format_record_id(&own)
+        )
+    });
+    let ids = ids_of(&sample_edge(folder.path())?, 1, &[&first, &second])?;
+    assert_eq!(ids, [own, own]);
     Ok(())
 }
 
