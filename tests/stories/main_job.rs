@@ -11,15 +11,18 @@ use bailiwick_client::case::Speaker;
 use bailiwick_client::intake::Intake;
 use bailiwick_client::reviewer::{ReviewError, Reviewer};
 use bailiwick_devcluster::layout::{AUDITOR, INTAKE};
+use bailiwick_devcluster::people;
 use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment, CaseTerms, ReviewQuorum};
 use bailiwick_envelope::case::{OrderForMember, RequestView};
 use bailiwick_envelope::leaf::{LeafContent, LeafKind};
 use bailiwick_envelope::notice::NoticeTerms;
+use bailiwick_envelope::order::{CaseDocument, OrderDocument, attachments_digest};
 use bailiwick_envelope::statement::Stated;
-use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
-use bailiwick_envelope::{Signature, SigningKey};
+use bailiwick_envelope::ticket::{OrderTicket, TicketPriority, order_digest};
+use bailiwick_envelope::{Canonical, Signature, SigningKey};
+use bailiwick_policy::IntakeFindings;
 use bailiwick_tests::shared::Shared;
 use bailiwick_tests::{
     PATIENCE, Pause, Running, Size, eventually, failed, inside, ip, phone, window,
@@ -328,11 +331,7 @@ async fn requester_cannot_approve_end_to_end() -> anyhow::Result<()> {
 
 /// Suspends all approvers, and enters a request with an order's ticket, so that none assesses it.
 /// Returns the request and the pauses.
-async fn ticketed(
-    cluster: &Running,
-    account: &str,
-    lives: Duration,
-) -> anyhow::Result<(RequestView, Vec<Pause>)> {
+async fn ticketed(cluster: &Running, account: &str) -> anyhow::Result<(RequestView, Vec<Pause>)> {
     let mut request = cluster.request(account, "template").await?.request;
     request.reference = format!("order-{account}");
     request.salt = rand::random();
@@ -343,8 +342,7 @@ async fn ticketed(
         .collect::<anyhow::Result<Vec<_>>>()?;
     let copies = cluster.seal(&mut request, &[account.to_owned()]).await?;
     let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
-    // Set the expiry as late as possible, because the steps above take time.
-    request.not_after = bailiwick_client::now().plus(lives);
+    request.not_after = bailiwick_client::now().plus(Duration::from_secs(3600));
     let ticket = OrderTicket {
         forum: request.forum,
         instrument: "requisition".parse()?,
@@ -357,6 +355,66 @@ async fn ticketed(
     let ticket = ticket.sign(&SigningKey::from_bytes(&[7; 32]), bailiwick_client::now());
     let view = intake.submit(request, Some(ticket), copies).await?;
     Ok((view, asleep))
+}
+
+/// Enters a request that expires after `lives`, with a signed order that the approvers accept.
+async fn expiring(
+    cluster: &Running,
+    account: &str,
+    lives: Duration,
+) -> anyhow::Result<RequestView> {
+    let mut request = cluster.request(account, "template").await?.request;
+    request.reference = format!("expiring-{account}");
+    let officer = people::officer(request.authority.as_str());
+    let line = &request.scope[0];
+    let order = serde_json::json!({
+        "forum": "FR", "instrument": "requisition", "legal_basis": request.legal_basis,
+        "authority": request.authority.as_str(), "officer": officer.as_str(),
+        "issuer": "court", "reference": request.reference,
+        "offence": {"code": "fraud", "label": "sold phones that never existed", "maximum_years": 5},
+        "case_type": "fraud", "subject_role": "suspect", "terms_violation": true,
+        "priority": "routine", "issued_at": "2026-01-02T00:00:00Z",
+        "valid_from": "2026-01-02T00:00:00Z", "valid_until": "2036-01-01T00:00:00Z",
+        "documents": attachments_digest(&[]),
+        "scope": {"subjects": [account], "kinds": ["phone", "ip"], "purpose": "history",
+            "from": line.from.start().to_string(), "to": line.to.start().to_string()},
+    });
+    let order = order.to_string().into_bytes();
+    let order_salt = rand::random();
+    let key = cluster.root().join("keys").join(format!("{officer}.key"));
+    let key = bailiwick_daemon::files::read_signing_key(&key)?;
+    let unsigned = OrderTicket {
+        forum: request.forum,
+        instrument: "requisition".parse()?,
+        authority: request.authority.clone(),
+        officer,
+        order: order_digest(&order, &order_salt),
+        priority: TicketPriority::Routine,
+        signature: None,
+    };
+    let ticket = unsigned.sign(&key, bailiwick_client::now());
+    let document = OrderDocument {
+        reference: request.reference.clone(),
+        pseudonym_version: 1,
+        accounts: vec![account.to_owned()],
+        attachments: Vec::new(),
+        salt: rand::random(),
+        case: Some(CaseDocument {
+            order,
+            order_salt,
+            ticket: ticket.clone(),
+            validation: None,
+            findings: IntakeFindings::default().to_bytes(),
+        }),
+    };
+    (request.documents, request.salt) = (document.digest(), rand::random());
+    let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
+    let profile = cluster.stage.profile(INTAKE).map_err(failed)?;
+    let trust = profile.trust_file().map_err(failed)?;
+    let copies = intake.seal(&trust, request.jurisdiction, &document).await?;
+    // Set the expiry as late as possible, because the steps above take time.
+    request.not_after = bailiwick_client::now().plus(lives);
+    Ok(intake.submit(request, Some(ticket), copies).await?)
 }
 
 /// Acts as the approver `who`, with its certificate and key: reads its copy of the order, and
@@ -394,8 +452,7 @@ async fn assess(cluster: &Running, who: &str, id: RequestId) -> anyhow::Result<R
 async fn an_order_is_assessed_before_it_is_reviewed() -> anyhow::Result<()> {
     story(async |cluster| {
         one_record(cluster, "ordered", 71).await?;
-        let hour = Duration::from_secs(3600);
-        let (view, asleep) = ticketed(cluster, "ordered", hour).await?;
+        let (view, asleep) = ticketed(cluster, "ordered").await?;
         let id = view.id;
         ensure!(view.state == RequestState::Triage, "{:?}", view.state);
         ensure!(view.awaited.len() == 6, "{:?}", view.awaited);
@@ -430,13 +487,14 @@ async fn an_order_is_assessed_before_it_is_reviewed() -> anyhow::Result<()> {
         drop(asleep);
 
         let lives = Duration::from_secs(10);
-        let (view, asleep) = ticketed(cluster, "ordered", lives).await?;
-        // An approver that woke up earlier would refuse the ticket, because it has no order.
-        eventually("its expiry", lives + PATIENCE, || async {
-            Ok((!cluster.view(view.id).await?.state.is_open()).then_some(()))
+        let view = expiring(cluster, "ordered", lives).await?;
+        // The approvers run, and the request must expire whether or not they have assessed it yet.
+        let end = eventually("its expiry", lives + PATIENCE, || async {
+            let state = cluster.view(view.id).await?.state;
+            Ok((!state.is_open()).then_some(state))
         })
         .await?;
-        drop(asleep);
+        ensure!(end == RequestState::Lapsed, "{end:?}");
         let auditor = cluster.stage.profile(AUDITOR).map_err(failed)?;
         let trust = auditor.trust_file().map_err(failed)?;
         let reach = cluster.stage.cluster(AUDITOR).map_err(failed)?;
