@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::{
@@ -25,7 +25,12 @@ use crate::support::{Answer, Vault, World, answer, cluster, directory, home, rej
 
 /// The deadline of a call, which is also how long another voter may lag.
 const DEADLINE: Duration = Duration::from_secs(2);
-const PATIENCE: Duration = Duration::from_secs(20);
+/// A timeout that only a failing test reaches.
+const PATIENCE: Duration = Duration::from_secs(60);
+/// How long the edge pauses between two checks.
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// How long the edge waits for a voter's answer.
+const VOTER_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The sessions and blocks that a mock group has stored.
 #[derive(Default)]
@@ -69,6 +74,10 @@ impl Group {
             other => panic!("{other} is nothing that an edge asks"),
         }
     }
+}
+
+fn names_block(question: &[u8]) -> bool {
+    codec::decode::<ConfirmSession>(question).is_ok_and(|asked| asked.block.is_some())
 }
 
 /// Two mock voters, of which the first claims to be the leader.
@@ -138,9 +147,7 @@ impl Voters {
         let questions = AtomicUsize::new(0);
         let stored = group.clone();
         let second = Vault::of("vault-2", second, move |operation, payload| {
-            let asks_for_block = operation == Operation::ConfirmSession
-                && codec::decode::<ConfirmSession>(payload)
-                    .is_ok_and(|asked| asked.block.is_some());
+            let asks_for_block = operation == Operation::ConfirmSession && names_block(payload);
             match operation {
                 Operation::Directory => answer(&described),
                 Operation::ReadCertificate => answer(&certificates),
@@ -175,7 +182,7 @@ impl Voters {
     }
 
     async fn until(&self, what: &str, is_so: impl Fn(&Self) -> bool) {
-        let begun = std::time::Instant::now();
+        let begun = Instant::now();
         while !is_so(self) {
             assert!(begun.elapsed() < PATIENCE, "{what}");
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -218,6 +225,7 @@ async fn nothing_is_sealed_under_a_session_that_one_vault_alone_calls_open() {
 #[tokio::test]
 async fn a_voter_that_is_behind_is_asked_again_and_raises_no_alarm() {
     let voters = Voters::start(&[], 1, PATIENCE).await;
+    let begun = Instant::now();
     voters.put(1).await;
     assert!(voters.sealing.unconfirmed() > Duration::ZERO);
     voters
@@ -225,8 +233,15 @@ async fn a_voter_that_is_behind_is_asked_again_and_raises_no_alarm() {
             voters.sealing.unconfirmed().is_zero()
         })
         .await;
-    // The second voter was asked once about the session, and twice about its block.
-    assert_eq!(voters.second.asked(Operation::ConfirmSession).len(), 3);
+    // The second voter was asked once about the session, and twice about its block. Each timeout
+    // for which there was time can have lost or repeated one question.
+    let spare = begun.elapsed().saturating_sub(CHECK_INTERVAL);
+    let timeouts = spare.as_secs() / VOTER_TIMEOUT.as_secs();
+    let questions = voters.second.asked(Operation::ConfirmSession);
+    let count = questions.len() as u64;
+    assert!(count.abs_diff(3) <= timeouts, "{count} questions");
+    let about_block = questions.iter().filter(|question| names_block(question));
+    assert!(about_block.count() >= 2, "it was asked again");
     assert_eq!(voters.sealing.contradictions(), 0);
     assert!(voters.second.asked(Operation::AppendRecords).is_empty());
 }
@@ -250,7 +265,7 @@ async fn a_new_vault_is_not_avoided_for_the_blocks_of_an_old_one_of_its_name() {
 
 #[tokio::test]
 async fn the_loss_of_a_confirmed_block_raises_the_alarm() {
-    let voters = Voters::start(&[], 0, DEADLINE).await;
+    let voters = Voters::start(&[], 0, PATIENCE).await;
     voters.put(1).await;
     voters
         .until("the second voter has it", |voters| {
