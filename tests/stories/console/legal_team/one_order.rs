@@ -235,11 +235,14 @@ fn check_answer(answer: &str) -> anyhow::Result<()> {
         "do not prove that this is",
         "neighbour",
         "+491713920079",
-        "41001",
         "+3363",
         "FR",
     ] {
         ensure!(!answer.contains(secret), "the answer has {secret:?}");
     }
+    // Request ids and digests are random, and can contain the port's digits.
+    let mut numbers = answer.split(|sign: char| !sign.is_ascii_hexdigit());
+    let has_port = numbers.any(|number| number == "41001");
+    ensure!(!has_port, "the answer has the neighbour's port: {answer}");
     Ok(())
 }
