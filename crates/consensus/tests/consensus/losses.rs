@@ -74,6 +74,15 @@ async fn wait_for_rows(cluster: &Cluster, rows: &[&[u8]]) {
     .await;
 }
 
+/// Waits until a replica's fault contains `text`. On a busy machine, it may first report a slow disk.
+async fn wait_for_fault(cluster: &Cluster, node: u64, text: &str) {
+    until(&format!("node {node} to report `{text}`"), || {
+        let fault = cluster.host(node).replica_fault(GROUP)?;
+        fault.contains(text).then_some(())
+    })
+    .await;
+}
+
 fn offset_of(log: &[u8], command: &[u8]) -> usize {
     let mut windows = log.windows(command.len());
     windows.position(|bytes| bytes == command).unwrap()
@@ -126,10 +135,13 @@ async fn a_loss_that_one_group_reports_holds_for_all_groups_but_not_for_ever() {
     .await;
     let command = Bytes::from_static(b"other");
     cluster.host(4).propose(other.id, command).await.unwrap();
+    // The forgetful node must not give up before the test has seen its fault.
+    let impatient = cluster.timings.clone();
+    cluster.timings.inquiry_patience = Duration::from_secs(3600);
+    cluster.timings.loss_patience = Duration::from_secs(3600);
     revert(&mut cluster, earlier).await;
     let host = cluster.host(FORGETFUL).clone();
     host.ensure_group(other).await.unwrap();
-    let begun = Instant::now();
     cluster.ensure(FORGETFUL).await;
     until("the report to reach the first group", || {
         let fault = host.replica_fault(GROUP)?;
@@ -141,14 +153,17 @@ async fn a_loss_that_one_group_reports_holds_for_all_groups_but_not_for_ever() {
     drop(host);
     cluster.stop(4).await;
     cluster.stop(FORGETFUL).await;
-    for node in [ABSENT, FORGETFUL] {
-        cluster.start(node).await;
-        cluster.ensure(node).await;
-    }
-    let fault = cluster.host(FORGETFUL).replica_fault(GROUP).unwrap();
-    assert!(fault.contains("has lost the end of its log"), "{fault}");
+    restart(&mut cluster, FORGETFUL).await;
+    assert!(cluster.host(FORGETFUL).replica_fault(GROUP).is_some());
+    wait_for_fault(&cluster, FORGETFUL, "has lost the end of its log").await;
 
     // The report could be false, so the group goes on in the end, and records the loss.
+    cluster.stop(FORGETFUL).await;
+    cluster.timings = impatient;
+    let begun = Instant::now();
+    for node in [ABSENT, FORGETFUL] {
+        restart(&mut cluster, node).await;
+    }
     cluster.leader().await;
     assert!(begun.elapsed() >= LOSS_PATIENCE);
     wait_for_rows(&cluster, &[b"everywhere", b"again", LOSS]).await;
@@ -172,8 +187,7 @@ async fn the_replica_that_kept_lost_entries_has_the_loss_recorded_and_is_not_ove
     })
     .await;
     let holder = cluster.host(HOLDER);
-    let fault = until("the holder to stop", || holder.replica_fault(GROUP)).await;
-    assert!(fault.contains("entries that its group has lost"), "{fault}");
+    wait_for_fault(&cluster, HOLDER, "entries that its group has lost").await;
     let mut kept = crate::support::rows(&holder.inspect(GROUP).unwrap());
     // If the forgetful node has led one term twice, both commands have the same id. Only the digests
     // then show the loss, and the holder still applies the entries that follow.
@@ -213,13 +227,7 @@ async fn a_leader_that_most_voters_refuse_gives_way() {
         serves_rows(&cluster, ABSENT, &rows).then_some(())
     })
     .await;
-    until("the holder to stop", || {
-        let fault = holder.replica_fault(GROUP)?;
-        fault
-            .contains("entries that its group has lost")
-            .then_some(())
-    })
-    .await;
+    wait_for_fault(&cluster, HOLDER, "entries that its group has lost").await;
     let kept = crate::support::rows(&holder.inspect(GROUP).unwrap());
     assert_eq!(kept[2..], [b"on two disks"]);
 }
@@ -264,7 +272,10 @@ async fn the_longest_log_is_passed_on_although_it_has_lost_its_votes() {
     let cluster = cluster_with_two_damaged_logs(|log| offset_of(log, b"on two disks")).await;
     let rows: [&[u8]; 4] = [b"everywhere", b"again", b"on two disks", b"last"];
     until("the others to get the commands", || {
-        let has_all = |node| cluster.local_rows(node).iter().take(4).eq(rows);
+        let has_all = |node| {
+            let view = cluster.host(node).read_local(GROUP);
+            view.is_ok_and(|view| crate::support::rows(&view).iter().take(4).eq(rows))
+        };
         (has_all(FORGETFUL) && has_all(ABSENT)).then_some(())
     })
     .await;
@@ -284,7 +295,8 @@ async fn a_group_does_not_wait_for_ever_for_a_replica_that_cannot_lead() {
 async fn a_replica_that_drops_the_only_copy_of_an_entry_has_the_loss_recorded() {
     let mut cluster = cluster_with_a_gap_in_the_only_copy().await;
     pass_terms(&cluster, 4).await;
-    restart(&mut cluster, HOLDER).await;
+    cluster.start(HOLDER).await;
+    open_with_gap(&cluster, HOLDER).await;
     wait_for_rows(&cluster, &[PURGED, LOSS]).await;
 }
 
@@ -313,7 +325,8 @@ async fn a_dropped_entry_is_accounted_for_although_the_leader_has_purged_its_pla
     cluster.propose(b"instead").await;
     wait_for_rows(&cluster, &[PURGED, b"instead"]).await;
     purge_logs(&cluster).await;
-    restart(&mut cluster, HOLDER).await;
+    cluster.start(HOLDER).await;
+    open_with_gap(&cluster, HOLDER).await;
     wait_for_rows(&cluster, &[PURGED, b"instead", LOSS]).await;
 }
 
