@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use axum::response::Response;
-use bailiwick_api::edge::{FieldError, FieldErrorCode};
+use bailiwick_api::edge::{BATCH_RECORDS, FieldError, FieldErrorCode};
 use bailiwick_client::normalise::record_text::RecordText;
 use bailiwick_client::normalise::{
     ContentTag, NormalisedEnding, NormalisedRecord, RecordKey, Rules, Unserved, format_record_id,
@@ -14,6 +14,7 @@ use bailiwick_client::retention::{check_retention, may_be_due, replaced_numbers}
 use bailiwick_client::sealing::random_record_id;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::proposal::RetentionTerms;
+use bailiwick_envelope::record::Plaintext;
 use bailiwick_types::{Category, Jurisdiction, Name, RecordId, Timestamp};
 
 use super::Edge;
@@ -29,6 +30,10 @@ pub(super) struct ValidRecord {
     pub(super) has_own_id: bool,
     /// The tag of its content, from [`Edge::identify`].
     pub(super) content: ContentTag,
+    /// Whether it has passed [`Edge::identify`].
+    is_identified: bool,
+    /// Its value's number among the call's different values that derive the same id, if there are several.
+    collision: Option<usize>,
     /// Whether it is an address from which no id and no tag may be derived. Without a tag, the vaults
     /// take a record for a repetition if it has the same id, account, kind and minute.
     is_concealed: bool,
@@ -50,30 +55,22 @@ impl ValidRecord {
             due_at: (terms.get(&custody)).map(|terms| terms.due_at(category, at.minute())),
         }
     }
-}
 
-/// Gives each of a call's records its derived content tag, and its derived id unless it has its own. A
-/// concealed address gets neither.
-pub(super) fn set_identities<'a>(
-    key: &RecordKey,
-    records: impl Iterator<Item = &'a mut ValidRecord>,
-    derived: Vec<(RecordId, ContentTag)>,
-) {
-    let mut with_derived_id = Vec::with_capacity(derived.len());
-    for (valid, (id, content)) in records.zip(derived) {
-        if valid.is_concealed {
-            continue;
+    /// Takes over a derived content tag, and the derived id unless the record has its own. A concealed
+    /// address takes neither.
+    pub(super) fn set_identity(&mut self, key: &RecordKey, (id, content): (RecordId, ContentTag)) {
+        self.is_identified = true;
+        if self.is_concealed {
+            return;
         }
-        valid.content = content;
-        if !valid.has_own_id {
-            valid.record.id = id;
-            with_derived_id.push(valid);
+        self.content = content;
+        if !self.has_own_id {
+            self.record.id = self.collision.map_or(id, |number| {
+                // No account has a control character, so none can derive this id.
+                let name = format!("{}\0{number}", format_record_id(&id));
+                key.identify_as(&name, &self.record.plaintext).0
+            });
         }
-    }
-    let stored_as = |valid: &ValidRecord| (valid.record.id, valid.record.custody);
-    with_derived_id.sort_by_key(|valid| stored_as(valid));
-    for same_id in with_derived_id.chunk_by_mut(|a, b| stored_as(a) == stored_as(b)) {
-        separate_values(key, same_id);
     }
 }
 
@@ -82,28 +79,30 @@ pub(super) fn set_identities<'a>(
 ///
 /// # Security
 /// The values are told apart by their order in the call, so an id still depends on only two bytes of
-/// its value's hash. No account has a control character, so none can derive one of the new ids.
-fn separate_values(key: &RecordKey, same_id: &mut [&mut ValidRecord]) {
-    let is_repeated =
-        |pair: &[&mut ValidRecord]| pair[0].record.plaintext == pair[1].record.plaintext;
-    if same_id.windows(2).all(is_repeated) {
-        return;
-    }
-    let mut values = Vec::new();
-    for ValidRecord {
-        record, content, ..
-    } in same_id
-    {
-        let value = &record.plaintext;
-        let place = values
+/// its value's hash.
+fn separate_collisions(key: &RecordKey, mut records: Vec<&mut ValidRecord>) {
+    let stored_as = |valid: &ValidRecord| (valid.record.id, valid.record.custody);
+    records.retain(|valid| !valid.has_own_id && !valid.is_concealed);
+    records.sort_by_key(|valid| stored_as(valid));
+    for same_id in records.chunk_by_mut(|a, b| stored_as(a) == stored_as(b)) {
+        let first = &same_id[0].record.plaintext;
+        if same_id[1..]
             .iter()
-            .position(|known| *known == value)
-            .unwrap_or(values.len());
-        if place == values.len() {
-            values.push(value);
+            .all(|valid| valid.record.plaintext == *first)
+        {
+            continue;
         }
-        let name = format!("{}\0{place}", format_record_id(&record.id));
-        (record.id, *content) = key.identify_as(&name, value);
+        let mut values: Vec<&Plaintext> = Vec::new();
+        for valid in same_id {
+            let known = values
+                .iter()
+                .position(|value| **value == valid.record.plaintext);
+            valid.collision = Some(known.unwrap_or(values.len()));
+            valid.set_identity(key, (valid.record.id, valid.content));
+            if known.is_none() {
+                values.push(&valid.record.plaintext);
+            }
+        }
     }
 }
 
@@ -213,6 +212,8 @@ impl Edge {
             record,
             has_own_id: id.is_some(),
             content: ContentTag::NONE,
+            is_identified: false,
+            collision: None,
             is_concealed,
             former_ending: ending.map(Box::new),
         })
@@ -231,14 +232,20 @@ impl Edge {
             .collect())
     }
 
-    /// Derives each valid record's content tag, and its id unless it has its own.
-    pub(super) fn identify(&self, records: &mut [Admission]) {
-        let contents = records
-            .iter()
-            .flatten()
-            .map(|valid| (valid.record.account.as_str(), &valid.record.plaintext));
-        let derived = self.record_key.identify_each(contents);
-        set_identities(&self.record_key, records.iter_mut().flatten(), derived);
+    /// Derives each record's content tag, and its id unless it has its own. A call that is stored in
+    /// several batches must first be identified as a whole, and its records then keep their ids.
+    pub(super) fn identify<'a>(&self, records: impl Iterator<Item = &'a mut ValidRecord>) {
+        let mut records: Vec<_> = records.filter(|valid| !valid.is_identified).collect();
+        for batch in records.chunks_mut(BATCH_RECORDS) {
+            let contents = batch
+                .iter()
+                .map(|valid| (valid.record.account.as_str(), &valid.record.plaintext));
+            let derived = self.record_key.identify_each(contents);
+            for (valid, derived) in batch.iter_mut().zip(derived) {
+                valid.set_identity(&self.record_key, derived);
+            }
+        }
+        separate_collisions(&self.record_key, records);
     }
 
     /// Identifies valid records, and refuses those of a stolen backend, those in the future, and those
@@ -259,7 +266,7 @@ impl Edge {
         }
         let edge = self.clone();
         let mut records = compute(records.len(), move || {
-            edge.identify(&mut records);
+            edge.identify(records.iter_mut().flatten());
             records
         })
         .await?;

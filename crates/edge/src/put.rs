@@ -21,7 +21,7 @@ use bailiwick_types::{Category, Name, ShardId};
 use futures::FutureExt;
 use zeroize::Zeroizing;
 
-use super::admission::{Admission, Admissions, ValidRecord, set_identities};
+use super::admission::{Admission, Admissions, ValidRecord};
 use super::api::compute;
 use super::guesses::Guess;
 use super::key_choice::{Event, KeyChoice};
@@ -288,8 +288,9 @@ impl Edge {
             .iter()
             .map(|(name, valid)| (name.as_str(), &valid.record.plaintext));
         let derived = self.record_key.identify_each(contents);
-        let records = later.into_iter().map(|(_, valid)| valid);
-        set_identities(&self.record_key, records, derived);
+        for ((_, valid), derived) in later.into_iter().zip(derived) {
+            valid.set_identity(&self.record_key, derived);
+        }
     }
 
     /// Returns the tags of the phone numbers among `records`, in order.

@@ -144,7 +144,7 @@ fn prepare(edge: &Edge, records: Vec<Admission>) -> PreparedCall {
 }
 
 fn prepare_under(edge: &Edge, key: u16, mut records: Vec<Admission>) -> PreparedCall {
-    edge.identify(&mut records);
+    edge.identify(records.iter_mut().flatten());
     let choice = KeyChoice {
         newest: key,
         stored: key,
@@ -281,6 +281,30 @@ fn different_values_of_a_call_never_share_a_derived_id() -> anyhow::Result<()> {
             assert_eq!(ids_of(&edge, key, &again)?, expected);
         }
     }
+    Ok(())
+}
+
+/// The tag stays the usual one, or a record that is sent again with its returned id would be a conflict.
+#[test]
+fn a_shippers_values_get_different_ids_in_whichever_batches_they_are() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let edge = sample_edge(folder.path())?;
+    let line = |n| {
+        let login = format!(r#""address":"2a01:cb00::{n}","seen_at":1700000000"#);
+        format!(r#"{{"account":"a","residence":"FR","ip":{{{login}}}}}"#)
+    };
+    let body = Vec::from_iter((0..2 * RECORDS).map(line)).join("\n");
+    let events = read_events(&edge, &name("shipper"), body.as_bytes()).expect("few enough");
+    let (mut ids, mut usual_ids) = (BTreeSet::new(), BTreeSet::new());
+    for (_, valid) in events.records {
+        let (id, tag) = edge.record_key.identify_as("a", &valid.record.plaintext);
+        let call = prepare(&edge, vec![Ok(valid)]);
+        assert_eq!(call.records[0].content, tag);
+        ids.insert(call.records[0].record.record);
+        usual_ids.insert(id);
+    }
+    assert!(usual_ids.len() < 2 * RECORDS, "no ids collide");
+    assert_eq!(ids.len(), 2 * RECORDS);
     Ok(())
 }
 

@@ -11,8 +11,8 @@
 //! then leave 150,000 candidates, and IPv4 leaves 65,536.
 //!
 //! This has a cost. If two records of one account differ only in the number or address, and even
-//! have the same microsecond, there is a 1 in 65,536 chance that one is treated as a duplicate of
-//! the other.
+//! have the same microsecond, there is a 1 in 65,536 chance that they derive the same id. An edge
+//! separates them if they are in one call. Otherwise one is treated as a duplicate of the other.
 
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::rank::{EventTime, Rank};
