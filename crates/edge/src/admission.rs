@@ -1,6 +1,7 @@
 //! Decides which of a call's records the edge accepts, and gives each its id.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 use std::sync::Arc;
 
 use axum::response::Response;
@@ -85,24 +86,27 @@ fn separate_collisions(key: &RecordKey, mut records: Vec<&mut ValidRecord>) {
     records.retain(|valid| !valid.has_own_id && !valid.is_concealed);
     records.sort_by_key(|valid| stored_as(valid));
     for same_id in records.chunk_by_mut(|a, b| stored_as(a) == stored_as(b)) {
-        let first = &same_id[0].record.plaintext;
-        if same_id[1..]
-            .iter()
-            .all(|valid| valid.record.plaintext == *first)
-        {
+        let first = value(same_id[0]);
+        if same_id.iter().all(|valid| value(valid) == first) {
             continue;
         }
-        let mut values: Vec<&Plaintext> = Vec::new();
-        for valid in same_id {
-            let known = values
-                .iter()
-                .position(|value| **value == valid.record.plaintext);
-            valid.collision = Some(known.unwrap_or(values.len()));
-            valid.set_identity(key, (valid.record.id, valid.content));
-            if known.is_none() {
-                values.push(&valid.record.plaintext);
-            }
+        let (mut known, mut numbers) = (BTreeMap::new(), Vec::new());
+        for valid in &*same_id {
+            let next = known.len();
+            numbers.push(*known.entry(value(valid)).or_insert(next));
         }
+        for (valid, number) in same_id.iter_mut().zip(numbers) {
+            valid.collision = Some(number);
+            valid.set_identity(key, (valid.record.id, valid.content));
+        }
+    }
+}
+
+/// Borrows a record's number or address, in a form that can be sorted.
+fn value(valid: &ValidRecord) -> (Option<&str>, Option<&IpAddr>) {
+    match &valid.record.plaintext {
+        Plaintext::Phone(phone) => (Some(&phone.digits), None),
+        Plaintext::Ip(ip) => (None, Some(&ip.address)),
     }
 }
 
