@@ -40,11 +40,11 @@ impl CommandVersion {
     /// The first version, which every build supports.
     pub const FIRST: Self = Self(1);
     /// The newest version that this build supports.
-    pub const NEWEST: Self = Self(19);
+    pub const NEWEST: Self = Self(20);
 }
 
 // Releases have the versions 7, 13, 16, 17, 18 and 19, and a released feature never changes its version.
-// Until the next release, give each new feature version 20, and raise `NEWEST` with the first one.
+// Until the next release, give each new feature version 20.
 features! {
     /// Enrolments, key certificates, records, decisions, releases, partitions and the directory.
     Basics = 1,
@@ -291,4 +291,11 @@ features! {
     LastAddress = 19,
     /// A loss cancels the consents to end a freeze or to delete the group.
     LossCancelsConsents = 19,
+
+    /// An order's request that selects no records stays open until it has passed the same checks as
+    /// one with records.
+    OpenEmptyRequests = 20,
+    /// In a search, a confirmation of a phone number ends at the next one whose token the search has
+    /// examined, whatever their tags say.
+    SearchTrustsTokens = 20,
 }
