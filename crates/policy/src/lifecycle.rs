@@ -32,12 +32,16 @@
 //! | `released-by-quorum` | `approved`, `releasing`, `failed`, `disclosed` | `disclosed` |
 //! | `delivered` | `disclosed` | `delivered` |
 //! | `notice-settled` | `delivered` | `closed` |
+//! | `nothing-found` | pending | `no-data` |
 //!
-//! A request begins as `no-data` if no record is in its scope, as `triage` if it came with an
-//! order's ticket, and otherwise as `in-review`. Each new assessment, statement or decision on a
+//! A request begins as `triage` if it came with an order's ticket. Any other begins as `in-review`,
+//! or as `no-data` if no record is in its scope. Each new assessment, statement or decision on a
 //! pending request causes all of them to be counted again, and the first of the table's first seven
 //! events that applies then occurs. If the issuing authority notifies the enforcing authority, only
 //! an approved request waits for the answer: `authority-awaited` then replaces `approved`.
+//!
+//! If an order's request selects no records, `nothing-found` replaces `approved`. Such a request
+//! needs no reviewers, unless it has been before the rights panel.
 //!
 //! The caller decides how many approvers and reviewers form a quorum, and which of them are
 //! trusted.
@@ -102,10 +106,13 @@ words! {
         Delivered = "delivered",
         /// The subject was informed of the disclosure, or the order is no longer secret.
         NoticeSettled = "notice-settled",
+        /// A request that selects no records has passed the checks that its denial needs.
+        NothingFound = "nothing-found",
     }
 }
 
-/// Returns the initial state of a request whose selection has `records` records.
+/// Returns the initial state of a request whose selection has `records` records. A shard that keeps
+/// an order's empty request open begins it as `triage` instead.
 pub fn first_state(records: u32, has_order: bool) -> RequestState {
     match (records, has_order) {
         (0, _) => RequestState::NoData,
@@ -147,6 +154,7 @@ pub fn next_state(state: RequestState, event: Event) -> Option<RequestState> {
         Event::ReleasedByQuorum => (state.may_release(), State::Disclosed),
         Event::Delivered => (state == State::Disclosed, State::Delivered),
         Event::NoticeSettled => (state == State::Delivered, State::Closed),
+        Event::NothingFound => (state.is_pending(), State::NoData),
     };
     is_possible.then_some(next)
 }

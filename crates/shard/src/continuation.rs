@@ -31,13 +31,13 @@ use crate::state::tables::{
     AWAITING, CASE_LEAVES, CASES, CERTIFICATES, CONTINUATION, DOCUMENTS, DRAFT_OF, DRAFTS, FILES,
     LEAVES, LOG_NODES, NOTICES, OPEN_CASES, OPEN_REQUESTS, ORDERS, PADDED, PARTITION_ROOTS, PARTS,
     REMEMBERED, REMEMBERED_ORDER, REPORT_PERIOD, REPORT_STEPS, REPORT_USERS, REQUEST_NUMBERS,
-    REQUESTS, SECOND_LOOKS, SELECTIONS, TALLIES, TIMERS, TRIAGE, UNCOUNTED,
+    REQUESTS, SECOND_LOOKS, SELECTIONS, TALLIES, TIMERS, TRIAGE, UNCOUNTED, UNSEARCHABLE,
 };
 use crate::{partitions, period_end, retention};
 
 /// The tables of the old log that are dropped. Its leaves stay until the new log begins, because
 /// certificates are served with them.
-const OLD_LOG_TABLES: [Table; 27] = [
+const OLD_LOG_TABLES: [Table; 28] = [
     DRAFTS,
     DRAFT_OF,
     PARTITION_ROOTS,
@@ -50,6 +50,7 @@ const OLD_LOG_TABLES: [Table; 27] = [
     FILES,
     SELECTIONS,
     SECOND_LOOKS,
+    UNSEARCHABLE,
     CASE_LEAVES,
     PARTS,
     CASES,

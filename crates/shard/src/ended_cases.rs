@@ -40,7 +40,7 @@ use crate::state::rows::{
 use crate::state::tables::{
     AWAITING, CASE_LEAVES, DOCUMENTS, ENTERED_FOR, FILES, FORGETTING, HELD, HOLD_OF_ORDER,
     HOLD_PASSKEYS, HOLDS, OLD_NONCES, ORDERS, OUTDATED, PART_SEARCHES, PARTS, REQUEST_NUMBERS,
-    REQUESTS, SECOND_LOOKS, SELECTIONS, STATE, TALLIES, held_key, member_key,
+    REQUESTS, SECOND_LOOKS, SELECTIONS, STATE, TALLIES, UNSEARCHABLE, held_key, member_key,
 };
 
 /// The maximum number of older requests or holds that one command schedules for deletion, and of
@@ -250,6 +250,7 @@ fn forget_request(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(usize, b
     machine.store.delete(REQUEST_NUMBERS, &number)?;
     triage_row::forget(machine, rd, &row)?;
     delete_prefix(machine, SECOND_LOOKS, &rd.0, usize::MAX)?;
+    delete_prefix(machine, UNSEARCHABLE, &rd.0, usize::MAX)?;
     delete_prefix(machine, CASE_LEAVES, &rd.0, usize::MAX)?;
     for table in [ENTERED_FOR, TALLIES, REQUESTS] {
         machine.store.delete(table, &rd.0)?;

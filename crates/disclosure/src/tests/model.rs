@@ -26,6 +26,7 @@ fn explore_model(
         liars,
         leader,
         bug,
+        is_empty: false,
     });
     (explore(&mut protocol, initial), protocol)
 }
@@ -55,6 +56,19 @@ fn no_run_releases_without_approvals_a_cosigned_leaf_or_after_a_stop() {
             "some runs release, also after a take-back"
         );
     }
+}
+
+#[test]
+fn no_run_releases_an_empty_request() {
+    let (mut protocol, initial) = Protocol::new(Setup {
+        members: 3,
+        liars: [1, 3],
+        leader: Leader::OneHistory,
+        bug: None,
+        is_empty: true,
+    });
+    let states = explore(&mut protocol, initial).unwrap();
+    assert!(states > 20, "{states} states were searched");
 }
 
 #[test]

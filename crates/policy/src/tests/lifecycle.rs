@@ -32,6 +32,7 @@ release-refused          .   .   .   .   .  fai fai fai  .   .   .
 released-by-quorum       .   .   .   .   .  dis dis dis dis  .   .
 delivered                .   .   .   .   .   .   .   .  del  .   .
 notice-settled           .   .   .   .   .   .   .   .   .  clo  .
+nothing-found           no- no- no- no- no-  .   .   .   .   .   .
 ";
 
 fn state(letters: &str) -> State {

@@ -102,10 +102,10 @@ impl LoggedAssessment {
 }
 
 /// Returns the state that decides whether approvers must still read an ended request's order to
-/// learn how long it is secret. A search that was refused because it could examine no records is
-/// treated like a request without records.
+/// learn how long it is secret. A search that was refused at its entry, because it could examine no
+/// records, is treated like a request without records.
 pub(crate) fn reading_state(row: &RequestRow) -> RequestState {
-    if row.state == RequestState::Refused && row.selection.count == 0 {
+    if row.state == RequestState::Refused && row.is_empty() && row.rosters.is_empty() {
         RequestState::NoData
     } else {
         row.state

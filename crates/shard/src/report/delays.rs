@@ -49,8 +49,8 @@ pub(super) fn latest_stated_deadline(order: &CaseRow, logged_at: Timestamp) -> O
 }
 
 /// Returns whether a quorum of each committee states that the request was overdue when it was
-/// entered. A request that is refused at once, or finds no records, ends before its terms are
-/// agreed, and the approvers state them afterwards.
+/// entered. A request can end before its terms are agreed, and the approvers then state them
+/// afterwards.
 pub(super) fn was_entered_overdue(
     store: &dyn ReadStore,
     order: &CaseRow,

@@ -374,7 +374,8 @@ pub(crate) fn count_new_events(
     {
         due = order.and_then(|order| delays::latest_stated_deadline(order, row.logged_at));
     }
-    let is_late = decided.into_iter().any(|event| new.contains(event))
+    let is_denied = row.state == RequestState::NoData && new.contains(CaseEvent::NoData);
+    let is_late = (is_denied || decided.into_iter().any(|event| new.contains(event)))
         && due.is_some_and(|due| machine.stamp > due);
     let is_unanswered = row.request.purpose != Purpose::Search
         && matches!(row.state, RequestState::Refused | RequestState::NoData);

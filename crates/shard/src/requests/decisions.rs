@@ -9,7 +9,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Role, Slot};
 
 use super::triage::advance;
-use super::{load_at, save, save_with, second_looks};
+use super::{empty, load_at, save, save_with, second_looks};
 use crate::administration::changes;
 use crate::cases::case_row::CaseRow;
 use crate::cases::request_rows::has_entered;
@@ -146,6 +146,9 @@ pub(crate) fn involved_certificates(
     store: &dyn ReadStore,
     row: &RequestRow,
 ) -> Result<Vec<PeriodRow>, StoreError> {
+    if row.is_empty() {
+        return empty::certificates(store, row);
+    }
     let mut rows: Vec<PeriodRow> = Vec::new();
     for number in &row.periods {
         let period = period(store, *number)?;
@@ -173,6 +176,9 @@ pub(super) fn check_reviewer(
 ) -> Result<(), Stop> {
     let seated = |number| member(machine.reader(), number, role, slot, row.logged_at);
     let not_reviewer = DecisionRejection::NotReviewer { role, slot };
+    if certificates.is_empty() {
+        return Err(not_reviewer.into());
+    }
     // The members of the certificates that do not list the key, and whether those are lasting.
     let mut older = Vec::new();
     for certificate in certificates {
@@ -291,6 +297,6 @@ pub(crate) fn highest_threshold(certificates: &[PeriodRow], role: Role) -> usize
         .iter()
         .map(|period| usize::from(period.threshold(role).needed()))
         .max()
-        // A request without certificates has no records, and never gets this far.
+        // A request without certificates ended at its entry, and never gets this far.
         .unwrap_or(usize::MAX)
 }

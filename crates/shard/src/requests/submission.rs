@@ -4,7 +4,6 @@
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::Canonical;
-use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::change::LoggedOrder;
 use bailiwick_envelope::extensions::CarryRules;
@@ -20,7 +19,7 @@ use bailiwick_types::store::StoreError;
 use super::parts::{join, store_entries};
 use super::search_gaps::is_unsearchable;
 use super::selection::{SelectedRecords, find_records};
-use super::{OPEN_REQUEST_LIMIT, load_now, recall, save, save_with};
+use super::{OPEN_REQUEST_LIMIT, empty, load_now, recall, save, save_with};
 use crate::administration::enrolment::{Kind, find};
 use crate::administration::pseudonym_keys;
 use crate::cases::case_row::CaseRow;
@@ -42,7 +41,7 @@ use crate::state::rows::{CertificateRow, RequestRow, array, corrupt, read_requir
 use crate::state::tables::{
     CERTIFICATES, DOCUMENTS, FILES, ORDERS, REQUEST_NUMBERS, REQUESTS, copy_key,
 };
-use crate::view::{Enrolled, RequestState};
+use crate::view::Enrolled;
 
 /// The maximum total size of the encrypted copies of an order's document: 200 KiB for each of 14
 /// approvers.
@@ -314,19 +313,11 @@ fn store_request(
     rosters.sort();
     rosters.dedup();
     period_end::compat::rescan_for_request(machine, &found.periods)?;
-    let mut state = first_state(found.selection.count, case.ticket.is_some());
-    let mut refusal = None;
-    if state == RequestState::NoData
-        && (found.has_unsearchable_part || is_unsearchable(machine.reader(), &request)?)
-    {
-        state = RequestState::Refused;
-        refusal = Some(RefusalCode::InsufficientInformation);
-    }
     let order = order_digest(&request);
-    let row = RequestRow {
+    let mut row = RequestRow {
         number,
         request,
-        state,
+        state: first_state(found.selection.count, case.ticket.is_some()),
         logged_at: machine.stamp,
         leaf_index,
         selection: found.selection,
@@ -335,9 +326,14 @@ fn store_request(
         decisions: Vec::new(),
         releases: Vec::new(),
         member_refusals: Vec::new(),
-        refusal,
+        refusal: None,
         delivered: None,
     };
+    if row.is_empty() {
+        let has_skipped =
+            found.has_unsearchable_part || is_unsearchable(machine.reader(), &row.request)?;
+        empty::begin(machine, &mut row, &case, has_skipped)?;
+    }
     machine
         .store
         .put(REQUEST_NUMBERS, &number.to_be_bytes(), &rd.0)?;

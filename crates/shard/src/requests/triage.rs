@@ -18,7 +18,7 @@ use bailiwick_types::{RequestId, Role, Timestamp};
 use super::decisions::{
     highest_threshold, involved_certificates, is_blocked, is_out_of_reach, is_quorum, slots_that,
 };
-use super::{triage_row, unanswered};
+use super::{empty, triage_row, unanswered};
 use crate::cases::case_row::{CaseRow, LoggedAssessment};
 use crate::compat::Feature;
 use crate::keys::certificates::member;
@@ -182,6 +182,9 @@ pub(crate) fn advance(
         wait_on(machine, case, &certificates)?;
     }
     let (event, refusal) = review_event(row, case, &certificates, machine.stamp);
+    if event == Event::NothingFound {
+        return empty::end(machine.reader(), row);
+    }
     if event == Event::FoundIncomplete && row.state != RequestState::Incomplete {
         case.incomplete_since = Some(machine.stamp);
     }
@@ -339,10 +342,23 @@ fn review_event(
         return (Event::PanelAwaited, None);
     }
     let approved = |role| slots_that(row, role, true) >= approvals_asked(case, certificates, role);
-    let event = match Role::ALL.into_iter().all(approved) {
-        false => Event::ApprovalsMissing,
-        true if case.holds_release(now) => Event::AuthorityAwaited,
-        true => Event::Approved,
+    // Without reviewers, a denial would tell the panel's cases apart: only those with records could
+    // still be refused.
+    let needs_reviewers = !row.is_empty() || case.panel_cleared;
+    // Approvers check a release once more, but not a denial. Their assessments must therefore take
+    // the latest statements into account.
+    let behind = case.pending_assessors(row.state);
+    let is_current = |a: &Assessment| counted(a) && !behind.contains(&(a.role, a.slot, case.turn));
+    let event = if needs_reviewers && !Role::ALL.into_iter().all(approved) {
+        Event::ApprovalsMissing
+    } else if case.holds_release(now) {
+        Event::AuthorityAwaited
+    } else if !row.is_empty() {
+        Event::Approved
+    } else if every_role_has_quorum(case, certificates, &is_current) {
+        Event::NothingFound
+    } else {
+        Event::AssessmentsMissing
     };
     (event, None)
 }

@@ -80,10 +80,7 @@ pub(crate) fn record_statement(
     if statement.what == Stated::NoticeSettled && unanswered::is_unanswered(machine, &row)? {
         return unanswered::settle(machine, row, case, statement);
     }
-    if statement.what == Stated::Transcribed
-        && row.state == RequestState::NoData
-        && machine.has(Feature::SecondTranscription)?
-    {
+    if statement.what == Stated::Transcribed && is_comparison(machine, &row, &statement.by)? {
         return record_comparison(machine, &row, case, statement);
     }
     if let Stated::Validated(validation) = &statement.what
@@ -138,8 +135,19 @@ pub(crate) fn record_statement(
     Ok(case_outcome(leaf_index, &row))
 }
 
-/// Logs that a second person has compared the order of a request without records with its original. A letter
-/// may then say that no data are held. The request's state does not change.
+/// Returns whether a person's transcription is a second person's comparison. While an empty request
+/// is open, the clerk who entered it signs the transcription itself.
+fn is_comparison(machine: &Machine<'_>, row: &RequestRow, by: &Name) -> Result<bool, StoreError> {
+    if row.state == RequestState::NoData {
+        return machine.has(Feature::SecondTranscription);
+    }
+    Ok(row.is_empty()
+        && *by != row.request.entered_by
+        && machine.has(Feature::OpenEmptyRequests)?)
+}
+
+/// Logs that a second person has compared the order of a request without records with its original. This
+/// replaces no call-back, and the request's state does not change.
 fn record_comparison(
     machine: &mut Machine<'_>,
     row: &RequestRow,

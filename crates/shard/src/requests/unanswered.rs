@@ -4,8 +4,7 @@
 //!
 //! A vault cannot read the order, so it relies on the members: t of each role must agree on when
 //! its secrecy ends. If the request ends before that many have read the order, they read it
-//! afterwards, and it stays secret until they have. This is always so for a request without
-//! records, which ends at once.
+//! afterwards, and it stays secret until they have.
 
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::request::Purpose;

@@ -315,7 +315,8 @@ pub(crate) struct RequestRow {
     pub(crate) leaf_index: u64,
     pub(crate) selection: Selection,
     /// Each key certificate of the selected records with the number of its roster updates that were
-    /// in force, sorted by certificate.
+    /// in force, sorted by certificate. An order's request without records has the certificate of
+    /// the order's copies instead, unless it ended at its entry.
     pub(crate) rosters: Vec<(CertificateId, u32)>,
     /// The numbers of the selected records' key periods, in ascending order.
     pub(crate) periods: Vec<u32>,
@@ -327,6 +328,11 @@ pub(crate) struct RequestRow {
 }
 
 impl RequestRow {
+    /// Returns whether the request selects no records.
+    pub(crate) fn is_empty(&self) -> bool {
+        self.selection.count == 0
+    }
+
     /// Returns the request's state at `now`, which is `Lapsed` if it expired before disclosure.
     pub(crate) fn state_at(&self, now: Timestamp) -> RequestState {
         next_state(self.state, Event::Expired)

@@ -67,6 +67,7 @@
 //!                              rd 32 | 0x80 | number u8 | part u8           a part of a large sealed file
 //!                              rd 32 | 0x81 | role u8 | slot u8             the sealed reason for an objection
 //! 54    -    SECOND_LOOKS      rd 32                                        second looks at decisions, as logged
+//! 187   -    UNSEARCHABLE      rd 32, of a search that skipped all records  (empty)
 //! 150   -    CASE_LEAVES       rd 32 | leaf index u64                       leaf index u64
 //! 55    p    NUMBERS           as SUBJECTS, of phone records                NumberRow
 //!                              (empty)                                      how many, u64
@@ -200,6 +201,7 @@ pub(crate) const REMEMBERED_ORDER: Table = Table::new(51);
 pub(crate) const ANSWERED: Table = Table::new(52);
 pub(crate) const FILES: Table = Table::new(53);
 pub(crate) const SECOND_LOOKS: Table = Table::new(54);
+pub(crate) const UNSEARCHABLE: Table = Table::new(187);
 pub(crate) const CASE_LEAVES: Table = Table::new(150);
 pub(crate) const ENDINGS: Table = Table::new(56);
 pub(crate) const DIRECTORY: Table = Table::new(60);

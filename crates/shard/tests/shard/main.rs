@@ -18,6 +18,7 @@ mod cost;
 mod crashes;
 mod decisions;
 mod deletions;
+mod denials;
 mod directory;
 mod doubtful_records;
 mod entries;

@@ -296,7 +296,7 @@ fn reads(
     assert!(is_taken(&outcome), "{outcome:?}");
 }
 
-/// If a request has no records or is withdrawn at once, no approver has read whether its order is
+/// If a request ended at its entry or is withdrawn at once, no approver has read whether its order is
 /// secret. They read it afterwards, and it stays secret until a quorum of each committee has.
 #[test]
 fn an_order_that_no_member_has_read_counts_as_secret() {
@@ -306,9 +306,10 @@ fn an_order_that_no_member_has_read_counts_as_secret() {
         query::awaiting_assessment(&world.store, Role::Workflow, slot(number), 9).unwrap()
     };
     let mut world = stocked();
-    world.adopt();
+    world.adopt_version(version_before(Feature::OpenEmptyRequests));
     let until = START_OF_CASE.plus(hours(9));
     let nothing = world.enter(9, order(), |_| {});
+    world.adopt();
     assert_eq!(world.view(nothing).state, State::NoData);
     assert_eq!(asked(&world, 1), [(nothing, 1)]);
     let unread = world.say(nothing, "intake-2", settled());
@@ -392,8 +393,9 @@ fn one_member_alone_does_not_say_what_is_secret() {
     let for_ever = Timestamp(u64::MAX);
     for (claimed, truth) in [(open, until), (for_ever, open)] {
         let mut world = stocked();
-        world.adopt();
+        world.adopt_version(version_before(Feature::OpenEmptyRequests));
         let id = world.enter(9, Some(ticket(TicketPriority::Routine)), |_| {});
+        world.adopt();
         for role in Role::ALL {
             reads(&mut world, id, (role, 1), (Says::Review, claimed));
         }

@@ -180,9 +180,10 @@ fn totals_are_what_all_kinds_of_cases_add_up_to() {
     }
     let withdrawn = entered(&mut world, "withdrawn");
     world.stated(withdrawn, "intake-2", Stated::Withdrawn);
-    world.enter(9, Some(ticket(TicketPriority::Routine)), |request| {
+    let nothing = world.enter(9, Some(ticket(TicketPriority::Routine)), |request| {
         request.reference = "nothing".to_owned();
     });
+    world.assess_all(nothing, Says::Review);
     let late = entered(&mut world, "late");
     world.assess_all(late, Says::Review);
     world.pass(48);

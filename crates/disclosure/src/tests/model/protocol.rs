@@ -22,7 +22,7 @@ use crate::checks::CosignedCheckpoint;
 use crate::follower::LogFollower;
 use crate::release_state::ReleaseEvent;
 use crate::tests::signer;
-use crate::tests::world::{Case, ORIGIN, World, name, seat, signing_key};
+use crate::tests::world::{Case, ORIGIN, World, name, seat, signing_key, subject};
 use crate::trust::Seat;
 
 /// The parameters of one search. Pairs are for the workflow and the legal-review committee.
@@ -33,6 +33,9 @@ pub(super) struct Setup {
     pub(super) liars: [u8; 2],
     pub(super) leader: Leader,
     pub(super) bug: Option<Bug>,
+    /// Whether the request selects no records. Reviewers can approve its denial, and the leader can
+    /// then announce it like any approved request.
+    pub(super) is_empty: bool,
 }
 
 /// The lies that the leader tells.
@@ -111,6 +114,8 @@ pub(super) enum Violation {
     AfterStop,
     /// A value left the member although both committees have cosigned a recall in another history.
     RecalledInAnotherHistory,
+    /// The member handed the leader an intent to release a request without records.
+    ReleasesEmptyRequest,
 }
 
 /// The decision of the observed member's own reviewer.
@@ -191,7 +196,12 @@ impl Protocol {
         let last = world.trust.roster.legal_review.members.last_mut().unwrap();
         last.reviewers.push(in_both_roles);
         world.certify_again();
-        let case = world.submit(&world.request(1));
+        let mut request = world.request(1);
+        if setup.is_empty {
+            request.scope[0].subject = subject(9);
+        }
+        let case = world.submit(&world.with_document(request));
+        assert_eq!(case.selection.count == 0, setup.is_empty);
         let initial = State {
             truth: RunFacts::default(),
             member: Member::default(),
@@ -509,6 +519,9 @@ impl Model for Protocol {
                 let bug = self.setup.bug;
                 if let Some(partial) = state.member.wake(&mut self.world, &self.case, bug) {
                     self.check_release(&state.truth, &partial)?;
+                }
+                if self.setup.is_empty && state.member.posted.is_some() {
+                    return Err(Violation::ReleasesEmptyRequest);
                 }
             }
             Step::NewLeader => {

@@ -496,7 +496,7 @@ impl Script {
         }
     }
 
-    /// Notes an approval, a refusal or a lapse.
+    /// Notes an approval, a refusal, a denial or a lapse.
     fn check_deadline(&mut self, case: &Case) {
         if case.now > case.due {
             self.count(case, "deadline_missed");
@@ -532,18 +532,26 @@ impl Script {
     /// Takes a new request to one of the ends that it can have.
     fn handle(&mut self, case: &mut Case) {
         let fate = self.rng.random_range(0..18);
-        if fate < 2 {
+        // A request without records can be refused or left incomplete too.
+        if fate < 2 || (matches!(fate, 2..=4 | 9) && self.one_in(3)) {
             case.subjects = vec![NOBODY];
         }
         self.receive(case);
         match fate {
-            0 | 1 => {
-                self.end(case, "no_data");
+            0 => {
                 self.assess(case, Says::Review);
-                if case.entered_at > case.due {
-                    self.count(case, "deadline_missed");
-                }
-                self.reply(case);
+                self.deny(case);
+            }
+            // The panel and the reviewers agree to the denial, which is no approval.
+            1 => {
+                self.assess(case, Says::Escalate { rule: 12 });
+                self.count(case, "escalated");
+                self.then(case, 300, |world, id| {
+                    world.panel(id, 1, Decision::Approve);
+                    world.panel(id, 2, Decision::Approve);
+                    world.approve(id);
+                });
+                self.deny(case);
             }
             2..=4 => {
                 let (rule, code) = [
@@ -607,6 +615,12 @@ impl Script {
         };
         self.assess_by(case, roles, Says::Refuse { rule, code });
         self.refuse(case, code);
+    }
+
+    fn deny(&mut self, case: &mut Case) {
+        self.check_deadline(case);
+        self.end(case, "no_data");
+        self.reply(case);
     }
 
     fn refuse(&mut self, case: &mut Case, code: RefusalCode) {

@@ -1,0 +1,447 @@
+//! Tests the requests that select no records. Until an order is cleared, nothing that an authority
+//! can be told depends on whether its targets have records.
+
+use std::collections::BTreeSet;
+
+use bailiwick_envelope::approval::{Approval, Decision, RefusalCode};
+use bailiwick_envelope::assessment::{AssessedDisposition as Says, Assessment};
+use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::leaf::LeafKind;
+use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::statement::Stated;
+use bailiwick_envelope::ticket::TicketPriority;
+use bailiwick_shard::rejection::DecisionRejection;
+use bailiwick_shard::{
+    CommandBody, CommandVersion, Entry, Feature, OrderWithFiles, Outcome, RequestState as State,
+    query,
+};
+use bailiwick_types::{Category, Digest, RequestId, Role};
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+
+use crate::compat::version_before;
+use crate::orders::{person, ticket};
+use crate::searches::{record, send};
+use crate::world::*;
+
+/// The account that the orders name.
+const TARGET: u8 = 9;
+const CALLED_BACK: Stated = Stated::CalledBack {
+    contact: Digest([4; 32]),
+    confirmed: true,
+};
+
+/// What a shard has about the target.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Stored {
+    Records,
+    Nothing,
+    /// It has only another account's address, which no search can examine.
+    Unsearchable,
+}
+
+fn shard(version: CommandVersion, stored: Stored) -> World {
+    let mut world = World::ready();
+    world.adopt_version(version);
+    world.by("vault-1", CommandBody::OpenReportPeriod);
+    world.seat_panel();
+    for intake in ["intake-2", "intake-3"] {
+        let name = name(intake);
+        world.by("operator", CommandBody::EnrolIntake { name });
+    }
+    let mut session = world.open("edge-1", 1);
+    match stored {
+        Stored::Records => {
+            let records = vec![record(&mut world, TARGET, Category::Ip, 8)];
+            send(&mut world, &mut session, records);
+        }
+        Stored::Unsearchable => {
+            let records = world.records_of(1, 1);
+            world.append(&mut session, records);
+        }
+        Stored::Nothing => {}
+    }
+    world
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Order {
+    purpose: Purpose,
+    priority: TicketPriority,
+    is_signed: bool,
+    /// Whether the issuing authority has notified the enforcing authority itself.
+    is_notified: bool,
+}
+
+const ORDINARY: Order = Order {
+    purpose: Purpose::History,
+    priority: TicketPriority::Routine,
+    is_signed: true,
+    is_notified: false,
+};
+
+fn enter(world: &mut World, order: Order, generation: u32) -> RequestId {
+    let mut request = world.request(TARGET, 1);
+    request.purpose = order.purpose;
+    request.scope[0].categories = vec![Category::Ip];
+    request.generation = generation;
+    let mut ticket = ticket(order.priority);
+    ticket.signature = ticket.signature.filter(|_| order.is_signed);
+    let order = world.order_of(request, Some(ticket));
+    let body = match (order.request.purpose, generation) {
+        (Purpose::Search, _) => {
+            let files = Vec::new();
+            CommandBody::EnterSearch(Box::new(OrderWithFiles { order, files }))
+        }
+        (_, 1) => CommandBody::Enter(Entry::Order(Box::new(order))),
+        _ => CommandBody::Enter(Entry::Correction(Box::new(order))),
+    };
+    match world.by("intake-1", body) {
+        Outcome::RequestLogged { request, .. } => request,
+        other => panic!("{other:?}"),
+    }
+}
+
+/// Something that approvers or people do, whatever the request has selected.
+#[derive(Clone, Debug)]
+enum Step {
+    /// The approvers in this many slots of each committee assess the order alike.
+    Assess(u8, Says),
+    State(&'static str, Stated),
+    Panel(Decision),
+    Review(Role, Decision),
+    Wait(u64),
+    Correct,
+}
+
+fn pick<T: Clone>(rng: &mut StdRng, all: &[T]) -> T {
+    all[rng.random_range(0..all.len())].clone()
+}
+
+/// Invents the next step. Most are what the request waits for, and the others come at any time.
+fn invent_step(rng: &mut StdRng, state: State) -> Step {
+    let code = RefusalCode::PressOrExpression;
+    let says = [
+        Says::Review,
+        Says::Escalate { rule: 12 },
+        Says::Escalate { rule: 25 },
+        Says::Incomplete { rule: 21 },
+        Says::HoldForAuthority,
+        Says::Refuse { rule: 10, code },
+    ];
+    let approves = rng.random_ratio(3, 4);
+    let decision = if approves {
+        Decision::Approve
+    } else {
+        Decision::Refuse(code)
+    };
+    let denied = Stated::CalledBack {
+        contact: Digest([4; 32]),
+        confirmed: false,
+    };
+    let steps = [
+        Step::Assess(pick(rng, &[1, 2, 2, 2]), pick(rng, &says)),
+        Step::Panel(decision),
+        Step::Review(pick(rng, &Role::ALL), decision),
+        Step::State("intake-1", Stated::Transcribed),
+        Step::State("intake-2", CALLED_BACK),
+        Step::State("intake-2", denied),
+        Step::State("intake-2", Stated::Notified),
+        Step::State("intake-3", Stated::EnforcingCleared),
+        Step::State("intake-3", Stated::EnforcingObjected),
+        Step::State("intake-2", Stated::Withdrawn),
+        Step::Wait(pick(rng, &[1, 5, 13, 25])),
+        Step::Correct,
+    ];
+    let awaited = match state {
+        State::Escalated => 1,
+        State::InReview => 2,
+        _ => 0,
+    };
+    if rng.random_ratio(2, 3) {
+        steps[awaited].clone()
+    } else {
+        pick(rng, &steps)
+    }
+}
+
+/// Takes a step, and returns which of its commands the shard rejected. It stops once `is_over`.
+fn take(
+    world: &mut World,
+    (id, order): (&mut RequestId, Order),
+    step: &Step,
+    mut is_over: impl FnMut(&World, RequestId) -> bool,
+) -> Vec<bool> {
+    let mut rejected = Vec::new();
+    let commands = match step {
+        Step::Assess(slots, _) => 2 * slots,
+        Step::Panel(_) | Step::Review(..) => 2,
+        _ => 1,
+    };
+    for turn in 0..commands {
+        let outcome = match step {
+            Step::Assess(_, says) => {
+                let (role, number) = (Role::ALL[usize::from(turn % 2)], 1 + turn / 2);
+                let mut unsigned = world.assessment(*id, role, number, *says);
+                unsigned.notice.notified_with_order = order.is_notified;
+                let assessment = Assessment::sign(unsigned, &identity(role, slot(number)));
+                let turn = world.turn(*id);
+                world.by("member", CommandBody::Assess { assessment, turn })
+            }
+            Step::State(by, what) => world.say(*id, by, what.clone()),
+            Step::Panel(decision) => {
+                let decision = Box::new(world.panel_decision(*id, 1 + turn, *decision));
+                let by = format!("panel-{}", 1 + turn);
+                world.by(&by, CommandBody::DecidePanel { decision })
+            }
+            Step::Review(role, decision) => world.decide(*id, *role, 1 + turn, *decision),
+            Step::Wait(hours) => {
+                world.pass(*hours);
+                Outcome::Accepted
+            }
+            Step::Correct => {
+                let generation = world.view(*id).request.generation + 1;
+                *id = enter(world, order, generation);
+                Outcome::Accepted
+            }
+        };
+        rejected.push(matches!(outcome, Outcome::Rejected(_)));
+        if is_over(world, *id) {
+            break;
+        }
+    }
+    rejected
+}
+
+/// Returns whether the request with records is cleared: only its reviewers remain, or the panel has
+/// passed it on and its reviewers have approved too.
+fn is_cleared(view: &RequestView) -> bool {
+    let panel = &view.case.as_ref().expect("an order").panel;
+    let passed_on = panel.iter().filter(|it| it.decision == Decision::Approve);
+    match passed_on.count() {
+        0 | 1 => view.state == State::InReview,
+        _ => view.state == State::Approved,
+    }
+}
+
+/// Returns a request as letters and tasks read it. Signatures of decisions cover the selection, so only
+/// their verdicts are kept.
+fn without_selection(view: RequestView) -> impl PartialEq + std::fmt::Debug {
+    let case = view.case.expect("an order");
+    let reviewers = Vec::from_iter(view.decisions.iter().map(|it| it.statement.decision));
+    let panel = Vec::from_iter(case.panel.iter().map(|it| it.decision));
+    let order = (
+        case.terms,
+        case.decide_by,
+        case.assessments,
+        case.statements,
+    );
+    (
+        view.state,
+        view.refusal,
+        view.awaited,
+        reviewers,
+        panel,
+        order,
+    )
+}
+
+/// Runs one invented order in a shard with records and in one without. Returns the state in which the
+/// empty request is left, or the first difference.
+fn run_in_both(seed: u64, shards: &[World; 3]) -> Result<State, String> {
+    let rng = &mut StdRng::seed_from_u64(seed);
+    let order = Order {
+        purpose: pick(rng, &[Purpose::Identify, Purpose::History, Purpose::Search]),
+        priority: pick(rng, &[TicketPriority::Routine, TicketPriority::Emergency]),
+        is_signed: rng.random(),
+        is_notified: rng.random_ratio(1, 4),
+    };
+    let is_unsearchable = order.purpose == Purpose::Search && rng.random();
+    let mut full = shards[0].clone();
+    let mut empty = shards[1 + usize::from(is_unsearchable)].clone();
+    let mut full_id = enter(&mut full, order, 1);
+    let mut empty_id = enter(&mut empty, order, 1);
+    assert_eq!(full.view(full_id).selection.count, 1);
+    assert_eq!(empty.view(empty_id).selection.count, 0);
+    let mut steps = Vec::new();
+    let mut answers = (Vec::new(), Vec::new());
+    loop {
+        let (with, without) = (full.view(full_id), empty.view(empty_id));
+        let (state, left) = (with.state, without.state);
+        if is_cleared(&with) {
+            let denial = match is_unsearchable {
+                true => (State::Refused, Some(RefusalCode::InsufficientInformation)),
+                false => (State::NoData, None),
+            };
+            // It may still wait for the enforcing authority, or for assessments of a late statement.
+            let waits = matches!(left, State::HeldForAuthority | State::Triage);
+            assert!(
+                waits || (left, without.refusal) == denial,
+                "seed {seed}: {left}"
+            );
+            return Ok(left);
+        }
+        let (with, without) = (without_selection(with), without_selection(without));
+        if with != without || answers.0 != answers.1 {
+            return Err(format!(
+                "seed {seed}, {order:?} after {steps:?}:\n{with:?}\n{without:?}\n{answers:?}"
+            ));
+        }
+        if state.is_end() || steps.len() == 12 {
+            return Ok(left);
+        }
+        let step = invent_step(rng, state);
+        let stops = |world: &World, id| is_cleared(&world.view(id));
+        answers.0 = take(&mut full, (&mut full_id, order), &step, stops);
+        let mut commands_left = answers.0.len();
+        answers.1 = take(&mut empty, (&mut empty_id, order), &step, |_, _| {
+            commands_left -= 1;
+            commands_left == 0
+        });
+        steps.push(step);
+    }
+}
+
+fn shards(version: CommandVersion) -> [World; 3] {
+    [Stored::Records, Stored::Nothing, Stored::Unsearchable].map(|stored| shard(version, stored))
+}
+
+#[test]
+fn an_order_takes_the_same_way_with_and_without_records_until_it_is_cleared() {
+    let shards = shards(CommandVersion::NEWEST);
+    let run = |seed| run_in_both(seed, &shards).unwrap_or_else(|found| panic!("{found}"));
+    let ends: BTreeSet<State> = (0..2000).map(run).collect();
+    let expected = [
+        State::NoData,
+        State::Refused,
+        State::Withdrawn,
+        State::Lapsed,
+        State::HeldForAuthority,
+    ];
+    assert!(expected.iter().all(|end| ends.contains(end)), "{ends:?}");
+}
+
+#[test]
+fn the_two_worlds_differ_where_an_empty_request_ends_at_its_entry() {
+    let shards = shards(version_before(Feature::OpenEmptyRequests));
+    assert!((0..20).all(|seed| run_in_both(seed, &shards).is_err()));
+}
+
+fn entered_empty(order: Order) -> (World, RequestId) {
+    let mut world = shard(CommandVersion::NEWEST, Stored::Nothing);
+    let id = enter(&mut world, order, 1);
+    (world, id)
+}
+
+fn passed_on_by_the_panel() -> (World, RequestId) {
+    let (mut world, id) = entered_empty(ORDINARY);
+    world.assess_all(id, Says::Escalate { rule: 12 });
+    world.panel(id, 1, Decision::Approve);
+    assert_eq!(world.panel(id, 2, Decision::Approve), State::InReview);
+    (world, id)
+}
+
+#[test]
+fn an_ordinary_denial_needs_only_the_approvers() {
+    let (mut world, id) = entered_empty(ORDINARY);
+    assert_eq!(world.view(id).state, State::Triage);
+    world.assess_all(id, Says::Review);
+    assert_eq!(world.view(id).state, State::NoData);
+}
+
+#[test]
+fn only_the_reviewers_of_the_orders_certificate_decide_on_an_empty_request() {
+    let (mut world, id) = passed_on_by_the_panel();
+    let role = Role::Workflow;
+    let forged = Approval::sign(world.statement(id, role, 1), &person("stranger"));
+    let slot = slot(1);
+    assert_eq!(
+        world.by("stranger", decide(forged)),
+        Outcome::Rejected(DecisionRejection::NotReviewer { role, slot }.into())
+    );
+    world.approve(id);
+    assert_eq!(world.view(id).state, State::NoData);
+}
+
+#[test]
+fn nothing_is_released_for_an_empty_request() {
+    let (mut world, id) = passed_on_by_the_panel();
+    world.approve(id);
+    for (role, slot) in members() {
+        let outcome = world.release(id, role, slot.number());
+        assert!(matches!(outcome, Outcome::Rejected(_)), "{outcome:?}");
+        let asked = query::awaiting(&world.store, role, slot, world.now, 9);
+        assert_eq!(asked.unwrap(), []);
+    }
+}
+
+#[test]
+fn a_comparison_replaces_no_call_back() {
+    let (mut world, id) = entered_empty(Order {
+        is_signed: false,
+        ..ORDINARY
+    });
+    world.stated(id, "intake-1", Stated::Transcribed);
+    world.assess_all(id, Says::Incomplete { rule: 21 });
+    let turn = world.turn(id);
+    let state = world.stated(id, "intake-2", Stated::Transcribed);
+    assert_eq!((state, world.turn(id)), (State::Incomplete, turn));
+    world.stated(id, "intake-2", CALLED_BACK);
+    world.assess_all(id, Says::Review);
+    assert_eq!(world.view(id).state, State::NoData);
+}
+
+/// No approver checks a denial again, so a statement must not pass unread.
+#[test]
+fn a_denial_waits_until_the_approvers_have_read_the_latest_statement() {
+    let (mut world, id) = passed_on_by_the_panel();
+    world.stated(id, "intake-2", CALLED_BACK);
+    world.approve(id);
+    assert_eq!(world.view(id).state, State::Triage);
+    world.assess_all(id, Says::Review);
+    assert_eq!(world.view(id).state, State::NoData);
+}
+
+#[test]
+fn a_denial_waits_for_the_enforcing_authority() {
+    let order = Order {
+        is_notified: true,
+        ..ORDINARY
+    };
+    let (mut world, mut id) = entered_empty(order);
+    for (step, state) in [
+        (Step::Assess(2, Says::Review), State::HeldForAuthority),
+        (Step::Wait(5), State::Triage),
+        (Step::Assess(2, Says::Review), State::NoData),
+    ] {
+        take(&mut world, (&mut id, order), &step, |_, _| false);
+        assert_eq!(world.view(id).state, state, "{step:?}");
+    }
+}
+
+/// A logged refusal would count against the authority when it asks again.
+#[test]
+fn a_search_that_skipped_records_is_refused_without_a_refusal_in_the_log() {
+    let mut world = shard(CommandVersion::NEWEST, Stored::Unsearchable);
+    let search = Order {
+        purpose: Purpose::Search,
+        ..ORDINARY
+    };
+    let id = enter(&mut world, search, 1);
+    world.assess_all(id, Says::Review);
+    assert_eq!(world.view(id).state, State::Refused);
+    let leaves = query::leaves(&world.store, 0, 1000).unwrap();
+    let mut kinds = leaves.iter().map(|leaf| leaf.content.kind());
+    assert!(!kinds.any(|kind| kind == LeafKind::Refusal));
+}
+
+#[test]
+fn a_request_that_ended_before_the_upgrade_stays_as_it_is() {
+    let before = version_before(Feature::OpenEmptyRequests);
+    let mut world = shard(before, Stored::Nothing);
+    let id = enter(&mut world, ORDINARY, 1);
+    world.adopt();
+    world.assess_all(id, Says::Escalate { rule: 12 });
+    let view = world.view(id);
+    assert_eq!((view.state, view.rosters), (State::NoData, Vec::new()));
+}
