@@ -11,9 +11,9 @@ use crate::orders::{Order, Target, Use};
 use crate::time::{DAY, Window, iso};
 use crate::world::{Place, World};
 
-const CHECKLIST: &str = include_str!("../../config/checklist.txt");
-const FINDINGS: &str = include_str!("../../config/findings.json");
-const SAMPLE_ORDER: &str = include_str!("../../config/order.json");
+pub(crate) const CHECKLIST: &str = include_str!("../../config/checklist.txt");
+pub(crate) const FINDINGS: &str = include_str!("../../config/findings.json");
+pub(crate) const SAMPLE_ORDER: &str = include_str!("../../config/order.json");
 
 /// The targets for which the clerk was asked to choose a person, each with whether the clerk did.
 pub(crate) type Choices = BTreeMap<String, bool>;
@@ -113,6 +113,13 @@ impl Clerk<'_> {
         let is_reached = self.order.place(&request.place).is_ok();
         match self.state_after(request, &passing)?.as_str() {
             "no-data" => return Ok(false),
+            // Only a request without records waits for the enforcing authority before any review.
+            "held-for-authority" if self.is_notified() => {
+                self.clear_enforcing_authority(request)?;
+                let state = self.state_after(request, &["held-for-authority", "triage"])?;
+                ensure!(state == "no-data", "{request} is {state}");
+                return Ok(false);
+            }
             "refused" if !is_reached => return Ok(false),
             "in-review" if is_reached => {}
             _ => bail!(
@@ -127,13 +134,8 @@ impl Clerk<'_> {
             .map(|question| format!("{question} yes\n"))
             .collect();
         let checklist = self.write("checklist", &answers)?;
-        if self.order.is_history() && self.order.forum == "DE" {
-            for person in ["anna", "dora"] {
-                self.run(
-                    person,
-                    &format!("request state {request} enforcing-cleared --yes"),
-                )?;
-            }
+        if self.is_notified() {
+            self.clear_enforcing_authority(request)?;
         }
         for person in ["anna", "ben", "dora", "emil"] {
             self.run(
@@ -142,6 +144,21 @@ impl Clerk<'_> {
             )?;
         }
         Ok(true)
+    }
+
+    /// Returns whether the court has notified an enforcing authority of the order.
+    fn is_notified(&self) -> bool {
+        self.order.is_history() && self.order.forum == "DE"
+    }
+
+    fn clear_enforcing_authority(&self, request: &Request) -> Result<()> {
+        for person in ["anna", "dora"] {
+            self.run(
+                person,
+                &format!("request state {request} enforcing-cleared --yes"),
+            )?;
+        }
+        Ok(())
     }
 
     /// Works like [`Self::approve`], but has the reviewers refuse where the order is not searched.

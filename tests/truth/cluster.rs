@@ -37,7 +37,7 @@ pub(crate) struct Cluster {
     port: u16,
     pub(crate) clock: Clock,
     process: Child,
-    /// The vaults that the test has started again, by name.
+    /// The services that the test has started itself, by name.
     restarted: Mutex<BTreeMap<String, Child>>,
     folder: TempDir,
 }
@@ -198,11 +198,24 @@ impl Cluster {
 
     /// Starts a vault that was killed. It ends with the rest of the cluster.
     pub(crate) fn start_vault(&self, name: &str) -> Result<()> {
-        let log = File::options().append(true).open(self.log_of(name))?;
-        let vault = Command::new("env")
+        self.start_service("vault", name)
+    }
+
+    /// Starts the desk for programs, and waits until it answers.
+    pub(crate) fn start_desk(&self) -> Result<()> {
+        self.start_service("desk", "intake-1")?;
+        wait_for(|| Ok(self.call_desk("GET", "/v1/office", "").ok().map(drop)))
+    }
+
+    fn start_service(&self, command: &str, name: &str) -> Result<()> {
+        let log = File::options()
+            .create(true)
+            .append(true)
+            .open(self.log_of(name))?;
+        let service = Command::new("env")
             .args(self.clock.environment())
             .arg(&self.program)
-            .args(["vault", "--config", &format!("dev/{name}/{name}.toml")])
+            .args([command, "--config", &format!("dev/{name}/{name}.toml")])
             .current_dir(self.folder.path())
             .env_remove("BAILIWICK_PROFILE")
             .stdin(Stdio::null())
@@ -213,7 +226,7 @@ impl Cluster {
         self.restarted
             .lock()
             .expect("no panic holds it")
-            .insert(name.to_owned(), vault);
+            .insert(name.to_owned(), service);
         Ok(())
     }
 
@@ -243,6 +256,15 @@ impl Cluster {
 
     /// Posts to the edge as a backend, and repeats the call while its outcome is unknown.
     pub(crate) fn post_to_edge(&self, path: &str, body: &str) -> Result<(u16, Value)> {
+        self.call(self.port, "POST", path, body)
+    }
+
+    /// Calls the desk as a company's case system.
+    pub(crate) fn call_desk(&self, method: &str, path: &str, body: &str) -> Result<(u16, Value)> {
+        self.call(self.port + 2, method, path, body)
+    }
+
+    fn call(&self, port: u16, method: &str, path: &str, body: &str) -> Result<(u16, Value)> {
         let mut roots = rustls::RootCertStore::empty();
         for authority in CertificateDer::pem_file_iter(self.path("dev/tls/authority.pem"))? {
             roots.add(authority?)?;
@@ -258,13 +280,13 @@ impl Cluster {
                 .with_client_auth_cert(chain, key)?,
         );
         let head = format!(
-            "POST {path} HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\n"
+            "{method} {path} HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\n"
         );
         let mut last_reply = String::new();
         wait_for(|| {
             let tls = rustls::ClientConnection::new(config.clone(), "127.0.0.1".try_into()?)?;
             let response = exchange(
-                rustls::StreamOwned::new(tls, connect(self.port)?),
+                rustls::StreamOwned::new(tls, connect(port)?),
                 &head,
                 body.as_bytes(),
             )?;

@@ -33,10 +33,12 @@ mod theft;
 mod time;
 mod timeline;
 mod today;
+mod two_worlds;
 mod world;
 
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use anyhow::{Context, Result, anyhow};
@@ -70,13 +72,28 @@ fn setting<T: FromStr>(name: &str) -> Result<Option<T>> {
         .transpose()
 }
 
+/// The tests share their browsers' cookies and their ports, so only one may have a cluster.
+static CLUSTER: Mutex<()> = Mutex::new(());
+
+fn program() -> Result<PathBuf> {
+    let built = || env!("CARGO_BIN_EXE_bailiwick-process").into();
+    Ok(setting::<PathBuf>("PROGRAM")?
+        .unwrap_or_else(built)
+        .canonicalize()?)
+}
+
+#[test]
+fn a_court_cannot_tell_whether_records_exist_before_its_order_is_cleared() -> Result<()> {
+    let _alone = CLUSTER.lock();
+    two_worlds::compare(&program()?)
+}
+
 #[test]
 #[allow(clippy::print_stdout, reason = "a long run reports its progress")]
 fn every_statement_to_a_court_is_true() -> Result<()> {
     let first_seed: u64 = setting("SEED")?.unwrap_or(1);
     let wanted: Option<usize> = setting("STATEMENTS")?;
-    let program: PathBuf =
-        setting("PROGRAM")?.unwrap_or_else(|| env!("CARGO_BIN_EXE_bailiwick-process").into());
+    let _alone = CLUSTER.lock();
     let damage: Option<u8> = setting("DAMAGE")?;
     let growth: Option<u8> = setting("GROWTH")?;
     let mut total = Tally::default();
@@ -87,7 +104,7 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
             partitions: 1 + u16::from(growth.map_or(seed == first_seed + 1, |switch| switch > 0)),
         };
         let tally = run
-            .test_world(&program.canonicalize()?)
+            .test_world(&program()?)
             .with_context(|| format!("with BAILIWICK_TRUTH_SEED={seed}"))?;
         println!("seed {seed}: {tally}");
         let is_stuck = tally.statements == 0;

@@ -340,7 +340,7 @@ fn wait_for_form(
 }
 
 /// Signs a statement about a request.
-fn state(browser: &mut Browser, request: &Request, what: &str) -> Result<()> {
+pub(crate) fn state(browser: &mut Browser, request: &Request, what: &str) -> Result<()> {
     let button = format!("value=\"{what}\"");
     wait_for_form(browser, request, "/state", &button)?;
     browser.submit("/state", &button, &[("what", what)])?;

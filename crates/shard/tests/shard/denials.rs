@@ -370,7 +370,7 @@ fn nothing_is_released_for_an_empty_request() {
     for (role, slot) in members() {
         let outcome = world.release(id, role, slot.number());
         assert!(matches!(outcome, Outcome::Rejected(_)), "{outcome:?}");
-        let asked = query::awaiting(&world.store, role, slot, world.now, 9);
+        let asked = query::awaiting_release(&world.store, role, slot, world.now, 9);
         assert_eq!(asked.unwrap(), []);
     }
 }

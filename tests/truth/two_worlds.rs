@@ -1,0 +1,283 @@
+//! Takes the same order through a cluster twice: for an account with records, and for one without.
+//! Until the order is cleared, the court must get the same calls and the same letters.
+
+use std::fs;
+use std::path::Path;
+
+use anyhow::{Context, Result, ensure};
+use serde_json::{Value, json};
+
+use crate::browser::Browser;
+use crate::clerk::{CHECKLIST, FINDINGS, Request, SAMPLE_ORDER};
+use crate::cluster::{Cluster, wait_for};
+use crate::pdf;
+use crate::time::{self, DAY, HOUR, iso};
+
+/// How an order is entered, and its letters are written.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Way {
+    Commands,
+    Api,
+    Console,
+}
+
+/// What happens to an order.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Fate {
+    /// The court does not confirm its scan, or its signed order lacks the maximum sentence.
+    Doubtful,
+    /// The target is a journalist. The rights panel passes the order on, and the reviewers refuse it.
+    Refused,
+    /// The reviewers approve that order.
+    Approved,
+}
+
+struct Case<'a> {
+    cluster: &'a Cluster,
+    way: Way,
+    /// The order's reference, its account, and the name of its files. It contains a digit.
+    name: String,
+    /// The path of the case in the console, or at the desk.
+    path: String,
+    id: String,
+    /// The words of each letter that the court could get, and whether it could be called, after each step.
+    seen: Vec<(String, Vec<String>)>,
+}
+
+/// Returns a text's words, without ids, numbers and times.
+fn words(text: &str) -> Vec<String> {
+    let is_word = |word: &&str| {
+        !word.bytes().all(|byte| byte.is_ascii_hexdigit())
+            && !word.bytes().any(|byte| byte.is_ascii_digit())
+    };
+    let all = text.split(|letter: char| !letter.is_alphanumeric());
+    all.filter(is_word).map(str::to_owned).collect()
+}
+
+impl Case<'_> {
+    fn run(&self, person: &str, command: &str, options: &str) -> Result<()> {
+        let line = format!("{command} {} --jurisdiction DE {options} --yes", self.id);
+        self.cluster.run(person, &line)?.checked().map(drop)
+    }
+
+    fn page(&self, person: &'static str) -> Result<Browser> {
+        let mut browser = Browser::sign_in(self.cluster.console_port(), person)?;
+        browser.load(&format!("/{person}/requests/DE/{}", self.id))?;
+        Ok(browser)
+    }
+
+    fn state(&self, person: &'static str, what: &str) -> Result<()> {
+        let request = Request {
+            place: "DE".to_owned(),
+            id: self.id.clone(),
+        };
+        crate::paper::state(&mut self.page(person)?, &request, what)
+    }
+
+    fn enter_signed(&mut self, fate: Fate) -> Result<()> {
+        let (cluster, name, now) = (self.cluster, &self.name, self.cluster.clock.now());
+        let mut order: Value = serde_json::from_str(SAMPLE_ORDER)?;
+        let mut findings: Value = serde_json::from_str(FINDINGS)?;
+        order["reference"] = json!(name);
+        (order["issued_at"], order["valid_from"]) = (json!(iso(now)), json!(iso(now)));
+        order["valid_until"] = json!(iso(now + DAY));
+        order["scope"] = json!({"subjects": [name], "kinds": ["phone"], "purpose": "identify"});
+        if fate == Fate::Doubtful {
+            order["offence"] = json!({"code": "fraud", "label": "sold nothing"});
+            order["scope"] = json!({
+                "subjects": [name], "kinds": ["ip"], "purpose": "history",
+                "from": iso(now - DAY), "to": iso(now - HOUR),
+            });
+        } else {
+            findings["protected"] = json!(["journalist"]);
+        }
+        fs::write(cluster.path("order.json"), order.to_string())?;
+        fs::write(cluster.path("findings.json"), findings.to_string())?;
+        let key = "dev/keys/officer-amtsgericht-berlin.key";
+        let sign = format!("order sign order.json --key {key} --out {name}.json");
+        cluster.run("intake-1", &sign)?.checked()?;
+        let entered = if self.way == Way::Api {
+            let new = json!({"title": name, "files": [name]});
+            let (_, added) = cluster.call_desk("POST", "/v1/arrivals", &new.to_string())?;
+            let arrival = added["arrival"].as_str().context(added.to_string())?;
+            self.path = format!("/v1/arrivals/{arrival}");
+            let package: Value =
+                serde_json::from_slice(&fs::read(cluster.path(&format!("{name}.json")))?)?;
+            let findings = findings.to_string();
+            let body = json!({"package": package, "recipient": "desk-1", "findings": findings});
+            let path = format!("/v1/requests/DE?arrival={arrival}");
+            cluster.call_desk("POST", &path, &body.to_string())?.1["id"].clone()
+        } else {
+            let options = "--recipient dev/keys/desk-1.card.toml --findings findings.json";
+            let enter = format!("order enter {name}.json --jurisdiction DE {options}");
+            let printed = cluster.run("intake-1", &enter)?.checked()?.documents();
+            printed.first().context("no request")?["request"].clone()
+        };
+        self.id = entered.as_str().context("no id")?.to_owned();
+        Ok(())
+    }
+
+    fn enter_typed(&mut self) -> Result<()> {
+        let mut mila = Browser::sign_in(self.cluster.console_port(), "mila")?;
+        self.path = mila.drop_original(&format!("An invented order, {}", self.name))?;
+        mila.submit(&self.path, "", &[("authority", "amtsgericht-berlin")])?;
+        let issued = iso(self.cluster.clock.now());
+        let fields = [
+            ("officer", "not-listed"),
+            ("reference", &self.name),
+            ("legal_basis", "Regulation (EU) 2023/1543"),
+            ("issued_at", &issued[..16]),
+            ("zone", &time::zone(0)),
+            ("scope.subjects", &self.name),
+            ("scope.kinds", "phone"),
+            ("scope.purpose", "identify"),
+            ("offence.label", "sold tickets that never existed"),
+            ("offence.code", "fraud"),
+            ("offence.maximum_years", "5"),
+            ("case_type", "fraud"),
+            ("subject_role", "suspect"),
+            ("terms_violation", "true"),
+        ];
+        mila.submit(&self.path, "", &fields)?;
+        let findings = [
+            ("dual", "both"),
+            ("conflict", "none"),
+            ("protected", "journalist"),
+        ];
+        mila.submit("/enter", "", &findings)?;
+        let mut links = mila.links("/mila/requests/DE/");
+        links.push(mila.path.clone());
+        let mut ids = links.iter().filter_map(|link| link.rsplit('/').next());
+        self.id = (ids.find(|id| id.len() == 64).context(mila.text())?).to_owned();
+        Ok(())
+    }
+
+    /// Waits until the request is in one of these states, and notes what the court could get then.
+    fn settle(&mut self, states: &[&str]) -> Result<()> {
+        let (cluster, id) = (self.cluster, &self.id);
+        let show = format!("request show {id} --jurisdiction DE");
+        let state = wait_for(|| {
+            let shown = cluster.run("auditor-1", &show)?.checked()?.documents();
+            let state = shown.first().and_then(|shown| shown["state"].as_str());
+            Ok(state.filter(|it| states.contains(it)).map(str::to_owned))
+        })
+        .with_context(|| format!("{} is never {states:?}", self.name))?;
+        let mut texts = Vec::new();
+        match self.way {
+            Way::Commands => {
+                let options = format!("--jurisdiction DE --order {}.json", self.name);
+                let letter = format!("request letter {id} {options} --language en");
+                texts.push(cluster.run("intake-1", &letter)?.stdout);
+            }
+            Way::Api => {
+                let path = format!("/v1/letters/DE/{id}?language=en");
+                let (status, letter) = cluster.call_desk("GET", &path, "")?;
+                texts.extend((status == 200).then(|| letter.to_string()));
+                let path = format!("{}/case?language=en", self.path);
+                texts.push(cluster.call_desk("GET", &path, "")?.1["outline"].to_string());
+            }
+            Way::Console => {
+                let mut noah = self.page("noah")?;
+                let calls = noah.form("/state", "value=\"confirmed\"").is_some();
+                texts.push(format!("is called: {calls}"));
+                let path = self.path.replace("/mila/", "/noah/");
+                let letter = noah.fetch(&format!("{path}/answer?language=en"), None)?;
+                if letter.body.starts_with(b"%PDF") {
+                    texts.push(format!("{:?}", pdf::read(&letter.body)?));
+                }
+            }
+        }
+        self.seen.push((state, words(&texts.join(" "))));
+        Ok(())
+    }
+
+    /// Takes the order to its end, or until it is cleared.
+    fn play(&mut self, fate: Fate) -> Result<()> {
+        if self.way == Way::Console {
+            self.enter_typed()?;
+            self.settle(&["incomplete"])?;
+            self.state("mila", "transcribed")?;
+            if fate == Fate::Doubtful {
+                self.state("noah", "denied")?;
+                return self.settle(&["refused"]);
+            }
+            self.state("noah", "confirmed")?;
+        } else {
+            self.enter_signed(fate)?;
+            if fate == Fate::Doubtful {
+                self.settle(&["incomplete"])?;
+                self.run("anna", "request state", "withdrawn")?;
+                return self.settle(&["withdrawn"]);
+            }
+        }
+        self.settle(&["escalated"])?;
+        for person in ["gina", "hugo"] {
+            self.run(person, "panel approve", "--checklist answers.txt")?;
+        }
+        self.settle(&["in-review"])?;
+        if fate == Fate::Refused {
+            for person in ["anna", "ben"] {
+                self.run(person, "review refuse", "--code press_or_expression")?;
+            }
+            return self.settle(&["refused"]);
+        }
+        for person in ["anna", "ben", "dora", "emil"] {
+            self.run(person, "review approve", "--checklist answers.txt")?;
+        }
+        self.settle(&["no-data"])
+    }
+}
+
+fn store(cluster: &Cluster, account: &str, number: u8) -> Result<()> {
+    let at = iso(cluster.clock.now() - 2 * HOUR);
+    let put = format!("record put --account {account} --residence DE --at {at}");
+    for value in [
+        format!("--phone +491713920{number:03}"),
+        format!("--address 192.0.2.{number} --port 40000"),
+    ] {
+        let stored = cluster.run("backend-1", &format!("{put} {value}"))?;
+        stored.checked()?;
+    }
+    Ok(())
+}
+
+pub(crate) fn compare(program: &Path) -> Result<()> {
+    let cluster = &Cluster::start(program, None, time::now(), false)?;
+    cluster.start_desk()?;
+    let answers = CHECKLIST.lines().map(|line| format!("{line} yes\n"));
+    fs::write(cluster.path("answers.txt"), String::from_iter(answers))?;
+    let ways = [Way::Commands, Way::Api, Way::Console];
+    let mut number = 10;
+    let mut play = |way, fate, has_records| {
+        number += 1;
+        // An arrival's file is its name too, so the name must be valid Base64.
+        let name = format!("person{number}");
+        if has_records {
+            store(cluster, &name, number)?;
+        }
+        let mut case = Case {
+            cluster,
+            way,
+            name,
+            path: String::new(),
+            id: String::new(),
+            seen: Vec::new(),
+        };
+        let played = case.play(fate).map(|()| case.seen);
+        played.with_context(|| format!("{way:?}, {fate:?}, with records: {has_records}"))
+    };
+    for way in ways {
+        for fate in [Fate::Doubtful, Fate::Refused] {
+            let (with, without) = (play(way, fate, true)?, play(way, fate, false)?);
+            ensure!(with == without, "{way:?}, {fate:?}:\n{with:?}\n{without:?}");
+        }
+        let seen = play(way, Fate::Approved, false)?;
+        let denies = |(_, words): &(_, Vec<String>)| words.join(" ").contains("found no");
+        let denials = Vec::from_iter(seen.iter().map(denies));
+        ensure!(
+            denials.iter().position(|it| *it) == Some(seen.len() - 1),
+            "{way:?} must deny once the order is cleared, and only then: {seen:?}"
+        );
+    }
+    Ok(())
+}
