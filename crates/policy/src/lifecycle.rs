@@ -35,7 +35,7 @@
 //! | `nothing-found` | pending | `no-data` |
 //!
 //! A request begins as `triage` if it came with an order's ticket. Any other begins as `in-review`,
-//! or as `no-data` if no record is in its scope. Each new assessment, statement or decision on a
+//! or as `no-data` if it selects no records and the policy demands no order. Each new assessment, statement or decision on a
 //! pending request causes all of them to be counted again, and the first of the table's first seven
 //! events that applies then occurs. If the issuing authority notifies the enforcing authority, only
 //! an approved request waits for the answer: `authority-awaited` then replaces `approved`.
@@ -112,7 +112,7 @@ words! {
 }
 
 /// Returns the initial state of a request whose selection has `records` records. A shard that keeps
-/// an order's empty request open begins it as `triage` instead.
+/// an order's empty request open begins it like one with records.
 pub fn first_state(records: u32, has_order: bool) -> RequestState {
     match (records, has_order) {
         (0, _) => RequestState::NoData,

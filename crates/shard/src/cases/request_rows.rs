@@ -64,7 +64,7 @@ pub(crate) fn request_end(row: &RequestRow) -> Timestamp {
 pub(crate) fn request_holds(row: &RequestRow, now: Timestamp) -> bool {
     let state = row.state_at(now);
     let waits = state.is_open() || state == RequestState::Disclosed;
-    waits && now < request_until(row)
+    waits && !row.is_empty() && now < request_until(row)
 }
 
 /// Returns the scopes that are protected at `now` by up to `limit` requests whose numbers follow

@@ -61,6 +61,9 @@ pub(crate) fn decide(machine: &mut Machine<'_>, approval: Approval) -> Result<Ou
     if case.as_ref().is_some_and(sits) {
         return Err(DecisionRejection::PanelPerson(machine.by.clone()).into());
     }
+    if row.is_empty() && approval.statement.decision == Decision::Approve {
+        empty::check_approval(machine.reader(), &row, case.as_ref(), &approval)?;
+    }
     let content = LeafContent::Decision(Box::new(approval.clone()));
     let leaf_index = machine.log(content)?;
     let by = machine.by.clone();
@@ -176,9 +179,6 @@ pub(super) fn check_reviewer(
 ) -> Result<(), Stop> {
     let seated = |number| member(machine.reader(), number, role, slot, row.logged_at);
     let not_reviewer = DecisionRejection::NotReviewer { role, slot };
-    if certificates.is_empty() {
-        return Err(not_reviewer.into());
-    }
     // The members of the certificates that do not list the key, and whether those are lasting.
     let mut older = Vec::new();
     for certificate in certificates {
@@ -241,6 +241,9 @@ pub(super) fn count(
     let refused = |role| is_blocked(certificates, role, slots_that(row, role, false));
     match decision {
         Decision::Approve if roles.all(approved) => {
+            if row.is_empty() {
+                return empty::end(machine.reader(), row);
+            }
             row.apply_event(Event::Approved);
         }
         Decision::Refuse(code) if roles.any(refused) => {

@@ -2,32 +2,39 @@
 //! about a user, so an order's empty request stays open until it has passed the same checks as one
 //! with records. It is never approved, so nothing is released for it.
 
-use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_envelope::approval::{Approval, RefusalCode};
+use bailiwick_envelope::signers::Right;
 use bailiwick_policy::lifecycle::{Event, first_state};
 use bailiwick_types::store::{ReadStore, StoreError};
 
+use super::decisions::demands_ticket;
+use crate::administration::root::root;
 use crate::cases::case_row::CaseRow;
 use crate::compat::Feature;
 use crate::keys::certificates::{certificate_number, first_period};
 use crate::keys::rosters;
-use crate::machine::Machine;
+use crate::machine::{Machine, Stop};
+use crate::rejection::DecisionRejection;
 use crate::state::rows::{PeriodRow, RequestRow, corrupt};
 use crate::state::tables::{CERTIFICATE_OF, UNSEARCHABLE};
 use crate::view::RequestState;
 
-/// Sets the first state of an empty request. `is_unsearchable` says whether it is a search that had
+/// Keeps a new empty request open, unless it has no order to check. `is_unsearchable` says whether it is a search that had
 /// to skip stored records.
 ///
 /// The request has no key periods, so the certificate under which its order is sealed says who its
-/// reviewers are, and how many of them and of the approvers are a quorum.
+/// reviewers are, and how many of them and of the approvers are a quorum. An order that nobody has
+/// signed has no ticket. If the policy demands one, its request waits for the signed order.
 pub(super) fn begin(
     machine: &mut Machine<'_>,
     row: &mut RequestRow,
     case: &CaseRow,
     is_unsearchable: bool,
 ) -> Result<(), StoreError> {
-    if case.ticket.is_none() || !machine.has(Feature::OpenEmptyRequests)? {
-        row.state = first_state(0, case.ticket.is_some());
+    let has_ticket = case.ticket.is_some();
+    let is_checked = machine.has(Feature::OpenEmptyRequests)?
+        && (has_ticket || demands_ticket(machine.reader())?);
+    if !is_checked {
         if is_unsearchable {
             row.state = RequestState::Refused;
             row.refusal = Some(RefusalCode::InsufficientInformation);
@@ -36,7 +43,7 @@ pub(super) fn begin(
     }
     let certificate = first_period(machine.reader(), case.certificate)?.certificate;
     let roster = rosters::number_at(machine.reader(), case.certificate, machine.stamp)?;
-    row.state = RequestState::Triage;
+    row.state = first_state(1, has_ticket);
     row.rosters = vec![(certificate, roster)];
     if is_unsearchable {
         machine.store.put(UNSEARCHABLE, &row.request.id().0, &[])?;
@@ -54,6 +61,34 @@ pub(super) fn certificates(
         first_period(store, number)
     };
     row.rosters.iter().map(period).collect()
+}
+
+/// Checks that the approvers' trust files still give an approval's key to a reviewer, and that this
+/// person has no other part in the request. With records, the approvers check that before they release.
+pub(super) fn check_approval(
+    store: &dyn ReadStore,
+    row: &RequestRow,
+    case: Option<&CaseRow>,
+    approval: &Approval,
+) -> Result<(), Stop> {
+    let Some(root) = root(store)? else {
+        return Ok(());
+    };
+    let (role, slot) = (approval.statement.role, approval.statement.slot);
+    let reviewer = |known: &Approval| root.signers.owner(Right::Reviewer, &known.reviewer);
+    let by = reviewer(approval).ok_or(DecisionRejection::NotReviewer { role, slot })?;
+    let mut votes = case.iter().flat_map(|case| &case.panel);
+    let mut earlier = row.decisions.iter().map(|known| &known.approval);
+    if *by == row.request.entered_by {
+        Err(DecisionRejection::OwnRequest(by.clone()).into())
+    } else if votes.any(|(vote, ..)| root.signers.owner(Right::Panel, &vote.key) == Some(by)) {
+        Err(DecisionRejection::PanelPerson(by.clone()).into())
+    } else if let Some(known) = earlier.find(|known| reviewer(known) == Some(by)) {
+        let (by, role, slot) = (by.clone(), known.statement.role, known.statement.slot);
+        Err(DecisionRejection::SamePerson { by, role, slot }.into())
+    } else {
+        Ok(())
+    }
 }
 
 /// Ends an empty request that has passed its checks. A search that skipped stored records is refused,

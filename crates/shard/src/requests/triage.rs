@@ -345,17 +345,23 @@ fn review_event(
     // Without reviewers, a denial would tell the panel's cases apart: only those with records could
     // still be refused.
     let needs_reviewers = !row.is_empty() || case.panel_cleared;
-    // Approvers check a release once more, but not a denial. Their assessments must therefore take
-    // the latest statements into account.
+    // Approvers check a release once more, but not a denial. A quorum must therefore have read the
+    // latest statements and the panel's votes, see no obstacle, and demand no more than was done.
     let behind = case.pending_assessors(row.state);
-    let is_current = |a: &Assessment| counted(a) && !behind.contains(&(a.role, a.slot, case.turn));
+    let agrees = |a: &Assessment| {
+        let is_met =
+            |role| usize::from(a.quorum.of(role)) <= approvals_asked(case, certificates, role);
+        (a.disposition, a.terms, a.notice) == (Says::Review, terms, case.notice)
+            && !behind.contains(&(a.role, a.slot, case.turn))
+            && Role::ALL.into_iter().all(is_met)
+    };
     let event = if needs_reviewers && !Role::ALL.into_iter().all(approved) {
         Event::ApprovalsMissing
     } else if case.holds_release(now) {
         Event::AuthorityAwaited
     } else if !row.is_empty() {
         Event::Approved
-    } else if every_role_has_quorum(case, certificates, &is_current) {
+    } else if every_role_has_quorum(case, certificates, &agrees) {
         Event::NothingFound
     } else {
         Event::AssessmentsMissing

@@ -142,6 +142,7 @@ fn is_comparison(machine: &Machine<'_>, row: &RequestRow, by: &Name) -> Result<b
         return machine.has(Feature::SecondTranscription);
     }
     Ok(row.is_empty()
+        && (row.state.is_pending() || row.state == RequestState::Refused)
         && *by != row.request.entered_by
         && machine.has(Feature::OpenEmptyRequests)?)
 }
@@ -604,6 +605,10 @@ pub(crate) fn decide(machine: &mut Machine<'_>, decision: PanelDecision) -> Resu
         }
         _ if case.panel.len() - against >= needed => {
             case.panel_cleared = true;
+            // No release will follow, so the approvers check the votes by their trust files now.
+            if row.is_empty() {
+                case.ask_again();
+            }
             advance(machine, &mut row, &mut case)?;
         }
         _ => {}

@@ -3,11 +3,13 @@
 
 use std::collections::BTreeSet;
 
+use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::approval::{Approval, Decision, RefusalCode};
 use bailiwick_envelope::assessment::{AssessedDisposition as Says, Assessment};
-use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_envelope::leaf::LeafKind;
 use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::signers::{Grant, Right};
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_shard::rejection::DecisionRejection;
@@ -22,6 +24,7 @@ use rand::{RngExt, SeedableRng};
 use crate::compat::version_before;
 use crate::orders::{person, ticket};
 use crate::searches::{record, send};
+use crate::signed::{staff, trust};
 use crate::world::*;
 
 /// The account that the orders name.
@@ -273,13 +276,15 @@ fn run_in_both(seed: u64, shards: &[World; 3]) -> Result<State, String> {
                 true => (State::Refused, Some(RefusalCode::InsufficientInformation)),
                 false => (State::NoData, None),
             };
-            // It may still wait for the enforcing authority, or for assessments of a late statement.
-            let waits = matches!(left, State::HeldForAuthority | State::Triage);
-            assert!(
-                waits || (left, without.refusal) == denial,
-                "seed {seed}: {left}"
-            );
-            return Ok(left);
+            if left == State::Triage {
+                // The approvers have yet to read a late statement, or the panel's votes.
+                let read = Step::Assess(2, Says::Review);
+                take(&mut empty, (&mut empty_id, order), &read, |_, _| false);
+            }
+            let RequestView { state, refusal, .. } = empty.view(empty_id);
+            let waits = order.is_notified && state == State::HeldForAuthority;
+            assert!(waits || (state, refusal) == denial, "seed {seed}: {state}");
+            return Ok(state);
         }
         let (with, without) = (without_selection(with), without_selection(without));
         if with != without || answers.0 != answers.1 {
@@ -338,6 +343,7 @@ fn passed_on_by_the_panel() -> (World, RequestId) {
     world.assess_all(id, Says::Escalate { rule: 12 });
     world.panel(id, 1, Decision::Approve);
     assert_eq!(world.panel(id, 2, Decision::Approve), State::InReview);
+    world.assess_all(id, Says::Review);
     (world, id)
 }
 
@@ -361,6 +367,90 @@ fn only_the_reviewers_of_the_orders_certificate_decide_on_an_empty_request() {
     );
     world.approve(id);
     assert_eq!(world.view(id).state, State::NoData);
+}
+
+#[test]
+fn a_denial_counts_only_distinct_reviewers_whom_the_approvers_still_trust() {
+    let (mut world, id) = passed_on_by_the_panel();
+    let (workflow, legal) = (Role::Workflow, Role::LegalReview);
+    let mut grants = staff();
+    for (role, number, who) in [
+        (workflow, 1, "anna"),
+        (legal, 1, "anna"),
+        (workflow, 2, "intake-1"),
+        (workflow, 3, "panel-1"),
+    ] {
+        let key = IdentityKey::of(&reviewer(role, slot(number)));
+        grants.insert(Grant::new(Right::Reviewer, name(who), key));
+    }
+    trust(&mut world, grants);
+    let first = world.decide(id, workflow, 1, Decision::Approve);
+    assert!(matches!(first, Outcome::Decided { .. }), "{first:?}");
+    let twice = DecisionRejection::SamePerson {
+        by: name("anna"),
+        role: workflow,
+        slot: slot(1),
+    };
+    let removed = DecisionRejection::NotReviewer {
+        role: legal,
+        slot: slot(2),
+    };
+    for (role, number, rejection) in [
+        (legal, 1, twice),
+        (legal, 2, removed),
+        (workflow, 2, DecisionRejection::OwnRequest(name("intake-1"))),
+        (workflow, 3, DecisionRejection::PanelPerson(name("panel-1"))),
+    ] {
+        let outcome = world.decide(id, role, number, Decision::Approve);
+        assert_eq!(outcome, Outcome::Rejected(rejection.into()));
+    }
+}
+
+#[test]
+fn a_panel_that_the_approvers_do_not_trust_permits_no_denial() {
+    let (mut world, id) = passed_on_by_the_panel();
+    world.assess_all(id, Says::Escalate { rule: 12 });
+    world.approve(id);
+    assert_eq!(world.view(id).state, State::Triage);
+}
+
+#[test]
+fn one_approver_cannot_skip_the_wait_for_the_enforcing_authority() {
+    let (mut world, mut id) = entered_empty(ORDINARY);
+    let honest = Order {
+        is_notified: true,
+        ..ORDINARY
+    };
+    world.assess(id, Role::LegalReview, 3, Says::Review);
+    world.assess(id, Role::Workflow, 3, Says::Review);
+    for (slots, state) in [(1, State::Triage), (2, State::HeldForAuthority)] {
+        let step = Step::Assess(slots, Says::Review);
+        take(&mut world, (&mut id, honest), &step, |_, _| false);
+        assert_eq!(world.view(id).state, state);
+    }
+}
+
+#[test]
+fn an_unsigned_order_without_records_waits_for_its_signature() {
+    let mut world = World::governed();
+    world.adopt();
+    world.by("vault-1", CommandBody::OpenReportPeriod);
+    let id = world.submitted(TARGET, 1);
+    let view = world.view(id);
+    assert_eq!(view.state, State::InReview);
+    assert_eq!(view.awaited, [Awaited::Correction(view.request.not_after)]);
+    let outcome = world.decide(id, Role::Workflow, 1, Decision::Approve);
+    assert_eq!(
+        outcome,
+        Outcome::Rejected(DecisionRejection::NoOrder.into())
+    );
+}
+
+#[test]
+fn an_empty_request_keeps_no_records_from_deletion() {
+    let (world, _) = entered_empty(ORDINARY);
+    let (kept, _) = query::kept_by_requests(&world.store, 0, 9, world.now).unwrap();
+    assert!(kept.is_empty());
 }
 
 #[test]
@@ -419,7 +509,6 @@ fn a_denial_waits_for_the_enforcing_authority() {
     }
 }
 
-/// A logged refusal would count against the authority when it asks again.
 #[test]
 fn a_search_that_skipped_records_is_refused_without_a_refusal_in_the_log() {
     let mut world = shard(CommandVersion::NEWEST, Stored::Unsearchable);

@@ -546,11 +546,12 @@ impl Script {
             1 => {
                 self.assess(case, Says::Escalate { rule: 12 });
                 self.count(case, "escalated");
-                self.then(case, 300, |world, id| {
+                self.then(case, 60, |world, id| {
                     world.panel(id, 1, Decision::Approve);
                     world.panel(id, 2, Decision::Approve);
-                    world.approve(id);
                 });
+                self.assess(case, Says::Review);
+                self.then(case, 400, |world, id| world.approve(id));
                 self.deny(case);
             }
             2..=4 => {
