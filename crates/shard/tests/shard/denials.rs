@@ -175,6 +175,8 @@ fn take(
     step: &Step,
     mut is_over: impl FnMut(&World, RequestId) -> bool,
 ) -> Vec<bool> {
+    // An assessment with the same time and content would count as a repetition.
+    world.wait(1);
     let mut rejected = Vec::new();
     let commands = match step {
         Step::Assess(slots, _) => 2 * slots,
@@ -228,8 +230,10 @@ fn is_cleared(view: &RequestView) -> bool {
 }
 
 /// Returns a request as letters and tasks read it. Signatures of decisions cover the selection, so only
-/// their verdicts are kept.
-fn without_selection(view: RequestView) -> impl PartialEq + std::fmt::Debug {
+/// their verdicts are kept. No letter says which approvers have yet to read an order.
+fn without_selection(mut view: RequestView) -> impl PartialEq + std::fmt::Debug {
+    view.awaited
+        .retain(|party| !matches!(party, Awaited::Assessment(..)));
     let case = view.case.expect("an order");
     let reviewers = Vec::from_iter(view.decisions.iter().map(|it| it.statement.decision));
     let panel = Vec::from_iter(case.panel.iter().map(|it| it.decision));
@@ -488,6 +492,7 @@ fn a_denial_waits_until_the_approvers_have_read_the_latest_statement() {
     world.stated(id, "intake-2", CALLED_BACK);
     world.approve(id);
     assert_eq!(world.view(id).state, State::Triage);
+    world.wait(1);
     world.assess_all(id, Says::Review);
     assert_eq!(world.view(id).state, State::NoData);
 }

@@ -615,6 +615,17 @@ impl Script {
             &Role::ALL
         };
         self.assess_by(case, roles, Says::Refuse { rule, code });
+        // An order counts as overdue at its entry once the other committee has read it too.
+        if roles != Role::ALL && case.entered_at > case.due {
+            let mut read = case.clone();
+            self.assess_by(
+                &mut read,
+                &[Role::LegalReview],
+                Says::Incomplete { rule: 2 },
+            );
+            self.check_deadline(&read);
+            case.due = Timestamp(u64::MAX);
+        }
         self.refuse(case, code);
     }
 
