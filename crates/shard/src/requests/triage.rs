@@ -355,13 +355,15 @@ fn review_event(
             && !behind.contains(&(a.role, a.slot, case.turn))
             && Role::ALL.into_iter().all(is_met)
     };
+    // The time for validation may have run out before the approvers agreed on it.
+    let has_lapsed = case.validate_by(row).is_some_and(|by| by <= now);
     let event = if needs_reviewers && !Role::ALL.into_iter().all(approved) {
         Event::ApprovalsMissing
     } else if case.holds_release(now) {
         Event::AuthorityAwaited
     } else if !row.is_empty() {
         Event::Approved
-    } else if every_role_has_quorum(case, certificates, &agrees) {
+    } else if !has_lapsed && every_role_has_quorum(case, certificates, &agrees) {
         Event::NothingFound
     } else {
         Event::AssessmentsMissing
