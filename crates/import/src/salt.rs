@@ -23,20 +23,30 @@ struct SavedSalt {
     salt: Digest,
 }
 
-/// Returns the salt of an earlier import of `file`, if there was one. It is an error if that import
-/// read other records: its salt would hide a changed record, and a new one would repeat the others.
+fn read(file: &Path) -> std::io::Result<Option<SavedSalt>> {
+    let reason = "the salt of its earlier import is damaged";
+    optional(std::fs::read(beside(file, ".salt")))?
+        .map(|bytes| serde_json::from_slice(&bytes))
+        .transpose()
+        .map_err(|_| Error::new(ErrorKind::InvalidData, reason))
+}
+
+/// Returns whether an earlier import read other content under the name `file`. The new content gets a
+/// new salt, because the old one would hide a changed record.
+pub fn has_changed(file: &Path, digest: Digest) -> bool {
+    matches!(read(file), Ok(Some(saved)) if saved.digest != digest)
+}
+
+/// Returns the salt of an earlier import of the same content, if there was one. It is an error if that
+/// import had other options: its salt would hide a changed record, and a new one would repeat the others.
 fn load(file: &Path, digest: Digest, options: &str) -> std::io::Result<Option<Digest>> {
-    let Some(bytes) = optional(std::fs::read(beside(file, ".salt")))? else {
-        return Ok(None);
-    };
-    let reason = match serde_json::from_slice::<SavedSalt>(&bytes) {
-        Err(_) => "the salt of its earlier import is damaged".to_owned(),
-        Ok(saved) if saved.digest != digest => "it has changed since an earlier import".to_owned(),
-        Ok(saved) if saved.options == options => return Ok(Some(saved.salt)),
-        Ok(saved) if saved.options.is_empty() => {
+    let reason = match read(file)?.filter(|saved| saved.digest == digest) {
+        None => return Ok(None),
+        Some(saved) if saved.options == options => return Ok(Some(saved.salt)),
+        Some(saved) if saved.options.is_empty() => {
             "an earlier import read it without options".to_owned()
         }
-        Ok(saved) => format!(
+        Some(saved) => format!(
             "an earlier import read it with other options ({})",
             saved.options
         ),
@@ -75,10 +85,10 @@ pub fn discard(file: &Path) -> std::io::Result<()> {
     std::fs::remove_file(beside(file, ".salt"))
 }
 
-/// Returns the salt of an earlier import of `file`, or saves and returns `fresh`.
+/// Returns the salt of an earlier import of the same content, or saves and returns `fresh`.
 ///
 /// # Errors
-/// Returns an error if the salt cannot be read or saved, or is for another `digest` or other `options`.
+/// Returns an error if the salt cannot be read or saved, or is for other `options`.
 pub fn load_or_save(
     file: &Path,
     digest: Digest,
@@ -106,7 +116,7 @@ mod tests {
     use crate::source::Source;
 
     #[test]
-    fn a_salt_that_does_not_fit_stops_the_import_until_it_is_deleted() {
+    fn new_content_gets_a_new_salt_but_other_options_stop_the_import() {
         const ZONE: &str = "UTC";
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("logins.csv");
@@ -122,15 +132,14 @@ mod tests {
                 .unwrap_err()
                 .why
         };
-        let runs = [
-            salt(1, "", 1),
-            salt(1, ZONE, 2),
-            salt(2, "", 3),
-            salt(1, "", 4),
-        ];
-        assert_eq!(runs, [Some(1), None, None, Some(1)]);
+        assert!(!has_changed(&file, Digest([1; 32])));
+        let runs = [salt(1, "", 1), salt(1, ZONE, 2), salt(1, "", 3)];
+        assert_eq!(runs, [Some(1), None, Some(1)]);
         assert!(why(1, ZONE).contains("without options"));
-        assert!(why(2, "").contains("has changed"));
+        let changed = [1, 2].map(|content| has_changed(&file, Digest([content; 32])));
+        assert_eq!(changed, [false, true]);
+        let nights = [salt(2, "", 4), salt(2, "", 5), salt(3, ZONE, 6)];
+        assert_eq!(nights, [Some(4), Some(4), Some(6)]);
 
         discard(&file).unwrap();
         assert_eq!(salt(1, ZONE, 5), Some(5));

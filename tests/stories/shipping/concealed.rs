@@ -103,8 +103,9 @@ async fn imports_once(cluster: &Running, at: &str) -> anyhow::Result<()> {
     for (address, succeeds, summary) in [
         ("10.0.0.5", false, "stored 0, already there 0"),
         ("192.0.2.5", true, "stored 2, already there 0"),
-        ("192.0.2.6", false, "it has changed since an earlier import"),
         ("192.0.2.5", true, "stored 0, already there 2"),
+        ("192.0.2.6", true, "has changed since an earlier import"),
+        ("192.0.2.6", true, "stored 0, already there 2"),
     ] {
         let rows = format!("imported,FR,{address}0,{at}\nimported,FR,{address},{at}\n");
         std::fs::write(&file, format!("account,residence,address,seen_at\n{rows}"))?;

@@ -69,7 +69,7 @@ have changed is never replaced: later refusals go to a new one. The checksum bes
 whether you have changed the file; delete both when you are done.
 
 Stored records are never changed. If you import a record again with another residence, time or number, it is stored a \
-second time. If the edge conceals IP addresses, the import refuses a file whose content or options have changed, until you delete FILE.salt.
+second time. If the edge conceals IP addresses, a changed file is stored whole, and an unchanged one is refused with other options.
 
 With an intake profile, `bailiwick record list --subject ACCOUNT` shows what was stored.";
 
@@ -193,6 +193,13 @@ pub(super) async fn run(
                 ));
             }
             checked => checked?,
+        }
+        if salt::has_changed(file, survey.digest) {
+            output::note(&format!(
+                "{} has changed since an earlier import. Concealed values that both versions have are stored \
+                 twice, unless their rows have an id",
+                file.display()
+            ));
         }
         output::note(&format!(
             "the edge conceals IP addresses, so it recognises them only by their places in this file. If you \
