@@ -44,7 +44,9 @@ impl FoundPerson {
         if confirmations.any(|confirmation| confirmation.lasts_into(start, end)) {
             return None;
         }
-        self.confirmations
+        let rules_out = |end: &&StoredEnd| is_late(end, order.issued_at) && end.minute <= start;
+        let mut found = self
+            .confirmations
             .iter()
             .filter(|confirmation| confirmation.at < start.0)
             .filter(|confirmation| !confirmation.stored.is_doubtful(order.issued_at))
@@ -59,8 +61,16 @@ impl FoundPerson {
             })?
             .ends
             .iter()
-            .find(|end| is_late(end, order.issued_at) && end.minute <= start)
-            .copied()
+            .find(rules_out)?;
+        // A repetition ends a confirmation too, but the account kept the number until that one ended.
+        while let Some(later) = (self.confirmations.iter())
+            .filter(|next| (next.at..=next.at.saturating_add(1)).contains(&found.minute.0))
+            .filter_map(|next| next.ends.iter().find(rules_out))
+            .find(|later| found.minute < later.minute)
+        {
+            found = later;
+        }
+        Some(*found)
     }
 }
 
@@ -248,6 +258,26 @@ mod tests {
             assert_eq!(found, (meant, late_end.map(minute)), "{ends:?}");
             assert_eq!(holders.rivals.len(), usize::from(meant == 1));
         }
+    }
+
+    #[test]
+    fn a_late_repetition_is_not_taken_for_the_end_of_a_number() {
+        let order = Order::parse(ORDER).expect("an order");
+        let (Minute(start), _) = order.scope.minutes();
+        let late = Timestamp::from_seconds(order.issued_at.seconds() + 1);
+        let ends = [49, 20].map(|before| StoredEnd::new(Minute(start - before), late));
+        let mut number = searched(&[1]);
+        number.kind = Category::Phone;
+        number.people[0].confirmations = [(90, ends[0], 0), (50, ends[1], late.seconds())]
+            .map(|(before, end, at)| Confirmation {
+                at: start - before,
+                until: Some(end.minute.0),
+                ends: vec![end],
+                stored: Storage { at, suspect: false },
+            })
+            .into();
+        let holders = number.match_holders(&order, 1);
+        assert_eq!(holders.people[0].late_end, Some(ends[1]));
     }
 
     #[test]

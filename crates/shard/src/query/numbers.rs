@@ -10,6 +10,7 @@ use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
 
+use crate::records::numbers::examined::ExaminedSessions;
 use crate::records::numbers::spans::{SpanUse, doubts, ends, links, spans};
 use crate::records::numbers::{has_numbers, is_confirmed_and_kept, number_periods};
 use crate::records::tombstones;
@@ -37,10 +38,10 @@ pub fn number_spans(
                 .any(|line| line.asks_for_numbers_of(subject))
     };
     let last = request.not_after.minute();
-    let span_use = match request.purpose {
-        Purpose::Search => SpanUse::Search,
-        _ => SpanUse::Answer,
-    };
+    let search = (request.purpose == Purpose::Search)
+        .then(|| ExaminedSessions::read(store, request))
+        .transpose()?;
+    let span_use = search.as_ref().map_or(SpanUse::Answer, SpanUse::Search);
     let asked = &records[..records.len().min(PAGE)];
     let mut found = spans(store, asked, allowed, last, span_use)?;
     for span in found.iter_mut().flatten() {
@@ -105,7 +106,8 @@ pub fn number_ends(
         return Ok(Vec::new());
     }
     let asked = &records[..records.len().min(PAGE)];
-    ends(store, asked, request.not_after.minute())
+    let search = ExaminedSessions::read(store, request)?;
+    ends(store, asked, request.not_after.minute(), &search)
 }
 
 /// Returns the doubtful endings of the numbers that a request's subjects may have had in its period.

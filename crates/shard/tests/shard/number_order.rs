@@ -18,7 +18,7 @@ use crate::deletions::purge;
 use crate::numbers::{self, ago, enter_scope, hold, ready, selected, spans};
 use crate::numbers_in_use;
 use crate::retention::{kept, sweep};
-use crate::searches::find_all;
+use crate::searches::find_all_in;
 use crate::world::*;
 
 /// Returns the time that is `millis` milliseconds after the start of the minute `days` days ago.
@@ -34,8 +34,17 @@ pub fn event_time(time: Timestamp) -> EventTime {
     EventTime::new(time.minute(), Rank::new([1, 0], &secret, offset, time))
 }
 
+/// A number that has the same tag as number 1.
+const TWIN: u8 = 250;
+/// A number that is stored without a tag.
+pub const CONCEALED: u8 = 251;
+
 pub fn tag(number: u8) -> NumberTag {
-    NumberTag([1, 0, 0, number])
+    match number {
+        TWIN => tag(1),
+        CONCEALED => NumberTag::NONE,
+        _ => NumberTag([1, 0, 0, number]),
+    }
 }
 
 /// Returns the id of the record of this time.
@@ -277,7 +286,8 @@ fn every_order_of_arrival_gives_the_history_of_the_model() {
 
 /// Returns the ends of the records that a search for number 1 finds, in the order of their times.
 fn found_ends(world: &World) -> Vec<Option<Minute>> {
-    let (request, mut labels) = find_all(world, Category::Phone, 1);
+    let mut world = world.clone();
+    let (request, mut labels) = find_all_in(&mut world, Category::Phone, 1);
     labels.sort_by_key(|label| label.record);
     let records: Vec<_> = labels
         .iter()
@@ -305,6 +315,50 @@ fn a_search_finds_a_number_that_was_ended_and_confirmed_again_in_one_minute() {
     }
 }
 
+#[test]
+fn a_search_ends_a_number_at_the_next_record_that_it_has_examined() {
+    let replaced = Some(ago(20));
+    for (next, ends) in [
+        (TWIN, vec![replaced]),
+        (CONCEALED, vec![replaced]),
+        (1, vec![replaced, None]),
+    ] {
+        let events = [(40, 1), (20, next)].map(|(days, n)| (time(days, 0), Event::Confirm(n)));
+        in_every_order(&ready(), &events, &|world| {
+            assert_eq!(found_ends(world), ends);
+            let mut world = world.clone();
+            let (search, labels) = find_all_in(&mut world, Category::Phone, 1);
+            let first = labels.iter().min_by_key(|label| label.minute).unwrap();
+            let asked = [(first.position(0), first.record)];
+            let reports = query::number_ends(&world.store, &search, &asked).unwrap();
+            assert_eq!(reports[0].last().map(|end| end.minute), replaced);
+        });
+    }
+}
+
+/// The search cannot find such a repetition, so only its tag keeps the holder in the result.
+#[test]
+fn a_repetition_that_a_search_has_not_examined_ends_nothing() {
+    let mut world = ready();
+    store(&mut world, Some(1), time(40, 0));
+    let (search, labels) = find_all_in(&mut world, Category::Phone, 1);
+    store(&mut world, Some(1), time(20, 0));
+    let asked = [(labels[0].position(0), labels[0].record)];
+    let spans = query::number_spans(&world.store, &search, &asked).unwrap();
+    assert_eq!(spans[0].unwrap().end, NumberEnd::Open);
+}
+
+#[test]
+fn a_search_trusts_tags_until_all_vaults_trust_tokens() {
+    let mut world = World::governed();
+    world.adopt_version(version_before(Feature::SearchTrustsTokens));
+    store(&mut world, Some(1), time(40, 0));
+    store(&mut world, Some(TWIN), time(20, 0));
+    assert_eq!(found_ends(&world), [None]);
+    world.adopt();
+    assert_eq!(found_ends(&world), [Some(ago(20))]);
+}
+
 /// Voters of release 1.1.0 repeat these reads, and must get the same result.
 #[test]
 fn a_search_keeps_its_earlier_results_until_all_vaults_are_upgraded() {
@@ -314,7 +368,7 @@ fn a_search_keeps_its_earlier_results_until_all_vaults_are_upgraded() {
     store(&mut world, Some(1), time(40, 7));
     report(&mut world, EndingKind::Number(NumberTag::NONE), time(20, 0));
     assert_eq!(found_ends(&world), [Some(ago(20))]);
-    world.adopt();
+    world.adopt_version(Feature::DoubtfulRecords.version());
     assert_eq!(found_ends(&world), [None, None]);
 }
 

@@ -111,9 +111,17 @@ pub fn searched() -> (World, RequestId) {
 
 /// Searches all sessions for a token, and returns the search with the labels of its matches.
 pub fn find_all(world: &World, category: Category, token: u8) -> (DisclosureRequest, Vec<Label>) {
-    let mut world = world.clone();
-    let request = search(&world, category);
-    let id = entered(enter(&mut world, request.clone(), Vec::new()));
+    find_all_in(&mut world.clone(), category, token)
+}
+
+/// Works like [`find_all`], and leaves the search in the world.
+pub fn find_all_in(
+    world: &mut World,
+    category: Category,
+    token: u8,
+) -> (DisclosureRequest, Vec<Label>) {
+    let request = search(world, category);
+    let id = entered(enter(world, request.clone(), Vec::new()));
     world.approve(id);
     world.disclose(id);
     let tokens: Vec<_> = (0..world.view(id).selection.count)

@@ -9,7 +9,7 @@ use bailiwick_shard::{CommandBody, Feature, Outcome, query};
 use bailiwick_types::Minute;
 
 use crate::compat::version_before;
-use crate::number_order::{event_time, id, report_all, store_for, tag, time};
+use crate::number_order::{CONCEALED, event_time, id, report_all, store_for, tag, time};
 use crate::numbers::{ago, enter_scope, ready, window};
 use crate::numbers_in_use;
 use crate::retention::{kept, sweep};
@@ -41,14 +41,16 @@ fn keep(world: &mut World, ending: Ending) -> Option<WaitingEnding> {
 }
 
 /// Returns the ending that the next event gives to a number under `key`.
-fn back(key: u8, number: u8, next_event: Successor) -> Ending {
+fn back(key: u8, (number, days): (u8, u32), next_event: Successor) -> Ending {
     let named = if next_event.is_certain {
         tag(number)
     } else {
         NumberTag::NONE
     };
     let at = event_time(next_event.minute.start());
-    if next_event.is_ending {
+    if next_event.is_ending && next_event.is_certain && number == CONCEALED {
+        Ending::new(subject(key), at, EndingKind::Record(id(time(days, 0)))).for_other_case()
+    } else if next_event.is_ending {
         Ending::new(subject(key), at, EndingKind::Number(named)).for_other_case()
     } else {
         Ending::new(subject(key), at, EndingKind::ReplacedElsewhere(named))
@@ -90,11 +92,11 @@ fn send_as(world: &mut World, (days, event): (u32, Event), edge: Edge) {
                 && edge == Edge::Current
                 && let Some(waiting) = keep(world, copy(note))
             {
-                keep(world, back(own, number, waiting.event));
+                keep(world, back(own, (number, days), waiting.event));
             }
             let question = copy(EndingKind::ConfirmedElsewhere(tag(number)));
             if let Some(next_event) = report_all(world, vec![question])[0].successor {
-                report_all(world, vec![back(own, number, next_event)]);
+                report_all(world, vec![back(own, (number, days), next_event)]);
             }
         }
     }
@@ -181,6 +183,35 @@ fn an_unconfirmed_ending_is_shown_and_then_takes_effect_in_every_order_of_arriva
             assert_eq!(periods(&world, 22), [certain], "{order}");
         }
     }
+}
+
+#[test]
+fn a_concealed_number_ends_in_every_order_of_arrival() {
+    let world = ready();
+    for kind in [EndingKind::AnyNumber, EndingKind::Record(id(time(30, 0)))] {
+        for end in [End(kind), OverBudget(kind)] {
+            let events = [(30, Confirm(CONCEALED)), (20, end)];
+            for (mut world, order) in every_order(&world, &events) {
+                assert_eq!(confirm(&mut world), 0);
+                assert_eq!(periods(&world, 15), [], "{order}");
+                let certain = (ago(30), NumberEnd::At(ago(20)), false);
+                assert_eq!(periods(&world, 22), [certain], "{order}");
+            }
+        }
+    }
+}
+
+/// The end that the edge derives for the late record does not name the thief.
+#[test]
+fn a_theft_takes_back_an_ending_that_has_overtaken_a_concealed_number() {
+    let mut world = ready();
+    send(&mut world, (20, End(EndingKind::AnyNumber)));
+    send(&mut world, (30, Confirm(CONCEALED)));
+    assert_eq!(periods(&world, 15), []);
+    let thief = (Sender::Backend, "backend-1");
+    declare(&mut world, &["olga", "omar"], thief, START);
+    let doubtful = (ago(30), NumberEnd::NotBefore(ago(20)), true);
+    assert_eq!(periods(&world, 15), [doubtful]);
 }
 
 #[test]
@@ -395,7 +426,7 @@ fn a_theft_takes_back_the_copies_that_other_edges_made_while_it_lasted() {
     ] {
         let mut world = ready();
         store_for(&mut world, 1, Some(1), time(30, 0));
-        let copy = back(1, 1, event);
+        let copy = back(1, (1, 0), event);
         if is_waiting {
             keep(&mut world, copy);
             assert_eq!(confirm(&mut world), 0);

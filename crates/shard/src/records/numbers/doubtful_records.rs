@@ -16,6 +16,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Minute, SubjectPseudonym, Timestamp};
 
 use super::NumberPeriod;
+use super::examined::ExaminedSessions;
 use super::history::{Confirmation, History};
 use super::reports::{self, Report};
 use crate::administration::thefts;
@@ -71,6 +72,19 @@ impl<'a> SortedRecords<'a> {
         }
         sorted.reports = reports::read(store, subject, last)?;
         sorted.reports.retain(|report| !is_late(report.stored_at));
+        Ok(sorted)
+    }
+
+    /// Reads a subject's records and endings for a search. See [`History::trust_tokens`].
+    pub(super) fn read_for_search(
+        store: &'a dyn ReadStore,
+        periods: &[NumberPeriod],
+        subject: &SubjectPseudonym,
+        last: Minute,
+        search: &ExaminedSessions,
+    ) -> Result<Self, StoreError> {
+        let mut sorted = Self::read(store, periods, subject, last, None)?;
+        search.mark(store, &mut sorted.sound)?;
         Ok(sorted)
     }
 

@@ -15,7 +15,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{RecordId, SubjectPseudonym};
 
 use super::history::{Confirmation, History};
-use super::reports::{self, Cause, LAST_MINUTE, Report};
+use super::reports::{self, Cause, LAST_MINUTE, RELAYED_IDS, Report};
 use super::{NumberPeriod, free_rows, has_numbers, next_event, unconfirmed};
 use crate::administration::thefts;
 use crate::machine::Machine;
@@ -31,7 +31,7 @@ pub(super) fn note(
     if !has_numbers(machine.reader(), periods, subject)? {
         return Ok(None);
     }
-    let at = note.at;
+    let (at, noted) = (note.at, note.cause);
     let history = History::read(machine.reader(), periods, subject, LAST_MINUTE)?;
     let next = history.since(at.minute).first().map(Confirmation::time);
     let mut known = reports::read(machine.reader(), subject, LAST_MINUTE)?;
@@ -56,8 +56,13 @@ pub(super) fn note(
         return Ok(None);
     }
     let may_compare = next_event::may_compare(machine)?;
-    let concerns = |ending: &Report| {
-        ending.cause == Cause::AnyNumber || (may_compare && ending.cause.ends(tag) == Some(true))
+    let is_concealed = tag == NumberTag::NONE && machine.has(RELAYED_IDS)?;
+    let concerns = |ending: &Report| match ending.cause {
+        Cause::AnyNumber => true,
+        Cause::Record(id, _) if is_concealed => {
+            may_compare && noted == Cause::EarlierRecord(id, tag)
+        }
+        cause => may_compare && cause.ends(tag) == Some(true),
     };
     let Some(ending) = waiting.into_iter().find(concerns) else {
         return Ok(None);

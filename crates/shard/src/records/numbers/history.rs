@@ -15,6 +15,7 @@ use bailiwick_envelope::rank::{EventTime, Rank};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym, Timestamp};
 
+use super::examined::ExaminedSessions;
 use super::reports::{self, Cause, Report};
 use super::{NumberPeriod, NumberRow};
 use crate::state::rows::{Place, corrupt, parse, read, rows_between};
@@ -46,6 +47,8 @@ pub(super) struct Confirmation {
     doubted_at: Option<Minute>,
     /// The reason that the ending of `doubted_at` is not relied on, if it is of that kind.
     doubt: Option<Doubt>,
+    /// Whether the history is read for a search that has examined this record's token.
+    pub(super) is_examined: bool,
 }
 
 impl Confirmation {
@@ -226,6 +229,7 @@ impl History {
                     gone_from: None,
                     doubted_at: None,
                     doubt: None,
+                    is_examined: false,
                     minute,
                     period: period.number,
                     position: Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?,
@@ -313,6 +317,15 @@ impl History {
             };
         }
         Ok(has_changed)
+    }
+
+    /// Lets each record that a search has examined end the one before it, whatever their tags say.
+    pub(super) fn trust_tokens(
+        &mut self,
+        store: &dyn ReadStore,
+        search: &ExaminedSessions,
+    ) -> Result<(), StoreError> {
+        search.mark(store, &mut self.0)
     }
 
     /// Forgets the doubtful endings, so that their numbers stay in force.
@@ -557,6 +570,11 @@ impl History {
                 .map(|(_, end)| (*end, None));
             let mut current = BTreeMap::new();
             let mut reaching = BTreeMap::new();
+            open.retain(|tag, _| {
+                let may_repeat =
+                    |record: &Confirmation| record.row().tag.0 == *tag && !record.is_examined;
+                records.iter().any(may_repeat)
+            });
             for record in *records {
                 let tag = record.row().tag;
                 let is_tagged = tag.is_same_number(tag).is_some();
@@ -683,6 +701,7 @@ mod tests {
             gone_from: None,
             doubted_at: None,
             doubt: None,
+            is_examined: false,
         }
     }
 

@@ -11,7 +11,7 @@ use bailiwick_envelope::rank::EventTime;
 use bailiwick_types::store::StoreError;
 
 use super::history::History;
-use super::reports::{self, Cause, LAST_MINUTE};
+use super::reports::{self, Cause, LAST_MINUTE, RELAYED_IDS};
 use super::{traces, unconfirmed};
 use crate::administration::thefts;
 use crate::daily_budget::spend_budget;
@@ -58,6 +58,14 @@ pub(super) fn find(
             endings.push(ending);
         }
     }
+    // A concealed number has no tag, so only the note of its record shows which endings name it.
+    let mut own_ids = Vec::new();
+    if tag == NumberTag::NONE && machine.has(RELAYED_IDS)? {
+        own_ids.extend(endings.iter().filter_map(|row| match row.cause {
+            Cause::EarlierRecord(id, _) if row.at == at => Some(id),
+            _ => None,
+        }));
+    }
     // A confirmation counts even if it was too old to store, or has been deleted since.
     endings.retain(|ending| {
         let is_dropped = matches!(ending.cause, Cause::Refused(_) | Cause::DeletedRecord);
@@ -77,6 +85,7 @@ pub(super) fn find(
         .filter_map(|ending| {
             let concerns = match ending.cause {
                 Cause::AnyNumber => Some(true),
+                Cause::Record(id, _) if may_compare && own_ids.contains(&id) => Some(true),
                 Cause::Number(named) | Cause::Record(_, Some(named)) => is_same(named),
                 Cause::DeletedRecord => return Some(Successor::confirmation(ending.at, false)),
                 Cause::Refused(other) if is_same(other) != Some(true) => {

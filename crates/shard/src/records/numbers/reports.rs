@@ -48,6 +48,9 @@ const ENDINGS_PER_INSTANT: usize = 8;
 /// How long after the declaration of a theft an edge may still store a copy of the thief's event. The
 /// partitions take the declaration one after another, and the copy's call can be repeated.
 const COPIES_ARRIVE_WITHIN: Duration = Duration::from_secs(3 * 60);
+/// From this feature on, an ending that names a concealed record also ends it if the record arrives
+/// later, under another of the account's pseudonyms.
+pub(super) const RELAYED_IDS: Feature = Feature::SearchTrustsTokens;
 /// A minute that is later than that of every record.
 pub(super) const LAST_MINUTE: Minute = Minute(u32::MAX);
 
@@ -161,9 +164,10 @@ impl Report {
 
     /// Returns whether an edge may have made this row from the vaults' reply about another pseudonym.
     /// It then names that edge, and not the sender of the event.
-    fn may_be_second_hand(&self) -> bool {
+    fn may_be_second_hand(&self, relays_ids: bool) -> bool {
         match self.cause {
             Cause::Number(_) => self.is_copy,
+            Cause::Record(_, Some(NumberTag::NONE)) => self.is_copy && relays_ids,
             Cause::Relayed(_) => true,
             _ => false,
         }
@@ -185,15 +189,19 @@ pub(super) struct Thieves {
     declared: Vec<DeclaredTheft>,
     /// Whether a theft also takes back the second-hand rows that arrived while it lasted.
     covers_copies: bool,
+    /// Whether such a row can name the record of a concealed number.
+    relays_ids: bool,
 }
 
 impl Thieves {
     pub(super) fn read(store: &dyn ReadStore) -> Result<Self, StoreError> {
         let declared = thefts::declared(store)?;
         let covers_copies = !declared.is_empty() && has_feature(store, Feature::DoubtfulRecords)?;
+        let relays_ids = covers_copies && has_feature(store, RELAYED_IDS)?;
         Ok(Self {
             declared,
             covers_copies,
+            relays_ids,
         })
     }
 
@@ -210,7 +218,9 @@ impl Thieves {
             (known.theft.since..=known.declared_at.plus(COPIES_ARRIVE_WITHIN)).contains(&arrived)
         };
         thefts::is_void(&self.declared, edge, report.backend.as_ref(), arrived)
-            || (self.covers_copies && report.may_be_second_hand() && declared.any(has_lasted))
+            || (self.covers_copies
+                && report.may_be_second_hand(self.relays_ids)
+                && declared.any(has_lasted))
     }
 }
 

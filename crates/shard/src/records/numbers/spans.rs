@@ -14,6 +14,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
 
 use super::doubtful_records::SortedRecords;
+use super::examined::ExaminedSessions;
 use super::history::{EndedBy, History, NumberRecord};
 use super::reports::{self, Thieves};
 use super::{NumberPeriod, earlier_records, number_periods, unconfirmed};
@@ -24,14 +25,14 @@ use crate::state::rows::{Place, PlacedRecord, corrupt};
 use crate::state::tables::{Position, records};
 
 /// What a span is read for.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum SpanUse {
+#[derive(Clone, Copy)]
+pub(crate) enum SpanUse<'a> {
     /// An answer prints the span. Its end is rounded down, and it stops at a doubtful ending.
     Answer,
     /// A search decides who had a number during a window. The end is rounded up, and doubtful
     /// endings and everything that a thief may have sent are ignored, because they must not hide
-    /// anybody.
-    Search,
+    /// anybody. A span also ends at the next record whose token the search has examined.
+    Search(&'a ExaminedSessions),
 }
 
 /// A span, with the reason that its end is doubtful.
@@ -47,7 +48,7 @@ pub(crate) fn spans(
     asked: &[(RecordPosition, RecordId)],
     allowed: impl Fn(&SubjectPseudonym) -> bool,
     last: Minute,
-    span_use: SpanUse,
+    span_use: SpanUse<'_>,
 ) -> Result<Vec<Option<NumberSpan>>, StoreError> {
     let periods = number_periods(store)?;
     let mut known = BTreeMap::new();
@@ -80,6 +81,7 @@ pub(crate) fn ends(
     store: &dyn ReadStore,
     asked: &[(RecordPosition, RecordId)],
     last: Minute,
+    search: &ExaminedSessions,
 ) -> Result<Vec<Vec<StoredEnd>>, StoreError> {
     let periods = number_periods(store)?;
     let mut known = BTreeMap::new();
@@ -92,12 +94,12 @@ pub(crate) fn ends(
         };
         let records = match known.entry(record.subject) {
             Entry::Occupied(entry) => entry.into_mut(),
-            Entry::Vacant(entry) => entry.insert(SortedRecords::read(
+            Entry::Vacant(entry) => entry.insert(SortedRecords::read_for_search(
                 store,
                 &periods,
                 &record.subject,
                 last,
-                None,
+                search,
             )?),
         };
         ends.push(records.ends((period, position))?);
@@ -171,10 +173,12 @@ fn stated_spans(
     periods: &[NumberPeriod],
     subject: &SubjectPseudonym,
     last: Minute,
-    span_use: SpanUse,
+    span_use: SpanUse<'_>,
 ) -> Result<BTreeMap<Place, StatedSpan>, StoreError> {
     let mut history = History::read(store, periods, subject, last)?;
-    if span_use == SpanUse::Answer && has_feature(store, Feature::UnconfirmedEndings)? {
+    if let SpanUse::Search(search) = span_use {
+        history.trust_tokens(store, search)?;
+    } else if has_feature(store, Feature::UnconfirmedEndings)? {
         let thieves = Thieves::read(store)?;
         for report in reports::read_all(store, subject, last)? {
             if thieves.may_have_sent(&report) {
@@ -192,19 +196,22 @@ fn stated_spans(
     }
     // Without this feature, voters of release 1.1.0 must get the same spans.
     let is_upgraded = has_feature(store, Feature::DoubtfulRecords)?;
-    let ignores_doubts = span_use == SpanUse::Search && is_upgraded;
-    if ignores_doubts {
+    let is_search = matches!(span_use, SpanUse::Search(_));
+    if is_search && is_upgraded {
         history = history.without_doubts();
     }
-    let mut spans = history.stated_spans(span_use == SpanUse::Search);
+    let mut spans = history.stated_spans(is_search);
     let mut replaced = Vec::new();
     for phone in history.number_records() {
         if may_be_replaced_by_thief(store, &phone)? {
             replaced.push(((phone.period, phone.position), phone.span.end));
         }
     }
-    if ignores_doubts && !replaced.is_empty() {
-        let records = SortedRecords::read(store, periods, subject, last, None)?;
+    if let SpanUse::Search(search) = span_use
+        && is_upgraded
+        && !replaced.is_empty()
+    {
+        let records = SortedRecords::read_for_search(store, periods, subject, last, search)?;
         for (place, _) in replaced {
             let sound = records
                 .history_for(place)?
