@@ -43,9 +43,9 @@ async fn a_backend_and_its_log_shipper_lose_no_record() -> anyhow::Result<()> {
     number_as_account(&cluster)
         .await
         .context("a number as an account id")?;
-    concealed::stored_addresses_cannot_be_tested(&mut cluster)
+    concealed::stored_values_cannot_be_tested(&mut cluster)
         .await
-        .context("concealed addresses")?;
+        .context("concealed values")?;
     syslog_ng::ships_through_faults(&mut cluster).await?;
     theft::ends_the_backends_access(&cluster)
         .await

@@ -68,7 +68,7 @@ shapes! {
     pub struct RecordInput one of (phone: PhoneRecord, ip: IpRecord) {
         /// The record's id, a lower-case UUID. If it is omitted, the edge derives it from the
         /// record's content, so that a record that is sent twice is stored once. An edge that conceals
-        /// addresses gives an IP address a random id instead.
+        /// the record's kind of value gives it a random id instead, so give each record a random id.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub id: Option<String> as Option<Uuid>,
         /// The subject's account id at the service, 1 to 128 bytes. It never leaves the edge in clear.
@@ -95,7 +95,7 @@ shapes! {
     pub struct BackendRecord as RecordInput one of (phone: PhoneRecord, ip: IpRecord) {
         /// The record's id, a lower-case UUID. If it is omitted, the edge derives it from the
         /// record's content, so that a record that is sent twice is stored once. An edge that conceals
-        /// addresses gives an IP address a random id instead.
+        /// the record's kind of value gives it a random id instead, so give each record a random id.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub id: Option<String> as Option<Uuid>,
         /// The subject's account id at the service, 1 to 128 bytes. It never leaves the edge in clear.
@@ -200,10 +200,11 @@ shapes! {
         pub residence: Option<String> as Option<CountryCode>,
         /// When the number ended, RFC 3339 with an offset.
         pub ended_at: String as Instant,
-        /// The number that has ended, in E.164 with its plus.
+        /// The number that has ended, in E.164 with its plus. An edge that conceals numbers refuses
+        /// it with the code `concealed`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub number: Option<String> as Option<PhoneText>,
-        /// The id of a record of the number that has ended. It is not used if `number` is given.
+        /// The id of the latest confirmation of the number that has ended. It is not used if `number` is given.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub id: Option<String> as Option<Uuid>,
     }
@@ -363,6 +364,9 @@ shapes! {
         /// Whether an IP address without its own id gets a random one, so that a retry stores it again.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub conceals_addresses: bool,
+        /// Whether the same holds for a phone number. An ending then cannot name a number's digits.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        pub conceals_numbers: bool,
     }
 
     /// The result of checking one record without storing it.
@@ -543,6 +547,8 @@ impl FieldErrorCode {
     pub const STOLEN: &'static str = "stolen";
     /// The vaults do not confirm the edge's clock, so the event must be sent again.
     pub const CLOCK: &'static str = "clock";
+    /// The edge conceals phone numbers, so it cannot use an ending that names one's digits.
+    pub const CONCEALED: &'static str = "concealed";
 }
 
 shapes! {

@@ -35,7 +35,7 @@ pub(super) struct ValidRecord {
     is_identified: bool,
     /// Its value's number among the call's different values that derive the same id, if there are several.
     collision: Option<usize>,
-    /// Whether it is an address from which no id and no tag may be derived. Without a tag, the vaults
+    /// Whether it has a value from which no id and no tag may be derived. Without a tag, the vaults
     /// take a record for a repetition if it has the same id, account, kind and minute.
     is_concealed: bool,
     /// The ending in the account's former jurisdiction. Few records have one.
@@ -58,7 +58,7 @@ impl ValidRecord {
     }
 
     /// Takes over a derived content tag, and the derived id unless the record has its own. A concealed
-    /// address takes neither.
+    /// value takes neither.
     pub(super) fn set_identity(&mut self, key: &RecordKey, (id, content): (RecordId, ContentTag)) {
         self.is_identified = true;
         if self.is_concealed {
@@ -205,8 +205,10 @@ impl Edge {
         let (id, mut record) = defer_future(now, |now| {
             self.under_rules(|rules| text.validate(rules, now))
         })?;
-        let is_concealed =
-            self.config.conceal_addresses && record.plaintext.category() == Category::Ip;
+        let is_concealed = match record.plaintext.category() {
+            Category::Phone => self.config.conceal_numbers,
+            Category::Ip => self.config.conceal_addresses,
+        };
         let id_without_content = id.or_else(|| is_concealed.then(random_record_id));
         record.id = id_without_content.unwrap_or(record.id);
         super::accounts::check(&record.account, self.config.opaque_accounts)?;

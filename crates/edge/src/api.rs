@@ -261,6 +261,7 @@ async fn check_batch(
     reply.unsearchable_numbers = unsearchable(Category::Phone);
     reply.unsearchable_addresses = unsearchable(Category::Ip);
     reply.conceals_addresses = edge.config.conceal_addresses;
+    reply.conceals_numbers = edge.config.conceal_numbers;
     reply.cluster = tokio::time::timeout(DESCRIBED_WITHIN, edge.cluster.describe())
         .await
         .ok()

@@ -50,6 +50,10 @@ pub struct EdgeConfig {
     /// `id` then gets a random one, so a retry can store it again. Give all edges the same value.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub conceal_addresses: bool,
+    /// Whether to store phone numbers so that the record key cannot test a guess of them. A number without its own `id`
+    /// then gets a random one, and an ending that names a number's digits is refused. Give all edges the same value.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub conceal_numbers: bool,
     /// The jurisdiction that keeps records whose country is not known.
     pub unknown: Jurisdiction,
     /// What to do with a record of a country that the cluster does not serve: `refuse` it, or store it in the `unknown`

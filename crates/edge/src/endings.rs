@@ -62,6 +62,10 @@ impl Edge {
         let validate =
             |input: NamedEndingInput| defer_future(now, |now| self.validate_ending(&input, now));
         let mut endings: Vec<_> = inputs.into_iter().map(|input| validate(input?)).collect();
+        self.metrics.unusable_endings(
+            backend,
+            endings.iter().filter_map(|ending| ending.as_ref().err()),
+        );
         let dated = |ending: &NormalisedEnding| Dated {
             custody: ending.custody,
             field: "ended_at",
@@ -79,6 +83,17 @@ impl Edge {
         input: &NamedEndingInput,
         now: Timestamp,
     ) -> Result<NormalisedEnding, FieldError> {
+        // A tag of the digits would test a guess, and would match no concealed record.
+        if self.config.conceal_numbers && input.number.is_some() {
+            let message = "this edge conceals phone numbers, so the number has not been ended: leave \
+                           its digits out, and give `residence` with the `id` of its latest \
+                           confirmation, or without an `id` to end whichever number the account had";
+            return Err(FieldError::new(
+                "number",
+                FieldErrorCode::CONCEALED,
+                message,
+            ));
+        }
         self.under_rules(|rules| normalise_named_ending(input.clone(), rules, now))
     }
 

@@ -98,6 +98,7 @@ pub(super) struct EdgeMetrics {
     pub(super) overloaded: Counter,
     /// Records whose exact result was withheld, because it would have tested a guess.
     pub(super) guesses: Counter,
+    unusable_endings: Counter,
 }
 
 impl EdgeMetrics {
@@ -167,6 +168,11 @@ impl EdgeMetrics {
                 "guesses",
                 "Records that look like guesses of a stored number or address",
             ),
+            unusable_endings: registered(
+                own,
+                "unusable_endings",
+                "Endings that were refused because they name the digits of a concealed number",
+            ),
             refusals: Refusals::register(own),
             feeds: Feeds::register(own),
             put: Histogram::new(PUT_SECONDS),
@@ -198,6 +204,26 @@ impl EdgeMetrics {
     /// avoid the count by closing its connection.
     pub(super) fn account_change(&self, change: AccountChange) {
         self.account_changes.get_or_create(&change.label()).inc();
+    }
+
+    /// Counts and logs the endings, among those with `errors`, whose numbers stay on record because
+    /// the edge conceals numbers.
+    pub(super) fn unusable_endings<'a>(
+        &self,
+        backend: Option<&Name>,
+        errors: impl Iterator<Item = &'a FieldError>,
+    ) {
+        let is_unusable = |error: &&FieldError| error.code.as_str() == FieldErrorCode::CONCEALED;
+        let endings = errors.filter(is_unusable).count() as u64;
+        if endings > 0 {
+            self.unusable_endings.inc_by(endings);
+            let backend = backend.map(Name::as_str);
+            tracing::warn!(
+                backend,
+                endings,
+                "refused endings that name the digits of a concealed number"
+            );
+        }
     }
 
     /// Counts a call's records by their status.

@@ -62,6 +62,9 @@ pub(super) struct Confirmation {
     /// The record's id, if `other` is under a later key or in the other letter case.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     record: Option<RecordId>,
+    /// The record's id, if its number is concealed. An ending names that in place of the tag.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    concealed: Option<RecordId>,
 }
 
 /// A stored event that one other place must hear of.
@@ -113,12 +116,12 @@ impl BackendEvent for PlaceUpdate {
 }
 
 impl Edge {
-    /// Returns a phone record's confirmation once for each of its account's places.
+    /// Returns a phone record's confirmation once for each of its account's places. `stored` has the
+    /// pseudonym and the tag that the record is stored with, unless it is too old.
     pub(super) fn confirmations_for_places(
         &self,
         record: &NormalisedRecord,
-        stored_as: SubjectPseudonym,
-        tag: NumberTag,
+        stored: Option<(SubjectPseudonym, NumberTag)>,
     ) -> Vec<Confirmation> {
         let (Plaintext::Phone(phone), Some(served)) =
             (&record.plaintext, self.custodies.get(&record.custody))
@@ -127,8 +130,11 @@ impl Edge {
         };
         let key = &served.pseudonym_key;
         let other_cases = Zeroizing::new(other_cases(&record.account));
+        // If the number is stored under no pseudonym, only the other half of a confirmation is used.
+        let (stored_as, tag) = stored.unwrap_or((SubjectPseudonym([0; 16]), NumberTag::NONE));
+        let concealed = self.config.conceal_numbers.then_some(record.id);
         // Most accounts have only the place that stores the number, whose values are known.
-        if key.count() == 1 && other_cases.is_empty() && tag != NumberTag::NONE {
+        if key.count() == 1 && other_cases.is_empty() && stored.is_some() {
             let place = (record.custody, stored_as);
             return vec![Confirmation {
                 backend: None,
@@ -138,21 +144,28 @@ impl Edge {
                 tag,
                 other_tag: tag,
                 record: None,
+                concealed,
             }];
         }
         let mut confirmations = Vec::new();
         let mut gets_note = false;
         for account in std::iter::once(&*record.account).chain(other_cases.iter()) {
             for (number, subject) in (1..).zip(key.all_pseudonyms(pseudonym(key, account))) {
-                let name = key.private_name(number, account);
+                let other_tag = if concealed.is_some() {
+                    NumberTag::NONE
+                } else {
+                    let name = key.private_name(number, account);
+                    self.record_key.tag_of_number(&name, &phone.digits)
+                };
                 confirmations.push(Confirmation {
                     backend: None,
                     stored_in: (record.custody, stored_as),
                     other: (record.custody, subject),
                     at: phone.confirmed_at,
                     tag,
-                    other_tag: self.record_key.tag_of_number(&name, &phone.digits),
+                    other_tag,
                     record: gets_note.then_some(record.id),
+                    concealed,
                 });
                 gets_note |= subject == stored_as;
             }
@@ -171,10 +184,7 @@ impl Edge {
     ) {
         let mut updates = Vec::new();
         for record in too_old {
-            // The number is stored under no pseudonym, so only the other half of a confirmation is used.
-            let nowhere = SubjectPseudonym([0; 16]);
-            for mut confirmation in self.confirmations_for_places(record, nowhere, NumberTag::NONE)
-            {
+            for mut confirmation in self.confirmations_for_places(record, None) {
                 confirmation.backend = Some(backend.clone());
                 let ending = self.forward(&PlaceUpdate::Confirmation(confirmation));
                 updates.push(TimedEvent::now(PlaceUpdate::Kept(ending)));
@@ -426,7 +436,9 @@ impl Edge {
             NumberTag::NONE
         };
         let ending = if next_event.is_ending {
-            Ending::new(subject, at, EndingKind::Number(tag)).for_other_case()
+            let named = confirmation.concealed.filter(|_| next_event.is_certain);
+            let kind = named.map_or(EndingKind::Number(tag), EndingKind::Record);
+            Ending::new(subject, at, kind).for_other_case()
         } else {
             Ending::new(subject, at, EndingKind::ReplacedElsewhere(tag))
         };

@@ -180,7 +180,8 @@ impl Edge {
             let mut number = NumberTag::NONE;
             if category == Category::Phone {
                 number = numbers.next().unwrap_or(number);
-                for confirmation in self.confirmations_for_places(&record, subject, number) {
+                for confirmation in self.confirmations_for_places(&record, Some((subject, number)))
+                {
                     call.confirmations.push((place, confirmation));
                 }
             }
@@ -293,8 +294,11 @@ impl Edge {
         }
     }
 
-    /// Returns the tags of the phone numbers among `records`, in order.
+    /// Returns the tags of the phone numbers among `records`, in order. Concealed numbers have none.
     fn number_tags(&self, records: &[KeyedRecord<'_>]) -> Vec<NumberTag> {
+        if self.config.conceal_numbers {
+            return Vec::new();
+        }
         let numbers: Vec<_> = records
             .iter()
             .filter(|keyed| keyed.category() == Category::Phone)

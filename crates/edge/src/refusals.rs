@@ -71,6 +71,7 @@ impl CodeLabel {
             FieldErrorCode::PAST_RETENTION,
             FieldErrorCode::ERASED,
             FieldErrorCode::NO_NUMBER,
+            FieldErrorCode::CONCEALED,
         ]
         .contains(&code);
         match FieldErrorCode::from(code) {

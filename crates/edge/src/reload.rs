@@ -103,6 +103,7 @@ impl Edge {
             config.territories = on_disk.territories;
             config.store_only = on_disk.store_only;
             config.conceal_addresses = on_disk.conceal_addresses;
+            config.conceal_numbers = on_disk.conceal_numbers;
             config.store_foreign_numbers = on_disk.store_foreign_numbers;
             if self.custodies.contains_key(&on_disk.unknown) {
                 config.unknown = on_disk.unknown;

@@ -1,22 +1,24 @@
-//! Tests the edge's setting `conceal_addresses` against a thief who has the record key and the vaults'
-//! files, and with the senders that repeat their records. The setting stays on afterwards.
+//! Tests the edge's settings `conceal_addresses` and `conceal_numbers` against a thief who has the record key and the vaults'
+//! files, and with the senders that repeat their records. The settings stay on afterwards.
 
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_client::normalise::{RecordKey, format_record_id};
 use bailiwick_devcluster::layout::{BACKEND, VAULTS};
-use bailiwick_envelope::record::{IpEvent, IpRecord, Plaintext, TransportProtocol};
+use bailiwick_envelope::record::{IpEvent, IpRecord, PhoneRecord, Plaintext, TransportProtocol};
 use bailiwick_tests::importing::Import;
 use bailiwick_tests::joiner::done_as;
 use bailiwick_tests::{Running, files, inside, offsets_of, rewrite, window};
 use bailiwick_types::{RecordId, Timestamp};
+use serde_json::json;
 
 use super::{BINARY, ingest, login, with_id};
 
 const RECORD_KEY: [u8; 32] = [9; 32];
+const DIGITS: &str = "33612345678";
 
-pub(super) async fn stored_addresses_cannot_be_tested(cluster: &mut Running) -> anyhow::Result<()> {
+pub(super) async fn stored_values_cannot_be_tested(cluster: &mut Running) -> anyhow::Result<()> {
     let at = inside(window(), 4);
     let key = cluster.root().join("record.key");
     bailiwick_daemon::files::write_secret(&key, &RECORD_KEY)?;
@@ -25,6 +27,7 @@ pub(super) async fn stored_addresses_cannot_be_tested(cluster: &mut Running) -> 
         rewrite(&cluster.root().join("edge-1/edge-1.toml"), |config| {
             config.insert("record_key".into(), key.display().to_string().into());
             config.insert("conceal_addresses".into(), is_concealed.into());
+            config.insert("conceal_numbers".into(), is_concealed.into());
             Ok(())
         })?;
         cluster.restart("edge-1").await?;
@@ -37,6 +40,16 @@ pub(super) async fn stored_addresses_cannot_be_tested(cluster: &mut Running) -> 
             expect(cluster, &record, "stored").await?;
             let is_confirmed = disks_confirm_login(cluster, &account, &at)?;
             ensure!(is_confirmed != is_concealed, "{account}: {is_confirmed}");
+
+            let account = format!("caller-{number}-{has_id}");
+            let phone = json!({"number": format!("+{DIGITS}"), "confirmed_at": at});
+            let mut record = json!({"account": account, "phone": phone}).to_string();
+            if has_id {
+                record = with_id(&record, &own_id(10 + number));
+            }
+            expect(cluster, &record, "stored").await?;
+            let confirmed = disks_confirm_number(cluster, &account, &at)?;
+            ensure!(confirmed == [!is_concealed; 2], "{account}: {confirmed:?}");
         }
     }
 
@@ -56,6 +69,23 @@ pub(super) async fn stored_addresses_cannot_be_tested(cluster: &mut Running) -> 
         expect(cluster, &record.replace("tested-", "other-"), "refused").await?;
     }
     expect(cluster, &login("tested-2-false", "FR", &at), "stored").await?;
+    for number in [1, 2] {
+        let account = format!("caller-{number}-true");
+        let ending =
+            json!({"account": account, "residence": "FR", "ended_at": inside(window(), 5)});
+        let mut by_digits = ending.clone();
+        by_digits["number"] = format!("+{DIGITS}").into();
+        expect(cluster, &by_digits.to_string(), "refused").await?;
+        expect(
+            cluster,
+            &with_id(&ending.to_string(), &own_id(10 + number)),
+            "stored",
+        )
+        .await?;
+    }
+    let metrics = cluster.scrape("edge-1").await?;
+    let refused = metrics.value("bailiwick_edge_unusable_endings_total", &[]);
+    ensure!(refused == Some(2.0), "{refused:?} endings are counted");
     imports_once(cluster, &at).await
 }
 
@@ -65,8 +95,20 @@ async fn expect(cluster: &Running, record: &str, outcome: &str) -> anyhow::Resul
     Ok(())
 }
 
-/// Returns whether a vault's files have the tag of the right guess near the account's pseudonym. A
-/// derived id begins with that tag.
+/// Returns whether the vaults' files have the content tag of the right guess, and its number tag.
+fn disks_confirm_number(cluster: &Running, account: &str, at: &str) -> anyhow::Result<[bool; 2]> {
+    let guess = Plaintext::Phone(PhoneRecord {
+        digits: DIGITS.to_owned(),
+        confirmed_at: Timestamp::parse_rfc3339(at)?,
+    });
+    let key = RecordKey::new(RECORD_KEY);
+    Ok([
+        disks_have(cluster, account, key.identify_as(account, &guess).1.0)?,
+        disks_have(cluster, account, key.tag_of_number(account, DIGITS).0)?,
+    ])
+}
+
+/// Returns whether the vaults' files have the content tag of the right guess. A derived id begins with it.
 fn disks_confirm_login(cluster: &Running, account: &str, at: &str) -> anyhow::Result<bool> {
     let guess = Plaintext::Ip(IpRecord {
         address: "192.0.2.5".parse()?,
@@ -77,6 +119,11 @@ fn disks_confirm_login(cluster: &Running, account: &str, at: &str) -> anyhow::Re
         accuracy_ms: 0,
     });
     let (_, tag) = RecordKey::new(RECORD_KEY).identify_as(account, &guess);
+    disks_have(cluster, account, tag.0)
+}
+
+/// Returns whether a vault's files have a tag near the account's pseudonym.
+fn disks_have(cluster: &Running, account: &str, tag: [u8; 4]) -> anyhow::Result<bool> {
     let subject = cluster.subject(account)?.0;
     let (mut copies, mut is_confirmed) = (0, false);
     for (vault, _) in VAULTS {
@@ -88,7 +135,7 @@ fn disks_confirm_login(cluster: &Running, account: &str, at: &str) -> anyhow::Re
             };
             for start in offsets_of(&subject, &bytes) {
                 let near = &bytes[start.saturating_sub(64)..bytes.len().min(start + 1024)];
-                is_confirmed |= near.windows(4).any(|bytes| bytes == tag.0);
+                is_confirmed |= near.windows(4).any(|bytes| bytes == tag);
                 copies += 1;
             }
         }
@@ -123,6 +170,15 @@ async fn imports_once(cluster: &Running, at: &str) -> anyhow::Result<()> {
             has_succeeded == succeeds && (has_warned || !succeeds) && said.contains(summary),
             "{said}"
         );
+    }
+    let numbers = cluster.root().join("concealed-numbers.csv");
+    let rows = format!("account,phone,confirmed_at\nimported,+{DIGITS},{at}\n");
+    std::fs::write(&numbers, rows)?;
+    for summary in ["stored 1, already there 0", "stored 0, already there 1"] {
+        let import = Import::start(BINARY, cluster, &numbers)?;
+        let has_succeeded = import.end(Duration::from_secs(60)).await?;
+        let said = std::fs::read_to_string(numbers.with_extension("log"))?;
+        ensure!(has_succeeded && said.contains(summary), "{said}");
     }
     let path = file.display().to_string();
     let imported = done_as(

@@ -40,7 +40,7 @@ fn sample_edge(folder: &Path) -> anyhow::Result<Edge> {
     (config.signing_key, config.record_key) = (key, None);
     config.data = folder.to_owned();
     config.seeds.clear();
-    config.conceal_addresses = false;
+    (config.conceal_addresses, config.conceal_numbers) = (false, false);
     let fixtures = crates.join("client/tests/client/fixtures");
     let files = TlsFiles {
         certificate: fixtures.join("edge.pem"),
@@ -404,19 +404,21 @@ fn a_single_jurisdiction_keeps_a_foreign_number_that_has_no_residence() -> anyho
     Ok(())
 }
 
-/// Returns all that the vaults get of one login, with zeros for its commitment, ciphertext, token
-/// and details. Those are computed under the committees' keys.
-fn stored_in_clear(
-    edge: &Edge,
-    id: &str,
-    endpoint: &str,
-) -> anyhow::Result<impl PartialEq + use<>> {
-    let ip = format!(r#""ip":{{"address":"{endpoint}","seen_at":"1700000000"}}"#);
-    let body = format!(r#"{{"records":[{{"id":"{id}","account":"a",{ip}}}]}}"#);
-    let call = prepare(
-        edge,
-        edge.validate_batch(&name("backend-1"), body.as_bytes())?,
-    );
+/// Returns all that the vaults and the outbox get of one number or login, with zeros for its commitment,
+/// ciphertext, token and details. Those are computed under the committees' keys.
+fn stored_in_clear(edge: &Edge, id: &str, value: &str) -> anyhow::Result<impl PartialEq + use<>> {
+    // A UUID has another letter case, which is told of each number.
+    const ACCOUNT: &str = "7c9e6679-7425-40de-944b-e07fc1f90ae7";
+    let content = if value.starts_with('+') {
+        format!(r#""phone":{{"number":"{value}","confirmed_at":"1700000000"}}"#)
+    } else {
+        format!(r#""ip":{{"address":"{value}","seen_at":"1700000000"}}"#)
+    };
+    let body = format!(r#"{{"records":[{{"id":"{id}","account":"{ACCOUNT}",{content}}}]}}"#);
+    let validate = || edge.validate_batch(&name("backend-1"), body.as_bytes());
+    let (call, refused) = (prepare(edge, validate()?), validate()?.remove(0)?);
+    let if_too_old = edge.confirmations_for_places(&refused.record, None);
+    assert_eq!(if_too_old.is_empty(), !value.starts_with('+'));
     let mut row = SealedBlock::from_wire(&seal(&mut sealer()?, &call))?
         .records
         .remove(0);
@@ -429,6 +431,7 @@ fn stored_in_clear(
         record.content,
         record.number,
         record.rank,
+        serde_json::to_string(&(&call.confirmations, if_too_old))?,
     ))
 }
 
@@ -459,6 +462,47 @@ fn an_edges_keys_cannot_tell_concealed_addresses_apart() -> anyhow::Result<()> {
         let is_number = record.record.plaintext.category() == Category::Phone;
         assert_eq!(record.content.0 != [0; 4], is_number);
         assert_eq!(record.number != NumberTag::NONE, is_number);
+    }
+    Ok(())
+}
+
+#[test]
+fn an_edges_keys_cannot_tell_concealed_numbers_apart() -> anyhow::Result<()> {
+    const ID: &str = "0e3f5a1c-9d2b-4c6e-8f70-123456789abc";
+    let folder = tempfile::tempdir()?;
+    let mut edge = sample_edge(folder.path())?;
+    let (real, guess) = ("+33612345671", "+33798765432");
+    for is_concealed in [false, true] {
+        edge.config.conceal_numbers = is_concealed;
+        let is_same = stored_in_clear(&edge, ID, real)? == stored_in_clear(&edge, ID, guess)?;
+        assert_eq!(is_same, is_concealed);
+        // Without an id, not even the right guess gives the stored values.
+        let is_same = stored_in_clear(&edge, "", real)? == stored_in_clear(&edge, "", real)?;
+        assert_eq!(is_same, !is_concealed);
+        let by_id = format!(r#""id":"{ID}","#);
+        let by_digits = format!(r#""number":"{real}","#);
+        for (naming, has_digits) in [
+            (String::new(), false),
+            (by_id.clone(), false),
+            (by_digits.clone(), true),
+            (by_id + &by_digits, true),
+        ] {
+            let ending =
+                format!(r#"{{"account":"a","residence":"FR",{naming}"ended_at":1700000000}}"#);
+            let ending = bailiwick_client::normalise::parse_ending(ending.as_bytes());
+            let error = edge.check_ending(ending).error;
+            assert_eq!(
+                error.as_ref().map(|error| error.code.as_str()),
+                (is_concealed && has_digits).then_some("concealed"),
+                "{naming}"
+            );
+        }
+    }
+    let records = edge.validate_batch(&name("backend-1"), production_body().as_bytes())?;
+    for record in prepare(&edge, records).records {
+        let is_number = record.record.plaintext.category() == Category::Phone;
+        assert_eq!(record.content.0 == [0; 4], is_number);
+        assert_eq!(record.number, NumberTag::NONE);
     }
     Ok(())
 }
