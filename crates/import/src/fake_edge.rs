@@ -10,7 +10,10 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bailiwick_api::edge::{FieldError, FieldErrorCode, RecordInput, RecordResult, RecordStatus};
-use bailiwick_client::normalise::{ContentTag, RangePolicy, RecordKey, Rules, Unserved, identify};
+use bailiwick_client::normalise::{
+    ContentTag, NormalisedRecord, RangePolicy, RecordKey, Rules, Unserved, format_record_id,
+    identify,
+};
 use bailiwick_daemon::failure::{Failure, FailureKind};
 use bailiwick_types::{RecordId, Timestamp};
 
@@ -72,10 +75,7 @@ impl Sink for FakeEdge {
                 "-",
             ));
         }
-        let results = records
-            .into_iter()
-            .map(|record| self.take(record))
-            .collect();
+        let results = self.take_call(records);
         if self.lose_first_answer && call == 0 {
             Err(Failure::new(
                 FailureKind::Unknown,
@@ -90,9 +90,39 @@ impl Sink for FakeEdge {
 }
 
 impl FakeEdge {
-    fn take(&self, record: RecordInput) -> RecordResult {
+    /// Like a real edge, this numbers the different values of one call that derive the same id.
+    fn take_call(&self, records: Vec<RecordInput>) -> Vec<RecordResult> {
         let now = Timestamp::parse_rfc3339("2026-12-22T12:00:00Z").unwrap();
-        let (status, custody, error) = match identify(record, &self.rules, now, &self.key) {
+        let mut records: Vec<_> = (records.into_iter())
+            .map(|record| identify(record, &self.rules, now, &self.key))
+            .collect();
+        let mut values = BTreeMap::<RecordId, Vec<_>>::new();
+        for (record, _) in records.iter().flatten() {
+            let known = values.entry(record.id).or_default();
+            if record.id == self.key.id_of(record) && !known.contains(&record.plaintext) {
+                known.push(record.plaintext.clone());
+            }
+        }
+        for (record, _) in records.iter_mut().flatten() {
+            let known = &values[&record.id];
+            if known.len() > 1 {
+                let number = known.iter().position(|value| *value == record.plaintext);
+                let name = format!("{} {number:?}", format_record_id(&record.id));
+                record.id = self.key.identify_as(&name, &record.plaintext).0;
+            }
+        }
+        records
+            .into_iter()
+            .map(|record| self.take(record))
+            .collect()
+    }
+
+    fn take(&self, record: Result<(NormalisedRecord, ContentTag), FieldError>) -> RecordResult {
+        let id = record
+            .as_ref()
+            .ok()
+            .map(|(record, _)| format_record_id(&record.id));
+        let (status, custody, error) = match record {
             Ok((record, tag)) => {
                 let custody = Some(record.custody);
                 let mut stored = self.stored.lock().unwrap();
@@ -115,7 +145,7 @@ impl FakeEdge {
             Err(error) => (RecordStatus::Refused, None, Some(error)),
         };
         RecordResult {
-            id: None,
+            id,
             status,
             custody,
             basis: None,

@@ -141,6 +141,11 @@ impl Journal {
         self.progress.lines
     }
 
+    /// Returns the options that affect how the file is read.
+    pub(crate) fn options(&self) -> &str {
+        &self.progress.options
+    }
+
     /// Returns whether a row on this line must be sent.
     pub fn is_due(&self, line: u64) -> bool {
         line > self.before || self.again.binary_search(&line).is_ok()

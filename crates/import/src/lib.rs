@@ -5,11 +5,12 @@
 //! The file is read twice. The first pass ([`mod@survey`]) finds everything that is ambiguous, and
 //! refuses the file before anything is sent. The second pass ([`mod@transfer`]) sends the rows in
 //! batches of 1,000, several at once. The edge derives the id of a record from its content, so rows
-//! that are sent again, in this file or a corrected one, are stored only once.
+//! that are sent again, in this file or a corrected one, are stored only once. If the edge may have
+//! taken a row for the repetition of another, a third pass sends such rows again together.
 //!
 //! ```text
 //! <FILE>.progress                     how far an interrupted import came ([`journal`])
-//! <FILE>.salt                         the source of the ids, if the edge conceals addresses ([`salt`])
+//! <FILE>.salt                         the source of the ids, if the edge conceals values ([`salt`])
 //! <FILE>.refused.csv, .refused.ndjson refused rows, to correct and import, with a checksum ([`refused`])
 //! ```
 
@@ -41,6 +42,7 @@ pub mod times;
 #[cfg(test)]
 mod times_tests;
 pub mod transfer;
+mod twins;
 pub mod values;
 mod written_value;
 pub mod zone;

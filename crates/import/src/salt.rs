@@ -1,13 +1,15 @@
-//! Keeps the random salt from which an import derives the ids of IP addresses, in `<FILE>.salt`.
+//! Keeps the random salt from which an import derives the ids of concealed values, in `<FILE>.salt`.
 //!
-//! An edge that conceals addresses recognises a repeated one only by its id. That id must not depend
+//! An edge that conceals addresses or numbers recognises a repeated one only by its id. That id must not depend
 //! on the file's content, not even through its digest, or it would test guesses.
 
 use std::io::{Error, ErrorKind};
 use std::path::Path;
 
+use bailiwick_client::sealing::random_record_id;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_daemon::files::{optional, replace};
+use bailiwick_envelope::sha256;
 use bailiwick_types::Digest;
 use serde::{Deserialize, Serialize};
 
@@ -54,7 +56,7 @@ fn load(file: &Path, digest: Digest, options: &str) -> std::io::Result<Option<Di
     Err(Error::new(ErrorKind::InvalidData, reason))
 }
 
-/// Checks that an import of `file` would not store the addresses of an earlier one again.
+/// Checks that an import of `file` would not store the concealed values of an earlier one again.
 ///
 /// # Errors
 /// Returns a usage [`Failure`] that says how to go on, if a saved salt does not fit or cannot be read.
@@ -65,7 +67,7 @@ pub fn check(file: &Path, digest: Digest, options: &str) -> Result<(), Failure> 
         Err(error) if error.kind() == ErrorKind::InvalidData => Err(Failure::usage(
             format!("nothing of {name} was imported"),
             format!(
-                "{error}. The edge conceals IP addresses, so it would store that import's addresses again"
+                "{error}. The edge conceals the file's values, so it would store that import's records again"
             ),
             format!(
                 "finish the earlier import unchanged if it was interrupted, and then import only its refused rows \
@@ -107,10 +109,30 @@ pub fn load_or_save(
     Ok(fresh)
 }
 
+/// Works like [`load_or_save`], but replaces a salt that does not fit. This is for rows that the edge does
+/// not conceal, whose import may be repeated with any options.
+pub(crate) fn load_or_replace(
+    file: &Path,
+    digest: Digest,
+    options: &str,
+) -> std::io::Result<Digest> {
+    if load(file, digest, options).is_err_and(|error| error.kind() == ErrorKind::InvalidData) {
+        discard(file)?;
+    }
+    load_or_save(
+        file,
+        digest,
+        options.to_owned(),
+        sha256(&random_record_id().0),
+    )
+}
+
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
     use std::collections::BTreeSet;
+
+    use bailiwick_types::Category;
 
     use super::*;
     use crate::source::Source;
@@ -149,31 +171,32 @@ mod tests {
     }
 
     #[test]
-    fn the_id_of_an_address_depends_only_on_its_place_and_the_salt() {
+    fn the_id_of_a_concealed_value_depends_only_on_its_place_and_the_salt() {
         const OWN: &str = "0bd4f521-4813-8952-712e-9584ef9db8e5";
-        let ids = |address: &str, salt: u8| {
-            let ip =
-                format!(r#""account":"a","ip":{{"address":"{address}","seen_at":1795503600}}"#);
-            let phone =
-                r#""account":"a","phone":{"number":"+33612345678","confirmed_at":1795503600}"#;
+        let ids = |last: u8, salt: u8, kinds: &[Category]| {
+            let ip = format!(
+                r#""account":"a","ip":{{"address":"192.0.2.{last}","seen_at":1795503600}}"#
+            );
+            let phone = format!(
+                r#""account":"a","phone":{{"number":"+3361234567{last}","confirmed_at":1795503600}}"#
+            );
             // All records are on one line.
             let text = format!(r#"[{{{ip}}},{{{ip}}},{{{phone}}},{{"id":"{OWN}",{ip}}}]"#);
             let file = tempfile::NamedTempFile::new().unwrap();
             std::fs::write(file.path(), text).unwrap();
             let source = Source::open(file.path())
                 .unwrap()
-                .with_salt(Digest([salt; 32]));
+                .with_salt_for(Digest([salt; 32]), kinds.to_vec());
             Vec::from_iter(source.map(|line| line.unwrap().record.unwrap().id))
         };
-        let first = ids("192.0.2.7", 1);
+        let first = ids(7, 1, &[Category::Ip]);
         assert_eq!(first[2..], [None, Some(OWN.to_owned())]);
-        assert_eq!(first, ids("192.0.2.8", 1));
-        let other_salt = ids("192.0.2.7", 2);
-        let distinct: BTreeSet<_> = first[..2]
-            .iter()
-            .chain(&other_salt[..2])
-            .flatten()
-            .collect();
-        assert_eq!(distinct.len(), 4);
+        assert_eq!(ids(7, 1, &[Category::Phone])[..2], [None, None]);
+        let both = ids(7, 1, &Category::ALL);
+        assert_eq!(both[..2], first[..2]);
+        assert_eq!(both, ids(8, 1, &Category::ALL));
+        let other_salt = ids(7, 2, &Category::ALL);
+        let distinct: BTreeSet<_> = both[..3].iter().chain(&other_salt[..3]).flatten().collect();
+        assert_eq!(distinct.len(), 6);
     }
 }

@@ -5,11 +5,11 @@
 //! its own, with the field and reason. Anything ambiguous refuses the whole file.
 
 use std::io::BufReader;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use bailiwick_api::edge::{FieldError, RecordInput};
 use bailiwick_daemon::failure::Failure;
-use bailiwick_types::Digest;
+use bailiwick_types::{Category, Digest};
 use csv::StringRecord;
 use encoding_rs::Encoding;
 
@@ -117,7 +117,9 @@ pub struct Source {
     second: Option<Line>,
     table: Option<TableForm>,
     reading: Reading,
-    salt: Option<Digest>,
+    path: PathBuf,
+    /// The salt, with the kinds of records that get their ids from it.
+    salt: Option<(Digest, Vec<Category>)>,
     /// The number of records so far. One line can have several.
     position: u64,
 }
@@ -163,6 +165,7 @@ impl Source {
             second: None,
             table,
             reading: reading.clone(),
+            path: path.to_owned(),
             salt: None,
             position: 0,
         })
@@ -170,9 +173,32 @@ impl Source {
 
     /// Gives each IP address that has no id one from `salt` and its position in the file.
     #[must_use]
-    pub fn with_salt(mut self, salt: Digest) -> Self {
-        self.salt = Some(salt);
+    pub fn with_salt(self, salt: Digest) -> Self {
+        self.with_salt_for(salt, vec![Category::Ip])
+    }
+
+    /// Works like [`Source::with_salt`], for the records of these `kinds`.
+    #[must_use]
+    pub fn with_salt_for(mut self, salt: Digest, kinds: Vec<Category>) -> Self {
+        self.salt = Some((salt, kinds));
         self
+    }
+
+    /// Returns to the file's first record.
+    pub(crate) fn rewind(self) -> Result<Self, Failure> {
+        Ok(Self {
+            salt: self.salt,
+            ..Self::open_as(&self.path, &self.reading)?
+        })
+    }
+
+    pub(crate) fn path(&self) -> &Path {
+        &self.path
+    }
+
+    /// Returns whether the rows are endings, and not records.
+    pub(crate) fn has_endings(&self) -> bool {
+        self.reading.mapping.has_endings()
     }
 
     /// Returns the format of the table, or `None` if the file is JSON.
@@ -203,9 +229,9 @@ impl Iterator for Source {
             times.put(&mut line.record, self.reading.mapping.phone_time());
         }
         self.position += 1;
-        if let (Ok(line), Some(salt)) = (&mut line, &self.salt)
+        if let (Ok(line), Some((salt, kinds))) = (&mut line, &self.salt)
             && let Ok(record) = &mut line.record
-            && record.ip.is_some()
+            && kinds.contains(&record.ip.as_ref().map_or(Category::Phone, |_| Category::Ip))
         {
             record
                 .id

@@ -1,6 +1,7 @@
 //! The second pass over a file, which sends its records in concurrent batches of 1,000. Each batch
 //! is retried until every record has a definite answer, or until a timeout. The edge recognises a
-//! repeated record by its content.
+//! repeated record by its content. If it may have mistaken a row for a repetition, the file's twins
+//! are sent again at the end (see the module `twins`).
 //!
 //! If the edge has never accepted anything, it is probably the wrong one or not set up, so the
 //! import gives up soon. Otherwise the import waits longer, because a freeze or a restore takes
@@ -22,15 +23,17 @@ use bailiwick_daemon::failure::{Failure, FailureKind};
 use bailiwick_daemon::terminal::note;
 use bailiwick_types::{Digest, Jurisdiction};
 use serde::Serialize;
-use tokio::task::JoinSet;
+use tokio::task::{JoinError, JoinSet};
 use tokio::time::Instant;
 
 use super::fault::FileFault;
 use super::identity::record_id;
 use super::journal::Journal;
 use super::refused::{RefusedLine, RefusedRows};
+use super::salt;
 use super::source::{Line, Source, Written};
 use super::times::time_of;
+use super::twins::Twins;
 
 /// How long a batch is repeated if the edge has never accepted a record.
 pub const FIRST_PATIENCE: Duration = Duration::from_secs(12);
@@ -187,6 +190,8 @@ struct Batch {
     pending: Vec<PendingRow>,
     /// The results of the rows that have an answer.
     answered: BatchResults,
+    /// Whether the rows are twins, which must be repeated together until all have an answer.
+    is_indivisible: bool,
 }
 
 struct PendingRow {
@@ -199,6 +204,8 @@ struct PendingRow {
 struct BatchResults {
     stored: u64,
     duplicate: u64,
+    /// How many of the stored rows may be duplicates, because the edge has withheld their exact result.
+    withheld: u64,
     refused: Vec<RefusedLine>,
     unknown: u64,
     places: Places,
@@ -246,7 +253,7 @@ async fn send_due<S: Sink>(
         has_answered: AtomicBool::new(false),
         is_waiting: AtomicBool::new(false),
     });
-    let mut ended = false;
+    let (mut ended, mut has_withheld) = (false, false);
     loop {
         while !ended && calls.len() < pace.in_flight {
             let lines = next_lines(&mut source, journal, &mut summary.skipped)
@@ -263,10 +270,9 @@ async fn send_due<S: Sink>(
         let Some(done) = calls.join_next().await else {
             break;
         };
-        let batch = done
-            .map_err(|error| anyhow::anyhow!("a transfer task ended: {error}"))?
-            .map_err(|failure| edge.import_failure(failure))?;
+        let batch = edge.finished(done)?;
         summary.add(&batch.answered);
+        has_withheld |= batch.answered.withheld > 0;
         let disk = |error| journal_failed(&error);
         refused.keep(&batch.answered.refused).map_err(disk)?;
         if batch.answered.unknown > 0 {
@@ -279,7 +285,54 @@ async fn send_due<S: Sink>(
         }
         watch(&summary);
     }
+    let may_have_lost = summary.duplicate > 0 || summary.skipped > 0 || has_withheld;
+    if may_have_lost && summary.unknown == 0 && !journal.has_line_ids() && !source.has_endings() {
+        send_twins(&edge, source, (digest, journal.options()), &mut summary).await?;
+    }
     Ok(summary)
+}
+
+/// Sends each group of twins again in one call, so that the edge tells them apart. Rows that it stores
+/// only now no longer count as duplicates.
+async fn send_twins<S: Sink>(
+    edge: &Arc<Edge<S>>,
+    source: Source,
+    (digest, options): (Digest, &str),
+    summary: &mut Summary,
+) -> Result<(), Failure> {
+    let file = source.path().to_owned();
+    let source = source
+        .rewind()
+        .map_err(|failure| edge.import_failure(failure))?;
+    let mut twins = Twins::new(source, summary.skipped > 0);
+    let mut calls = JoinSet::new();
+    loop {
+        while summary.unknown == 0
+            && calls.len() < edge.pace.in_flight
+            && let Some(records) = twins
+                .next_call(|| salt::load_or_replace(&file, digest, options))
+                .map_err(|error| twins_failed(&error))?
+        {
+            calls.spawn(Batch::of_twins(records).send(Arc::clone(edge)));
+        }
+        let Some(done) = calls.join_next().await else {
+            return Ok(());
+        };
+        let answered = edge.finished(done)?.answered;
+        let repaired = summary.duplicate.min(answered.stored - answered.withheld);
+        summary.stored += repaired;
+        summary.duplicate -= repaired;
+        summary.unknown += answered.unknown;
+    }
+}
+
+fn twins_failed(error: &std::io::Error) -> Failure {
+    Failure::new(
+        FailureKind::Unknown,
+        "the import may have taken a few rows for repetitions",
+        format!("cannot compare the file's rows in temporary files beside it: {error}"),
+        "make room in the file's folder, then run the same import again",
+    )
 }
 
 /// Reads the next batch of rows to send. The batch is empty at the end of the file.
@@ -340,6 +393,12 @@ impl<S> Edge<S> {
         }
     }
 
+    /// Returns the batch of a task that has ended.
+    fn finished(&self, task: Result<Result<Batch, Failure>, JoinError>) -> Result<Batch, Failure> {
+        task.map_err(|error| anyhow::anyhow!("a transfer task ended: {error}"))?
+            .map_err(|failure| self.import_failure(failure))
+    }
+
     /// Converts a batch's failure to the failure of the whole import. If the edge has already
     /// answered for some records, the outcome is `Unknown` whatever the cause, because the import
     /// must be run again.
@@ -390,6 +449,7 @@ impl Batch {
             last: lines.last().map_or(0, |line| line.number - 1),
             pending: Vec::new(),
             answered: BatchResults::default(),
+            is_indivisible: false,
         };
         for line in lines {
             match line.record {
@@ -413,6 +473,20 @@ impl Batch {
             }
         }
         batch
+    }
+
+    /// Creates a batch of rows that have been sent before, so that their refusals are already kept.
+    fn of_twins(records: Vec<RecordInput>) -> Self {
+        let row = |record| PendingRow {
+            line: 0,
+            record,
+            written: Written::Json(Vec::new()),
+        };
+        Self {
+            pending: records.into_iter().map(row).collect(),
+            is_indivisible: true,
+            ..Self::from_lines(0, Vec::new(), None)
+        }
     }
 
     async fn send<S: Sink>(mut self, edge: Arc<Edge<S>>) -> Result<Self, Failure> {
@@ -470,6 +544,13 @@ impl Batch {
                 "check that the edge runs the same version as this program",
             ));
         }
+        let is_open = |result: &RecordResult| {
+            let code = result.error.as_ref().map(|error| &error.code);
+            result.status == RecordStatus::Unknown || code == Some(&FieldErrorCode::ShardRefused)
+        };
+        if self.is_indivisible && results.iter().any(is_open) {
+            return Ok(());
+        }
         for (mut row, result) in std::mem::take(&mut self.pending).into_iter().zip(results) {
             if matches!(
                 result.status,
@@ -479,7 +560,10 @@ impl Batch {
                 self.answered.fallback += u64::from(is_fallback(result.basis));
             }
             match result.status {
-                RecordStatus::Stored => self.answered.stored += 1,
+                RecordStatus::Stored => {
+                    self.answered.stored += 1;
+                    self.answered.withheld += u64::from(result.id.is_none());
+                }
                 RecordStatus::Duplicate => self.answered.duplicate += 1,
                 RecordStatus::Unknown => self.pending.push(row),
                 RecordStatus::Refused => {

@@ -21,7 +21,7 @@ use bailiwick_import::text::encoding;
 use bailiwick_import::times::TimeOptions;
 use bailiwick_import::transfer::{FIRST_PATIENCE, Pace, Summary, journal_failed, transfer};
 use bailiwick_service::failure::calls::edge_failure;
-use bailiwick_types::{Digest, Jurisdiction};
+use bailiwick_types::{Category, Digest, Jurisdiction};
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
@@ -69,7 +69,7 @@ have changed is never replaced: later refusals go to a new one. The checksum bes
 whether you have changed the file; delete both when you are done.
 
 Stored records are never changed. If you import a record again with another residence, time or number, it is stored a \
-second time. If the edge conceals IP addresses, a changed file is stored whole, and an unchanged one is refused with other options.
+second time. If the edge conceals the values, a changed file is stored whole, and an unchanged one is refused with other options.
 
 With an intake profile, `bailiwick record list --subject ACCOUNT` shows what was stored.";
 
@@ -84,7 +84,8 @@ pub struct ImportOptions {
     #[arg(long)]
     pub dry_run: bool,
     /// End phone numbers instead of storing records. The file has the columns account, residence and
-    /// ended_at. With a column phone, or the id of a record, a row ends only that number.
+    /// ended_at. With a column phone, or the id of a record, a row ends only that number. An edge that conceals
+    /// numbers refuses a row with a phone.
     #[arg(long)]
     pub endings: bool,
     /// What a column with another heading contains; leave the right side empty to ignore the
@@ -171,15 +172,16 @@ pub(super) async fn run(
     if !options.endings {
         note_unsearchable(&survey, &described);
     }
-    let needs_salt = described.conceals_addresses && survey.has_addresses && survey.without_id > 0;
+    let concealed = concealed_kinds(&survey, &described);
+    let needs_salt = !options.endings && !concealed.is_empty() && survey.without_id > 0;
     if needs_salt && journal.has_line_ids() {
         return Err(Failure::usage(
             format!("nothing of {} was imported", file.display()),
-            "the edge conceals IP addresses, but the first release's ids depend on the file's content, and would \
-             let its addresses be tested",
+            "the edge conceals the file's values, but the first release's ids depend on the file's content, and \
+             would let them be tested",
             format!(
                 "leave --line-ids out and delete {}.progress, which stores that release's records again; or use \
-                 an edge without `conceal_addresses`",
+                 an edge without `conceal_addresses` and `conceal_numbers`",
                 file.display()
             ),
         ));
@@ -201,8 +203,13 @@ pub(super) async fn run(
                 file.display()
             ));
         }
+        let values = match concealed[..] {
+            [Category::Ip] => "IP addresses",
+            [Category::Phone] => "phone numbers",
+            _ => "phone numbers and IP addresses",
+        };
         output::note(&format!(
-            "the edge conceals IP addresses, so it recognises them only by their places in this file. If you \
+            "the edge conceals {values}, so it recognises them only by their places in this file. If you \
              rename the file or delete {}.salt, the next import stores them again",
             file.display()
         ));
@@ -232,7 +239,7 @@ pub(super) async fn run(
         let salt =
             salt::load_or_save(file, survey.digest, options.reading(), fresh).map_err(disk)?;
         has_new_salt = salt == fresh;
-        source = source.with_salt(salt);
+        source = source.with_salt_for(salt, concealed);
     }
     let mut refused = RefusedRows::begin(file, source.table(), &reading.mapping).map_err(disk)?;
     note_changed(&refused);
@@ -277,6 +284,13 @@ pub(super) async fn run(
         refused.path().display()
     );
     refused_rows(&summary, survey.rows, &remedy)
+}
+
+/// Returns the kinds of the file's records that the edge conceals.
+fn concealed_kinds(survey: &Survey, edge: &CheckReply) -> Vec<Category> {
+    let numbers = (survey.has_numbers && edge.conceals_numbers).then_some(Category::Phone);
+    let addresses = (survey.has_addresses && edge.conceals_addresses).then_some(Category::Ip);
+    numbers.into_iter().chain(addresses).collect()
 }
 
 /// Lists the warnings that the user should see before an import stores any record.
