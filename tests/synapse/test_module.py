@@ -92,7 +92,7 @@ class Delivery(Case):
         with self.assertLogs(level="ERROR"):
             self.queue.put([login() for _ in range(5)])
         for _ in range(4):
-            self.queue.put([number_confirmed("@a:x", DIGITS, 1), number_ended("@a:x", DIGITS, 2)])
+            self.queue.put([number_confirmed("@a:x", DIGITS, 1), number_ended("@a:x", None, 2)])
             self.queue.put([account_deleted("@a:x", 3)])
         self.assertEqual([self.queue.length(kind) for kind in Kind], [3, 4, 4, 4])
         self.assertEqual(metric("dropped_total") - dropped, 2)
@@ -128,8 +128,46 @@ class Delivery(Case):
         self.send(Kind.DELETION, Kind.ADDRESS, Kind.DELETION)
         self.assertEqual([body.get("account") for _, body in self.edge.calls], ["@b:x", None, "@a:x"])
 
+    def test_a_deletion_waits_for_its_accounts_records_in_other_workers_queues(self) -> None:
+        for record in login(), number_confirmed("@a:x", DIGITS, 1):
+            self.edge.calls.clear()
+            other = Queue(self.file.with_name("worker 1?.sqlite3"), 3)
+            other.put([record, account_deleted("@b:x", 1)])
+            self.queue.put([account_deleted("@a:x", 1), account_deleted("@b:x", 1)])
+            with self.assertLogs() as logs:
+                self.send()
+            self.assertRegex(logs.output[0], r"waits for its account's records in worker 1\?.sqlite3")
+            Sender(record.kind, other, Edge(self.config)).send_due()
+            with later(21):
+                self.send()
+            self.assertEqual([body.get("account") for _, body in self.edge.calls], ["@b:x", None, "@a:x"])
+
+    def test_a_deletion_waits_for_a_queue_that_cannot_be_read(self) -> None:
+        self.file.with_name("worker.sqlite3").write_text("damaged" * 100)
+        self.queue.put([account_deleted("@a:x", 1)])
+        with self.assertLogs() as logs:
+            self.send()
+        self.assertIn("worker.sqlite3, which cannot be read", logs.output[0])
+        self.assertEqual((self.edge.calls, self.queue.length(Kind.DELETION)), ([], 1))
+
+    def test_an_ending_that_was_queued_with_digits_outlasts_the_concealment_of_numbers(self) -> None:
+        def answer(_: str, body: Json) -> tuple[int, Json]:
+            refused, other = result("refused", "concealed"), result(next(statuses), "frozen")
+            return 200, {"results": [refused if "number" in record else other for record in body["records"]]}
+
+        statuses = iter(["unknown", "unknown", "stored", "stored"])
+        self.edge.answer = answer
+        self.queue.put([Event(Kind.ENDING, "@a:x", {"number": "+" + DIGITS, "ended_at": "2026-12-01T09:30:00Z"})])
+        with self.assertLogs():
+            self.send()
+        self.assertEqual(self.queue.length(Kind.ENDING), 1)
+        with later(6):
+            self.send()
+        ending = {"account": "@a:x", "residence": "DE", "ended_at": "2026-12-01T09:30:00Z"}
+        self.assertEqual((self.edge.records()[-1], self.queue.length(Kind.ENDING)), (ending, 0))
+
     def test_only_a_final_reply_finishes_an_event(self) -> None:
-        ending, deletion = number_ended("@a:x", DIGITS, 1), account_deleted("@a:x", 1)
+        ending, deletion = number_ended("@a:x", None, 1), account_deleted("@a:x", 1)
         for event, status, reply, outcome in [
             (login(), 200, {"results": [{"status": "duplicate"}]}, Accepted()),
             (login(), 200, {"results": [{"status": "unknown", "error": None}]}, Postponed("unknown", 5)),
@@ -158,13 +196,23 @@ class Delivery(Case):
 
 
 class Numbers(Case):
+    def setUp(self) -> None:
+        super().setUp()
+        self.confirmed: dict[str | None, str] = {None: "any"}
+
     def changes(self) -> list[tuple[str, str, str]]:
-        """Returns the events since the last call. Each starts with `+` for a confirmation, or `-` for an ending."""
+        """Returns the events since the last call. Each starts with `+` for a confirmation, or `-` for an ending.
+        An ending has the number of the confirmation that it names, if any."""
         self.edge.calls.clear()
         self.send(Kind.ENDING, Kind.NUMBER)
+        for record in self.edge.records():
+            self.assertNotIn("number", record)
+            if "phone" in record:
+                self.assertNotIn(record["id"], self.confirmed)
+                self.confirmed[record["id"]] = record["phone"]["number"][1:]
         self.times = [record.get("ended_at") or record["phone"]["confirmed_at"] for record in self.edge.records()]
         return [
-            ("+" if "phone" in record else "-", record["account"], record.get("phone", record)["number"][1:])
+            ("+" if "phone" in record else "-", record["account"], self.confirmed[record.get("id")])
             for record in self.edge.records()
         ]
 
@@ -174,7 +222,7 @@ class Numbers(Case):
         numbers.create_table(self.txn)
         self.bind("@b:x", DIGITS, 3)
         numbers.report_change(self.txn, self.queue, "@b:x", DIGITS)
-        self.assertEqual(self.changes(), [("-", "@a:x", DIGITS), ("+", "@a:x", OTHER_DIGITS), ("+", "@b:x", DIGITS)])
+        self.assertEqual(self.changes(), [("-", "@a:x", "any"), ("+", "@a:x", OTHER_DIGITS), ("+", "@b:x", DIGITS)])
         self.assertEqual(len(set(self.times)), 1)
 
     def test_removing_a_strangers_number_reports_nothing(self) -> None:
@@ -193,6 +241,21 @@ class Numbers(Case):
         self.assertEqual(self.changes(), [("-", "@a:x", DIGITS), ("+", "@a:x", DIGITS)])
         self.assertGreater(*self.times)
         self.assertEqual(self.txn.execute("SELECT * FROM bailiwick_numbers").fetchall(), [])
+        self.assertEqual(self.txn.execute("SELECT * FROM bailiwick_number_ids").fetchall(), [])
+
+    def test_only_the_number_on_record_is_ended_and_only_by_its_latest_id(self) -> None:
+        def change(statement: str) -> list[tuple[str, str, str]]:
+            self.txn.execute(statement)
+            numbers.report_change(self.txn, self.queue, "@a:x", DIGITS)
+            return self.changes()
+
+        self.bind("@a:x", OTHER_DIGITS, 1)
+        self.bind("@a:x", DIGITS, 2)
+        numbers.create_table(self.txn)
+        self.assertEqual(change("DELETE FROM user_threepids WHERE added_at = 1"), [("+", "@a:x", DIGITS)])
+        # A worker with an earlier module confirms the number again, so the saved id is no longer the latest.
+        self.txn.execute("UPDATE bailiwick_numbers SET confirmed_at = confirmed_at + 1")
+        self.assertEqual(change("DELETE FROM user_threepids"), [("-", "@a:x", "any")])
 
     def test_a_change_without_a_callback_is_reported_once(self) -> None:
         self.bind("@a:x", DIGITS, 1)
@@ -202,7 +265,7 @@ class Numbers(Case):
             for _ in range(2):
                 numbers.create_table(self.txn)
                 numbers.report_missed_changes(self.txn, self.queue)
-        self.assertEqual(self.changes(), [("-", "@a:x", DIGITS), ("+", "@b:x", DIGITS)])
+        self.assertEqual(self.changes(), [("-", "@a:x", "any"), ("+", "@b:x", DIGITS)])
 
 
 class Addresses(Case):
@@ -300,8 +363,24 @@ class Backfill(Case):
             self.assertEqual(
                 self.run_backfill(), (0, "numbers: 1 accepted\naddresses: 501 accepted\ndevices: 0 accepted\n")
             )
-        self.assertEqual(self.edge.calls[:3], self.edge.calls[3:])
-        self.assertEqual({path for path, _ in self.edge.calls}, {"/v1/records"})
+        calls = [call for call in self.edge.calls if call[0] != "/v1/records/check"]
+        self.assertEqual(calls[:3], calls[3:])
+        self.assertEqual({path for path, _ in calls}, {"/v1/records"})
+
+    def test_a_concealed_number_keeps_an_id_that_does_not_depend_on_its_digits(self) -> None:
+        self.bind("@a:x", DIGITS, 1)
+        numbers.create_table(self.txn)
+        self.bind("@b:x", OTHER_DIGITS, 2)
+        numbers.report_change(self.txn, self.queue, "@b:x", OTHER_DIGITS)
+        self.send()
+        self.run_backfill()
+        self.edge.answer = lambda path, body: (200, store_all(path, body)[1] | {"conceals_numbers": True})
+        self.run_backfill()
+        self.txn.execute("UPDATE bailiwick_numbers SET address = '4930123456' WHERE user_id = '@a:x'")
+        self.run_backfill()
+        old, new = ([one.get("id") for one in self.edge.records() if one["account"] == who] for who in ("@a:x", "@b:x"))
+        self.assertEqual((old[0], len(old[1]), old[2]), (None, 36, old[1]))
+        self.assertEqual(new, [new[0]] * 4)
 
     def test_a_devices_last_use_has_one_id_before_and_after_it_is_pruned(self) -> None:
         numbers.create_table(self.txn)

@@ -3,7 +3,7 @@
 import json
 from collections.abc import Sequence
 from contextlib import closing
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from http.client import HTTPException, HTTPSConnection
 from typing import Any
 from urllib.parse import urlsplit
@@ -62,7 +62,28 @@ class Edge:
         status, reply = self._post("/v1/endings" if kind is Kind.ENDING else "/v1/records", {"records": records})
         if status != 200 or len(reply.get("results", [])) != len(events):
             raise EdgeError(f"the edge answered {status} ({_error_code(reply)})")
-        return [_outcome(kind, result) for result in reply["results"]]
+        outcomes = [_outcome(kind, result) for result in reply["results"]]
+        # An earlier module has queued these endings with digits. It has also confirmed again any number that the
+        # account kept, so they end the right one without.
+        unusable = [
+            index
+            for index, event in enumerate(events)
+            if outcomes[index] == Refused("concealed") and "number" in event.fields
+        ]
+        if unusable:
+            unnamed = [
+                replace(events[index], fields={"ended_at": events[index].fields["ended_at"]}) for index in unusable
+            ]
+            for index, outcome in zip(unusable, self.send(unnamed), strict=True):
+                outcomes[index] = outcome
+        return outcomes
+
+    def conceals_numbers(self) -> bool:
+        """Asks whether the edge recognises a repeated number only by its id."""
+        status, reply = self._post("/v1/records/check", {"records": []})
+        if status != 200:
+            raise EdgeError(f"the edge answered {status} ({_error_code(reply)})")
+        return bool(reply.get("conceals_numbers"))
 
     def _send_deletion(self, event: Event) -> Outcome:
         status, reply = self._post("/v1/deletions", {"account": event.account, **event.fields})

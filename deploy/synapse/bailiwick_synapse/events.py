@@ -34,14 +34,15 @@ def address_used(account: str, address: str, at: int, use: Literal["login", "ses
     return Event(Kind.ADDRESS, account, {"id": str(record_id), "ip": ip})
 
 
-def number_confirmed(account: str, digits: str, at: int) -> Event:
-    """The number replaces the account's previous one."""
-    return Event(Kind.NUMBER, account, {"phone": {"number": _format_number(digits), "confirmed_at": _format_time(at)}})
+def number_confirmed(account: str, digits: str, at: int, record_id: str | None = None) -> Event:
+    """The number replaces the account's previous one. The vaults see `record_id`, so it must not depend on it."""
+    phone = {"number": _format_number(digits), "confirmed_at": _format_time(at)}
+    return Event(Kind.NUMBER, account, {"phone": phone} | ({"id": record_id} if record_id else {}))
 
 
-def number_ended(account: str, digits: str, at: int) -> Event:
-    """The ending names its number, so it has no effect if the account has another one on record."""
-    return Event(Kind.ENDING, account, {"number": _format_number(digits), "ended_at": _format_time(at)})
+def number_ended(account: str, record_id: str | None, at: int) -> Event:
+    """Without the id of its latest confirmation, the ending ends whichever number is on record."""
+    return Event(Kind.ENDING, account, {"ended_at": _format_time(at)} | ({"id": record_id} if record_id else {}))
 
 
 def account_deleted(account: str, at: int) -> Event:

@@ -1,6 +1,6 @@
 """Keeps events in an SQLite file until the edge has given its final answer.
 
-The file is not Synapse's database, whose backups and replicas would keep every address. It belongs to one process.
+The file is not Synapse's database, whose backups and replicas would keep every address. Only one process writes it.
 """
 
 import json
@@ -9,6 +9,7 @@ import sqlite3
 import threading
 from collections import Counter
 from collections.abc import Iterable, Mapping
+from contextlib import closing
 from pathlib import Path
 
 from . import metrics
@@ -33,12 +34,10 @@ SCHEMA = f"""
 
 # After a deletion the vaults refuse the account's earlier records, even those that a hold would have kept.
 # A deletion therefore lets them go first.
-SELECT_DUE = """
+SELECT_RECORDS = "SELECT 1 FROM events INDEXED BY events_by_account WHERE kind IN ('address', 'number')"
+SELECT_DUE = f"""
     SELECT id, account, fields FROM events AS event
-    WHERE kind = ? AND due <= ? AND NOT (kind = 'deletion' AND EXISTS (
-        SELECT 1 FROM events INDEXED BY events_by_account
-        WHERE account = event.account AND kind IN ('address', 'number')
-    ))
+    WHERE kind = ? AND due <= ? AND NOT (kind = 'deletion' AND EXISTS ({SELECT_RECORDS} AND account = event.account))
     ORDER BY due LIMIT ?
 """
 
@@ -49,6 +48,7 @@ class Queue:
     def __init__(self, path: Path, max_addresses: int) -> None:
         path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         path.touch(mode=0o600)
+        self._path = path
         self._max_addresses = max_addresses
         self._lock = threading.Lock()
         self._database = sqlite3.connect(path, check_same_thread=False)
@@ -85,6 +85,18 @@ class Queue:
         with self._lock:
             rows = self._database.execute(SELECT_DUE, (kind.value, now(), limit)).fetchall()
         return {event_id: Event(kind, account, json.loads(fields)) for event_id, account, fields in rows}
+
+    def other_queue_with(self, account: str) -> str | None:
+        """Returns the name of another worker's file in the same folder that has records of the account, or may have."""
+        for path in sorted(set(self._path.parent.glob("*.sqlite3")) - {self._path}):
+            try:
+                # Only a connection that may write can roll back what a crashed worker has left unfinished.
+                with closing(sqlite3.connect(f"{path.resolve().as_uri()}?mode=rw", uri=True)) as other:
+                    if other.execute(f"{SELECT_RECORDS} AND account = ? LIMIT 1", (account,)).fetchall():
+                        return path.name
+            except sqlite3.Error as error:
+                return f"{path.name}, which cannot be read ({error})"
+        return None
 
     def settle(self, kind: Kind, finished: list[int], delays_seconds: Mapping[int, int]) -> None:
         """Erases the finished events, and sets the others aside, so that they hold nothing back."""

@@ -7,13 +7,14 @@ from collections import Counter
 
 from . import metrics
 from .edge import BATCH_SIZE, Accepted, Edge, EdgeError, Outcome, Postponed, Refused
-from .events import Kind
+from .events import Event, Kind
 from .queue import Queue
 
 logger = logging.getLogger(__name__)
 
 MIN_PAUSE_SECONDS = 1
 MAX_PAUSE_SECONDS = 16
+OTHER_QUEUE_WAIT_SECONDS = 20
 
 
 class Sender:
@@ -43,6 +44,8 @@ class Sender:
     def send_due(self) -> None:
         """Sends events until none is due, or the edge takes none. If a call fails, its events stay in the queue."""
         while events := self._queue.due(self._kind, self._batch_size):
+            if self._kind is Kind.DELETION and self._wait_for_other_workers(events):
+                continue
             outcomes = dict(zip(events, self._edge.send(list(events.values())), strict=True))
             delays = {key: outcome.seconds for key, outcome in outcomes.items() if isinstance(outcome, Postponed)}
             self._queue.settle(self._kind, [key for key in events if key not in delays], delays)
@@ -50,6 +53,15 @@ class Sender:
                 self._report(outcome, count)
             if len(delays) == len(events):
                 return
+
+    def _wait_for_other_workers(self, deletions: dict[int, Event]) -> bool:
+        """Sets a deletion aside if it would overtake its account's records in another worker's queue."""
+        [(key, deletion)] = deletions.items()
+        if other := self._queue.other_queue_with(deletion.account):
+            self._queue.settle(self._kind, [], {key: OTHER_QUEUE_WAIT_SECONDS})
+            metrics.POSTPONED.labels(self._kind.value, "other_queue").inc()
+            self._warn(f"One waits for its account's records in {other}")
+        return other is not None
 
     def _report(self, outcome: Outcome, count: int) -> None:
         match outcome:
