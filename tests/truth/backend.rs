@@ -5,6 +5,7 @@ use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
 use crate::cluster::Cluster;
+use crate::concealment::is_unrepeatable;
 use crate::generator::{Event, Route, Story};
 use crate::import;
 use crate::random::Random;
@@ -58,7 +59,11 @@ impl Backend<'_> {
 
     /// Sends events on one of the routes.
     pub(crate) fn send(&mut self, events: &[Event]) -> Result<()> {
-        let batch: Vec<&Event> = events.iter().collect();
+        let mut batch: Vec<&Event> = events.iter().collect();
+        batch.retain(|event| !is_unrepeatable(&self.story.world, event));
+        if batch.is_empty() {
+            return Ok(());
+        }
         let refusals = match self.random.index(10) {
             0..4 => ship(self.cluster, &batch)?,
             4..6 => {
@@ -83,6 +88,11 @@ impl Backend<'_> {
             account.history.push((event.at, text));
         }
         for (event, reason) in refusals {
+            if world.conceals_numbers && event.body["phone"].is_object() {
+                world.accounts[event.account]
+                    .unmatched_reports
+                    .push(event.at);
+            }
             let is_allowed = match reason.as_str() {
                 "over_budget" => is_over_budget(event),
                 reason => may_refuse(world, event, reason),
@@ -121,6 +131,7 @@ fn may_refuse(world: &World, event: &Event, reason: &str) -> bool {
     let account = &world.accounts[event.account];
     let is_too_old = |place, at| world.is_past_retention(place, at, Stage::Orders);
     match reason {
+        "concealed" => world.conceals_numbers && event.body["number"].is_string(),
         "erased" => event.at <= account.erased_until.max(account.erased_today),
         "past_retention" if event.body["ip"].is_object() => {
             let mut places = ["DE", "FR"].into_iter();
@@ -138,7 +149,7 @@ fn may_refuse(world: &World, event: &Event, reason: &str) -> bool {
 /// Returns the code of an error that the manual allows for valid events, or else the whole error.
 fn reason(error: &Value) -> String {
     match error["code"].as_str() {
-        Some(code @ ("erased" | "past_retention" | "over_budget")) => code.to_owned(),
+        Some(code @ ("erased" | "past_retention" | "over_budget" | "concealed")) => code.to_owned(),
         _ => error.to_string(),
     }
 }

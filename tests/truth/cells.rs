@@ -57,7 +57,10 @@ pub(crate) fn parse_end(text: &str) -> Result<StatedEnd> {
     let first = clauses.next().unwrap_or(text);
     let (mut ended_by, mut later_doubt) = (None, None);
     for clause in clauses {
-        if let Some(report) = clause.strip_prefix("end reported for ") {
+        if let Some(report) = clause
+            .trim_start_matches("possible ")
+            .strip_prefix("end reported for ")
+        {
             let (at, _) = report.split_once(" (").context("a doubt has no reason")?;
             later_doubt = Some(time::parse(at)?);
         } else {
@@ -71,6 +74,11 @@ pub(crate) fn parse_end(text: &str) -> Result<StatedEnd> {
         (again, "", Doubt::ConfirmedAgain),
         ("end reported for ", " (unconfirmed)", Doubt::Unconfirmed),
         ("end reported for ", " (may be forged)", Doubt::MayBeForged),
+        (
+            "possible end reported for ",
+            " (may concern another number)",
+            Doubt::Unmatched,
+        ),
     ] {
         let rest = first.strip_prefix(before);
         if let Some(at) = rest.and_then(|rest| rest.strip_suffix(after)) {

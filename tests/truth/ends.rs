@@ -73,6 +73,7 @@ pub(crate) fn ends_so(
                 later_doubt == Some(forged) && may_be_doubted(world, account, holding, cause, at)
             }
             Doubt::Unconfirmed => false,
+            Doubt::Unmatched => may_be_doubted(world, account, holding, cause, at),
         };
     }
     if stops_at_erased_record(world, account, holding, stated) {
@@ -109,6 +110,15 @@ pub(crate) fn ends_so(
                 && may_be_doubted(world, account, holding, cause, at)
         }
         (End::Open | End::Unreported(_), StatedEnd::NotReported) => true,
+        // The vaults cannot tell whether a number differs from the next if one of them is concealed.
+        (End::Between(ended, _), StatedEnd::AtLeast(at))
+            if world.conceals_numbers
+                && next.is_some_and(|next| {
+                    next.start() == ended && !(holding.is_tagged && next.is_tagged)
+                }) =>
+        {
+            minute(ended) == at
+        }
         // The vaults cannot always tell whether a number under the new pseudonym key is another one.
         (End::Between(ended, _), StatedEnd::AtLeast(at)) => {
             let new_key = world.during(Stage::History).to;
@@ -159,6 +169,7 @@ fn may_be_doubted(
             is_after_move && holdings.any(|other| other.forged_end.map(minute) == Some(at))
         }
         Doubt::MayHaveMoved => false,
+        Doubt::Unmatched => is_in(&account.unmatched_reports),
         // Nobody can tell whether a confirmation abroad in the same minute came before or after.
         Doubt::ConfirmedAgain => {
             holdings.any(|other| other.place != holding.place && is_in(&other.confirmations))

@@ -125,6 +125,7 @@ pub(crate) fn generate(seed: u64, now: Time, searches_abroad: bool, random: &mut
             world: World {
                 now,
                 searches_abroad,
+                conceals_numbers: false,
                 accounts: Vec::new(),
             },
             events: Vec::new(),

@@ -34,7 +34,8 @@ const ENDING_COLUMNS: &[Column] = &[
     ("ended_at", "/ended_at"),
 ];
 /// Words of the reasons in a file of refused rows, and the codes that the edge has for them.
-const REASONS: [(&str, &str); 3] = [
+const REASONS: [(&str, &str); 4] = [
+    ("conceals", "concealed"),
     ("erased", "erased"),
     ("retention", "past_retention"),
     ("budget", "over_budget"),

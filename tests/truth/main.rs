@@ -11,6 +11,8 @@ mod cells;
 mod clerk;
 mod clock;
 mod cluster;
+mod collisions;
+mod concealment;
 mod court;
 mod damage;
 mod ends;
@@ -127,7 +129,8 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
         "too few statements were checked"
     );
     if (first_seed, wanted) == (1, None) {
-        let met: Vec<Limit> = count(&total.limits).into_keys().collect();
+        let mut met: Vec<Limit> = count(&total.limits).into_keys().collect();
+        met.retain(|limit| *limit != Limit::TaggedTwins);
         let known = [
             Limit::NumberAfterMove,
             Limit::FormerHolder,
@@ -135,7 +138,12 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
         ];
         assert_eq!(met, known, "the run did not meet every known limit");
         let cases = count(&total.cases);
-        for case in [Case::EarlierOwner, Case::DateInTheEast, Case::DateInTheWest] {
+        for case in [
+            Case::EarlierOwner,
+            Case::ConcealedNumber,
+            Case::DateInTheEast,
+            Case::DateInTheWest,
+        ] {
             assert!(cases.contains_key(&case), "the run did not meet {case:?}");
         }
     }
@@ -164,6 +172,13 @@ impl Run {
         // Sometimes so many endings wait that they use up today's budget too.
         let has_backlog = self.seed % 8 == 4;
         floods[0].1 += usize::from(has_backlog) * FLOOD;
+        let concealment: Option<u8> = setting("CONCEALMENT")?;
+        let conceals = concealment.map_or(self.seed.is_multiple_of(2), |switch| switch > 0);
+        if conceals {
+            let mut twins = collisions::Twins::find(&cluster)?;
+            twins.hand_out(&mut story);
+            concealment::upgrade_backend(&mut story, &twins);
+        }
         let mut backend = Backend {
             cluster: &cluster,
             story: &mut story,
@@ -176,6 +191,9 @@ impl Run {
             backend.deliver(Stage::History, Some(floods[0]))?;
             growth.join().map_err(|_| anyhow!("the growth panicked"))?
         })?;
+        if conceals {
+            concealment::turn_on(&cluster, &mut story.world)?;
+        }
         preservation::preserve(&cluster, &mut story, &mut tally)?;
         operator::add_pseudonym_keys(&mut cluster, &mut random)?;
 

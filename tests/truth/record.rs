@@ -34,6 +34,8 @@ pub(crate) enum Doubt {
     ConfirmedAgain,
     /// A thief may have sent such a confirmation.
     MayHaveMoved,
+    /// A report may concern another number.
+    Unmatched,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -133,6 +135,7 @@ impl Record {
                 }
                 (_, Some("unconfirmed")) => doubtful(Doubt::Unconfirmed, time("doubtful_end")?),
                 (_, Some("theft")) => doubtful(Doubt::MayBeForged, time("doubtful_end")?),
+                (_, Some("unmatched")) => doubtful(Doubt::Unmatched, time("doubtful_end")?),
                 (_, Some(other)) => bail!("the test does not know the doubt `{other}`"),
                 (_, None) => time("until")
                     .map(StatedEnd::At)

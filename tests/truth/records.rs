@@ -42,7 +42,24 @@ impl Judge<'_> {
     }
 
     pub(crate) fn require(&mut self, holds: bool, class: Class, names: &[&str], text: &str) {
-        if !holds {
+        if holds {
+            return;
+        }
+        // Equal tags excuse no wrong person, because a search trusts tokens.
+        let may_be_confused = matches!(
+            class,
+            Class::Start
+                | Class::End
+                | Class::NoEnd
+                | Class::NoData
+                | Class::Excess
+                | Class::Withheld
+        );
+        let mut accounts = names.iter().filter_map(|name| self.world.account(name));
+        if let Some(account) = accounts.find(|account| may_be_confused && account.has_tagged_twins)
+        {
+            self.admit(Limit::TaggedTwins, &account.name);
+        } else {
             let report = self.report(names, text);
             self.tally.faults.push((class, report));
         }
@@ -414,6 +431,9 @@ impl Judge<'_> {
         self.check(stated.is_some(), class, names, text);
         if let Some(case) = stated.and_then(|holding| hard_case(account, holding, *end)) {
             self.meet(case, number);
+        }
+        if world.conceals_numbers && stated.is_some_and(|holding| !holding.is_tagged) {
+            self.meet(Case::ConcealedNumber, number);
         }
         let is_ordered = self.is_in_force(account, (number, record.place), Limit::NumberAfterMove);
         self.require(is_ordered, Class::Excess, names, text);

@@ -219,6 +219,10 @@ impl Results {
                     cause: Doubt::MayBeForged,
                     ..
                 } => Claim::ForgedEnd,
+                StatedEnd::Doubtful {
+                    cause: Doubt::Unmatched,
+                    ..
+                } => Claim::Unmatched,
                 _ => Claim::Number,
             };
             let has = |claim| {
@@ -520,6 +524,10 @@ impl<'a, 'b> Row<'a, 'b> {
                     (time::parse(at)?, self.truth()?.endings_over_budget.iter());
                 (endings.any(|ended| minute(*ended) == at), Class::End)
             }
+            (Claim::Unmatched, [at, _]) => {
+                let (at, mut reports) = (time::parse(at)?, self.truth()?.unmatched_reports.iter());
+                (reports.any(|reported| minute(*reported) == at), Class::End)
+            }
             (Claim::ForgedEnd, [at, _]) => {
                 let (at, mut holdings) = (time::parse(at)?, self.truth()?.holdings.iter());
                 (
@@ -553,6 +561,7 @@ impl<'a, 'b> Row<'a, 'b> {
                         let waiting = account.endings_over_budget.iter().copied();
                         forged
                             .chain(waiting)
+                            .chain(account.unmatched_reports.iter().copied())
                             .any(|at| at < order.window.widened().to)
                     });
                 (is_true, Class::End)

@@ -52,6 +52,7 @@ pub(crate) enum Claim {
     RestNotSearched,
     UnnamedLateEnd,
     UnnamedDoubtfulEnd,
+    Unmatched,
     UnnamedLateLink,
     UnnamedForgedLink,
     DoubtfulLink,
@@ -124,7 +125,7 @@ const RESULTS: &[(&str, Claim)] = &[
 const RESERVATIONS: &[(&str, Claim)] = &[
     ("Our service reported that this account gave up a phone number or moved at {} UTC. That report is waiting {}. ", Claim::Unconfirmed),
     ("We received a report that this account gave up or replaced a phone number, or moved, at {} UTC. It may be forged{}. ", Claim::ForgedEnd),
-    ("Our service reported that this account gave up or confirmed a phone number at {} UTC. We cannot establish which number {}. ", Claim::Failure),
+    ("Our service reported that this account gave up or confirmed a phone number at {} UTC. We cannot establish which number {}. ", Claim::Unmatched),
     ("It may have got this number, or given it up, earlier than stated. ", Claim::Failure),
     ("The account may {}. ", Claim::Remark),
     ("That our search led to an account does not prove {}. ", Claim::Remark),

@@ -47,6 +47,8 @@ pub(crate) enum Limit {
     FormerHolder,
     /// An account that a search found lacks the records under the other letter case of its UUID.
     OtherLetterCase,
+    /// Two numbers of an account were stored with the same tag, so their dates or endings are confused.
+    TaggedTwins,
 }
 
 /// The hard cases that a run has met. They show what the test covers.
@@ -74,6 +76,8 @@ pub(crate) enum Case {
     UserInTwoJurisdictions,
     /// One of two jurisdictions refuses to search.
     RefusedSearch,
+    /// A concealed number is disclosed.
+    ConcealedNumber,
 }
 
 #[derive(Debug, Default)]

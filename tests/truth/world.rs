@@ -44,6 +44,8 @@ pub(crate) struct Holding {
     pub(crate) has_late_end: bool,
     /// Whether that was days after the provider had been told of the last confirmation.
     pub(crate) has_separate_end: bool,
+    /// Whether it was stored before the edge began to conceal numbers, in a world where it does.
+    pub(crate) is_tagged: bool,
 }
 
 impl Holding {
@@ -150,6 +152,11 @@ pub(crate) struct Account {
     pub(crate) erased_today: Time,
     /// The times of the endings that the backend sent after the day's budget was used up.
     pub(crate) endings_over_budget: Vec<Time>,
+    /// The times of the reports that cannot be compared with a concealed number: endings of a number
+    /// that was already replaced, and confirmations that were refused.
+    pub(crate) unmatched_reports: Vec<Time>,
+    /// Whether two of its numbers in one jurisdiction were stored with the same tag.
+    pub(crate) has_tagged_twins: bool,
     /// What the backend sent about the account, for the report of a failure.
     pub(crate) history: Vec<(Time, String)>,
 }
@@ -221,6 +228,8 @@ pub(crate) struct World {
     /// Whether FR has the European policy of DE, with its searches, and answers German courts.
     /// Otherwise FR answers only French courts, and keeps its records without a limit.
     pub(crate) searches_abroad: bool,
+    /// Whether the edge has begun to conceal phone numbers.
+    pub(crate) conceals_numbers: bool,
     pub(crate) accounts: Vec<Account>,
 }
 
