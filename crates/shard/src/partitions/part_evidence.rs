@@ -12,10 +12,10 @@ use bailiwick_types::{Category, Digest, RequestId, SessionId, ShardId};
 
 use crate::keys::certificates::period;
 use crate::log::{log_nodes, prove, store_error};
+use crate::records::in_scope::searched_category;
 use crate::records::reader::RecordReader;
 use crate::requests::evidence as pages;
 use crate::requests::parts::{PartRow, load_part};
-use crate::requests::searches::searched_category;
 use crate::requests::selection::entries;
 use crate::state::rows::{ShardState, corrupt, read_array, read_required};
 use crate::state::tables::{LEAVES, STATE, block_key, block_leaves};

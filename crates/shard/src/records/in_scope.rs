@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_envelope::request::ScopeLine;
+use bailiwick_envelope::search::SEARCH_BLOCK;
 use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_tlog::MerkleTree;
 use bailiwick_types::limits::SELECTION_RECORDS;
@@ -47,6 +48,12 @@ impl SelectionEntry {
         };
         entry().ok_or_else(|| corrupt(SELECTIONS))
     }
+}
+
+/// Returns the kind of record that an entry looks for, or `None` if it is not a search's entry.
+pub(crate) fn searched_category(entry: &SelectionEntry) -> Option<Category> {
+    let Position { block, index, .. } = entry.position;
+    (block == SEARCH_BLOCK).then_some(Category::ALL[usize::from(index % 2)])
 }
 
 /// The key period and position of each record found, in selection order.

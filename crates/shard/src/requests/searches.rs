@@ -302,12 +302,6 @@ pub(crate) fn load_part_search(
     read(store, PART_SEARCHES, &rd.0)
 }
 
-/// Returns the kind of record that an entry looks for, or `None` if it is not a search's entry.
-pub(crate) fn searched_category(entry: &SelectionEntry) -> Option<Category> {
-    let Position { block, index, .. } = entry.position;
-    (block == SEARCH_BLOCK).then_some(Category::ALL[usize::from(index % 2)])
-}
-
 /// Builds a page of a search's selection for approvers. It has the session headers, which contain
 /// the approvers' parts of the session keys, but no blocks.
 pub(super) fn evidence(

@@ -20,7 +20,7 @@ use crate::compat::version_before;
 use crate::erasures::{self, closings, first_period, settle};
 use crate::holds::{agree, order, place};
 use crate::kept::allow;
-use crate::number_order::{report, time};
+use crate::number_order::{CONCEALED, id, report, store, time};
 use crate::numbers::{ago, confirm, end, erase, hold, selected, spans, window};
 use crate::retention::{kept, sweep};
 use crate::world::*;
@@ -387,6 +387,18 @@ fn importing_an_earlier_number_again_saves_it() {
     assert_eq!(expiring(&world), []);
     lose_the_first_period(&mut world);
     assert_eq!(selected(&world, 1, 0), [300]);
+}
+
+#[test]
+fn an_ending_of_a_concealed_record_also_ends_its_lasting_copy() {
+    let mut world = without_lasting_keys();
+    let at = time(40, 0);
+    store(&mut world, Some(CONCEALED), at);
+    lasting(&mut world);
+    store(&mut world, Some(CONCEALED), at);
+    assert_eq!(selected(&world, 1, 0), [40, 40]);
+    report(&mut world, EndingKind::Record(id(at)), time(20, 0));
+    assert_eq!(selected(&world, 1, 0), [0; 0]);
 }
 
 #[test]

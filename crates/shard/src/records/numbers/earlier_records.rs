@@ -15,7 +15,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{RecordId, SubjectPseudonym};
 
 use super::history::{Confirmation, History};
-use super::reports::{self, Cause, LAST_MINUTE, RELAYED_IDS, Report};
+use super::reports::{self, Cause, LAST_MINUTE, Report, UNTAGGED_ENDINGS};
 use super::{NumberPeriod, free_rows, has_numbers, next_event, unconfirmed};
 use crate::administration::thefts;
 use crate::machine::Machine;
@@ -56,7 +56,7 @@ pub(super) fn note(
         return Ok(None);
     }
     let may_compare = next_event::may_compare(machine)?;
-    let is_concealed = tag == NumberTag::NONE && machine.has(RELAYED_IDS)?;
+    let is_concealed = tag == NumberTag::NONE && machine.has(UNTAGGED_ENDINGS)?;
     let concerns = |ending: &Report| match ending.cause {
         Cause::AnyNumber => true,
         Cause::Record(id, _) if is_concealed => {

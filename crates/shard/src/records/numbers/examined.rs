@@ -13,8 +13,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 
 use super::history::Confirmation;
 use crate::compat::{Feature, has_feature};
-use crate::records::in_scope::SelectionEntry;
-use crate::requests::searches::searched_category;
+use crate::records::in_scope::{SelectionEntry, searched_category};
 use crate::state::PAGE;
 use crate::state::rows::{corrupt, rows_between};
 use crate::state::tables::{SELECTIONS, records, selection_key};

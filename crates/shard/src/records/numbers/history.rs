@@ -16,8 +16,9 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym, Timestamp};
 
 use super::examined::ExaminedSessions;
-use super::reports::{self, Cause, Report};
+use super::reports::{self, Cause, Report, UNTAGGED_ENDINGS};
 use super::{NumberPeriod, NumberRow};
+use crate::compat::has_feature;
 use crate::state::rows::{Place, corrupt, parse, read, rows_between};
 use crate::state::tables::{
     Position, numbers, records, subject_bound, subject_key_parts, subjects,
@@ -290,9 +291,18 @@ impl History {
             | Cause::DeletedRecord => (None, None),
             Cause::EarlierRecord(..) | Cause::PassedOver(_) | Cause::Overflow => return Ok(false),
         };
+        // A lasting period can have a copy of the named record, which no tag ties to it.
+        let mut named_places = Vec::from_iter(named_place);
+        if let (Cause::Record(id, _), Some(NumberTag::NONE)) = (report.cause, named_tag)
+            && has_feature(store, UNTAGGED_ENDINGS)?
+        {
+            for record in self.until(minute) {
+                named_places.extend((record.id(store)? == Some(id)).then(|| record.place()));
+            }
+        }
         // Whether the ending concerns a record's number, or `None` if that cannot be told.
         let concerns = |record: &Confirmation| match (named_tag, report.cause) {
-            (Some(tag), _) if named_place != Some(record.place()) => {
+            (Some(tag), _) if !named_places.contains(&record.place()) => {
                 tag.is_same_number(record.row().tag)
             }
             (_, Cause::Refused(tag)) => tag.is_same_number(record.row().tag).map(|same| !same),

@@ -11,7 +11,7 @@ use bailiwick_envelope::rank::EventTime;
 use bailiwick_types::store::StoreError;
 
 use super::history::History;
-use super::reports::{self, Cause, LAST_MINUTE, RELAYED_IDS};
+use super::reports::{self, Cause, LAST_MINUTE, UNTAGGED_ENDINGS};
 use super::{traces, unconfirmed};
 use crate::administration::thefts;
 use crate::daily_budget::spend_budget;
@@ -60,7 +60,7 @@ pub(super) fn find(
     }
     // A concealed number has no tag, so only the note of its record shows which endings name it.
     let mut own_ids = Vec::new();
-    if tag == NumberTag::NONE && machine.has(RELAYED_IDS)? {
+    if tag == NumberTag::NONE && machine.has(UNTAGGED_ENDINGS)? {
         own_ids.extend(endings.iter().filter_map(|row| match row.cause {
             Cause::EarlierRecord(id, _) if row.at == at => Some(id),
             _ => None,
