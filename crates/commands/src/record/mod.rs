@@ -31,8 +31,7 @@ pub use bailiwick_import::edge_sink::EdgeSink;
 pub enum RecordVerb {
     /// Store one record through the edge.
     Put(PutOptions),
-    /// Store a file of records through the edge. Importing it again, as a whole or in part, stores
-    /// nothing twice.
+    /// Store a file of records through the edge. Importing the same file again stores nothing twice.
     #[command(after_long_help = IMPORT_HELP)]
     Import(ImportOptions),
     /// List the kind, day and id of a subject's records. Nothing is opened. The log records who asked, and
