@@ -62,7 +62,7 @@ class MockEdge(ThreadingHTTPServer):
         threading.Thread(target=self.serve_forever, args=(0.01,), daemon=True).start()
 
     def records(self) -> list[Json]:
-        return [record for _, body in self.calls for record in body.get("records", [])]
+        return [record for path, body in self.calls if "check" not in path for record in body.get("records", [])]
 
     def stop(self) -> None:
         self.shutdown()

@@ -79,8 +79,8 @@ class Edge:
         return outcomes
 
     def conceals_numbers(self) -> bool:
-        """Asks whether the edge recognises a repeated number only by its id."""
-        status, reply = self._post("/v1/records/check", {"records": []})
+        """Asks whether the edge recognises a repeated number only by its id. A dry run needs a record."""
+        status, reply = self._post("/v1/records/check", {"records": [{"account": ""}]})
         if status != 200:
             raise EdgeError(f"the edge answered {status} ({_error_code(reply)})")
         return bool(reply.get("conceals_numbers"))
