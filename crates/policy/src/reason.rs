@@ -155,6 +155,9 @@ words! {
         OrderUnknown = "order: nothing of it was handed to this verifier",
         SentenceNotStated = "offence.maximum_years: not stated, and this category of data has a threshold",
         NotADrill = "instrument: a drill needs the authority drill, the instrument drill and only accounts that begin with drill-",
+        NotADrillAccount = "scope.subjects: a drill's account is drill- and 32 hexadecimal digits in lower case",
+        PanelRefusedBefore = "earlier: the rights panel refused a request about the same subject",
+        ClearedAfterRefusal = "earlier: the rights panel refused a request about the same subject, and has let this one go on",
     }
 }
 

@@ -20,7 +20,7 @@ const PLACE: usize = 1;
 const CODE: &str = JURISDICTIONS[PLACE].0;
 pub(super) const FIVE_YEARS: u32 = 1826;
 /// The accounts, each with its only record.
-const KEPT: (&str, &str) = ("drill-kept", "+4915120000001");
+const KEPT: (&str, &str) = ("drill-00000000000000000000000000000001", "+4915120000001");
 const ENDED: (&str, &str) = ("ended", "+4915120000002");
 const SEEN: (&str, &str) = ("seen", "192.0.2.7");
 

@@ -31,9 +31,9 @@ use super::{ENDS, Story, USUAL_MEMBERS, text};
 
 /// The account and phone number of the subject whose hold stays. The hold of `ENDED` is released,
 /// and `UNHELD` has none.
-const HELD: (&str, &str) = ("drill-held", "+4915120000001");
-const ENDED: (&str, &str) = ("drill-ended", "+4915120000002");
-const UNHELD: (&str, &str) = ("drill-unheld", "+4915120000003");
+const HELD: (&str, &str) = ("drill-00000000000000000000000000000001", "+4915120000001");
+const ENDED: (&str, &str) = ("drill-00000000000000000000000000000002", "+4915120000002");
+const UNHELD: (&str, &str) = ("drill-00000000000000000000000000000003", "+4915120000003");
 /// The approver that is stopped. `WATCHED` is the one in its committee whose metrics are checked.
 const AWAY: &str = "workflow-3";
 const WATCHED: &str = "workflow-1";

@@ -89,7 +89,7 @@ async fn holds_erasures_and_the_end_of_keys_work_across_growths() -> anyhow::Res
         .try_fold(Layout::new(1), Layout::grown_to)
         .context("a layout")?;
     let accounts: Vec<String> = (0..)
-        .map(|number| format!("drill-{number}"))
+        .map(|number| format!("drill-{number:032x}"))
         .filter(|account| layout.of_subject(&pseudonym(&key, account)).eq([0, 2, 3]))
         .take(5)
         .collect();

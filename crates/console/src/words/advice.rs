@@ -49,7 +49,9 @@ pub(crate) fn for_reason(language: Language, reason: Reason) -> (&'static str, S
         TooManySubjects => ("scope.subjects", LESS),
         SearchNotAllowed | NumberForAccount | AddressForAccount => ("scope.subjects", ACCOUNT),
         InstantMissing | PortMissing | SeveralPeople => ("scope.subjects", ASK),
-        AddressNotPublic | InstantInFuture | PortZero | AskedTwice => ("scope.subjects", COMPARE),
+        AddressNotPublic | InstantInFuture | PortZero | AskedTwice | NotADrillAccount => {
+            ("scope.subjects", COMPARE)
+        }
         _ => ("", COMPARE),
     };
     (field, with_label(language, field, language.of(text)))

@@ -68,6 +68,7 @@ fn texts_of(reason: Reason) -> Text {
         Reason::SubjectAccessByAuthority => SUBJECT_ACCESS_BY_AUTHORITY,
         Reason::OfficeWithOtherInstrument => OFFICE_WITH_OTHER_INSTRUMENT,
         Reason::NotADrill => NOT_A_DRILL,
+        Reason::NotADrillAccount => NOT_A_DRILL_ACCOUNT,
         Reason::IssuerNotAllowed => ISSUER_NOT_ALLOWED,
         Reason::ValidatorMissing => VALIDATOR_MISSING,
         Reason::ValidatorNotAllowed => VALIDATOR_NOT_ALLOWED,
@@ -178,6 +179,8 @@ fn texts_of(reason: Reason) -> Text {
         Reason::ConflictPossible => CONFLICT_POSSIBLE,
         Reason::ProtectionNotLookedUp => PROTECTION_NOT_LOOKED_UP,
         Reason::SubjectMayBeProtected => SUBJECT_MAY_BE_PROTECTED,
+        Reason::PanelRefusedBefore => PANEL_REFUSED_BEFORE,
+        Reason::ClearedAfterRefusal => CLEARED_AFTER_REFUSAL,
         Reason::PolicyWithoutInstruments => POLICY_WITHOUT_INSTRUMENTS,
         Reason::OrderUnknown => ORDER_UNKNOWN,
     }

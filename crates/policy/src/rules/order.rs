@@ -49,6 +49,9 @@ pub(super) fn authority_known(context: &Context<'_>) -> Ruling {
             fail(invalid, Reason::OfficeWithOtherInstrument)
         }
         _ if misuses_drill(case) => fail(invalid, Reason::NotADrill),
+        _ if asked.as_str() == DRILL && !case.order.scope.subjects.iter().all(is_invented) => {
+            fail(invalid, Reason::NotADrillAccount)
+        }
         None => fail(invalid, Reason::AuthorityNotRegistered),
         Some(known) if known.name != *asked => fail(invalid, Reason::OtherAuthorityRegistered),
         Some(known) if known.status != AuthorityStatus::Active => {
@@ -71,19 +74,21 @@ pub(super) fn authority_known(context: &Context<'_>) -> Ruling {
     }
 }
 
-/// Returns whether the order has the drill's authority or instrument, but is not a drill.
+/// Returns whether the order has only one of the drill's authority and the drill's instrument.
 ///
 /// # Security
 /// The provider holds the key of that authority. An order with that instrument leads to no notice,
 /// and is left out of the yearly figures.
 fn misuses_drill(case: &CaseFacts) -> bool {
-    let order = &case.order;
-    let is_invented = |subject: &String| subject.starts_with("drill-");
-    match (order.authority.as_str(), order.instrument.as_str()) {
-        (DRILL, DRILL) => !order.scope.subjects.iter().all(is_invented),
-        (DRILL, _) | (_, DRILL) => true,
-        _ => false,
-    }
+    (case.order.authority.as_str() == DRILL) != (case.order.instrument.as_str() == DRILL)
+}
+
+/// Returns whether an account has the form that a drill draws: `drill-` and 32 hexadecimal digits in
+/// lower case.
+fn is_invented(account: impl AsRef<str>) -> bool {
+    let is_digit = |byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f');
+    let digits = account.as_ref().strip_prefix("drill-");
+    digits.is_some_and(|digits| digits.len() == 32 && digits.bytes().all(is_digit))
 }
 
 /// Returns why the policy does not admit an authority that it does not list.

@@ -8,6 +8,8 @@ use crate::{Outcome, Policy, RuleId};
 
 const SETTING: &str = r#"# registered = { DE = ["court", "prosecutor", "police"] }"#;
 
+const INVENTED: &str = "drill-0123456789abcdef0123456789abcdef";
+
 #[test]
 fn an_unlisted_authority_needs_its_state_its_kind_and_a_logged_entry() {
     for (setting, admitted) in [
@@ -32,7 +34,7 @@ fn an_unlisted_authority_needs_its_state_its_kind_and_a_logged_entry() {
             (world.request.authority, world.case.order.authority) = (name(id), name(id));
             if id == DRILL {
                 world.case.order.instrument = name(DRILL);
-                world.case.order.scope.subjects = vec!["drill-01".to_owned()];
+                world.case.order.scope.subjects = vec![INVENTED.to_owned()];
             }
             for bits in 0..32 {
                 let [is_court, is_active, is_logged, is_registered, is_handed] =
@@ -68,15 +70,23 @@ fn a_drill_cannot_ask_about_a_real_user() {
     let mut world = World::new();
     world.policy = european("\"polizei-berlin\"]", "\"polizei-berlin\", \"drill\"]");
     let (court, usual) = ("amtsgericht-berlin", world.case.order.instrument.clone());
+    let longer = format!("{INVENTED}0");
+    let [upper, word] = ["F", "g"].map(|letter| INVENTED.replace('f', letter));
     for (authority, instrument, subjects, passes) in [
-        (DRILL, DRILL, &["drill-01"][..], true),
+        (DRILL, DRILL, &[INVENTED][..], true),
         (DRILL, DRILL, &["alice"], false),
         (DRILL, DRILL, &["driller"], false),
-        (DRILL, DRILL, &["drill-01", "alice"], false),
+        (DRILL, DRILL, &["drill-"], false),
+        (DRILL, DRILL, &["drill-music"], false),
+        (DRILL, DRILL, &[&INVENTED[..37]], false),
+        (DRILL, DRILL, &[longer.as_str()], false),
+        (DRILL, DRILL, &[upper.as_str()], false),
+        (DRILL, DRILL, &[word.as_str()], false),
+        (DRILL, DRILL, &[INVENTED, "alice"], false),
         (DRILL, DRILL, &["+4915120000001"], false),
-        (DRILL, usual.as_str(), &["drill-01"], false),
-        (court, DRILL, &["drill-01"], false),
-        (court, usual.as_str(), &["drill-01", "alice"], true),
+        (DRILL, usual.as_str(), &[INVENTED], false),
+        (court, DRILL, &[INVENTED], false),
+        (court, usual.as_str(), &[INVENTED, "alice"], true),
     ] {
         world.request.authority = name(authority);
         world.case.authority.as_mut().unwrap().name = name(authority);
