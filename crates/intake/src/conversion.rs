@@ -11,12 +11,11 @@ use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::{Category, Digest, Name, Timestamp};
 use unicode_normalization::UnicodeNormalization;
 
-use crate::draft::Draft;
+use crate::draft::{Draft, UNSTATED};
 use crate::received::{Data, Identifier, Part, Received};
 
 const SPELLING: &str = "its name in the register's spelling: compare it with the register";
 const JUDICIAL: &str = "the form does not distinguish judges, courts and investigating judges";
-const UNSTATED: &str = "the order does not say";
 
 impl Received {
     /// Drafts an order in Bailiwick's own format for one part of the received order, a set of
@@ -33,7 +32,7 @@ impl Received {
             draft.state("documents", Some(attachments_digest(documents)));
         }
         state_scope(part, &mut draft);
-        Some(draft.with(&self.given))
+        Some(draft.with(&self.given).with_case_type())
     }
 
     fn state_who(&self, draft: &mut Draft) {
@@ -55,10 +54,13 @@ impl Received {
         let least = "the order says that it is at least this long";
         draft.assume("offence.maximum_years", self.offence_years, least);
         let unknown = Some(CaseType::NotSpecified);
-        draft.state_or_assume("case_type", self.case_type, unknown, UNSTATED);
+        let kind = self.case_type.filter(|kind| Some(*kind) != unknown);
+        draft.state_or_assume("case_type", kind, unknown, UNSTATED);
         let unstated = Some(SubjectRole::Unstated);
         draft.state_or_assume("subject_role", self.subject_role, unstated, UNSTATED);
-        draft.state("priority", Some(self.priority));
+        let priority =
+            Some(self.priority).filter(|it| *it != Priority::Routine || self.has_priority);
+        draft.state_or_assume("priority", priority, Some(Priority::Routine), UNSTATED);
         if self.priority == Priority::Emergency {
             let why = "the kind of emergency that the order names";
             draft.assume("threat.victim", self.victim, why);

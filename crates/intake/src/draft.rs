@@ -71,7 +71,7 @@ static FIELDS: [Field; 32] = fields! {
     "offence.code": Shape::Name, "the offence in the policy's words, such as fraud", "offence";
     "offence.label": Shape::Text, "the conduct in words", "-";
     "offence.maximum_years": Shape::Number, "its maximum sentence in years", "";
-    "case_type": Shape::Word(words!(CaseType)), "what kind of case it is", "not-specified";
+    "case_type": Shape::Word(words!(CaseType)), "what kind of case it is", "fraud";
     "subject_role": Shape::Word(words!(SubjectRole)), "the person's role in the case", "suspect";
     "terms_violation": Shape::Flag, "whether the conduct breaks your terms of service", "true";
     "priority": Shape::Word(words!(Priority)), "how urgent it is", "routine";
@@ -91,6 +91,9 @@ static FIELDS: [Field; 32] = fields! {
     "scope.from": Shape::Instant, "when the window begins", "";
     "scope.to": Shape::Instant, "when the window ends", "";
 };
+
+/// The reason for assuming a value where the order has none.
+pub(crate) const UNSTATED: &str = "the order does not say";
 
 const NO_DIGEST: &str = "0000000000000000000000000000000000000000000000000000000000000000";
 
@@ -216,6 +219,26 @@ impl Draft {
     /// Returns the first value of a field, if it has any.
     pub fn value(&self, key: &str) -> Option<&str> {
         self.texts(key).first().map(String::as_str)
+    }
+
+    /// Returns the first value of a field, unless it is only assumed.
+    pub fn stated(&self, key: &str) -> Option<&str> {
+        let entry = self.entries.get(key)?;
+        self.value(key).filter(|_| entry.assumed.is_none())
+    }
+
+    /// Assumes the kind of case that follows from the offence, unless a kind is stated. This replaces
+    /// an earlier assumption.
+    #[must_use]
+    pub fn with_case_type(mut self) -> Self {
+        if self.stated("case_type").is_none() {
+            let unknown = self.value("case_type").map(|_| CaseType::NotSpecified);
+            match self.value("offence.code").and_then(CaseType::of_offence) {
+                None => self.assume("case_type", unknown, UNSTATED),
+                kind => self.assume("case_type", kind, "it follows from the offence"),
+            }
+        }
+        self
     }
 
     /// Returns all values of a field.
@@ -406,6 +429,14 @@ impl Draft {
             .is_none()
         {
             whole.put("offence.maximum_years", Some(u32::MAX), None);
+        }
+        // So may the kind of case.
+        if self
+            .value("offence.code")
+            .or(self.stated("case_type"))
+            .is_none()
+        {
+            whole.put("case_type", Some(CaseType::Fraud), None);
         }
         for missing in self.missing() {
             let field = FIELDS.iter().find(|field| field.key == missing.field)?;

@@ -272,6 +272,9 @@ pub struct Received {
     pub enforcing: Option<Authority>,
     /// The order's priority.
     pub priority: Priority,
+    /// Whether the file has a field for the priority. Without one, `routine` is only assumed.
+    #[serde(skip)]
+    pub has_priority: bool,
     /// In an emergency, the class of the victim whose life is threatened.
     pub victim: Option<VictimClass>,
     /// In an emergency, the description of the threat.

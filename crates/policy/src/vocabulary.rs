@@ -271,6 +271,19 @@ words! {
     }
 }
 
+impl CaseType {
+    /// Returns the kind of case that follows from the code of an offence, if one does.
+    pub fn of_offence(code: &str) -> Option<Self> {
+        match code {
+            "attack-on-information-systems" => Some(Self::Cybercrime),
+            "child-sexual-abuse" => Some(Self::ChildExploitation),
+            "fraud-of-non-cash-payment" => Some(Self::Fraud),
+            "terrorist-offence" => Some(Self::Terrorism),
+            _ => Self::from_word(code),
+        }
+    }
+}
+
 words! {
     /// A group of people with special legal protection.
     ProtectedSubject {

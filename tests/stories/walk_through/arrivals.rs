@@ -153,7 +153,8 @@ pub(crate) fn emergency(file_number: &str, account: &str) -> String {
     let lines = r#"deadline = { produce = "eight-hours", emergency = ["life"], information = "A child was taken." }
 case = { offence = "Abduction, section 235 of the Criminal Code" }"#;
     let order = typed_form("epoc", "Polizei Berlin", file_number, account, lines);
-    order + "offence = { code = \"abduction\", maximum_years = 10 }\n"
+    order
+        + "case_type = \"missing-person\"\noffence = { code = \"abduction\", maximum_years = 10 }\n"
 }
 
 /// Returns the form for a European Preservation Order Certificate.

@@ -79,6 +79,7 @@ fn read_urgency(object: &Element, order: &mut Received) {
     let priority = object
         .child("auth:AuthorisationPriority")
         .and_then(|entry| word(entry, PRIORITIES));
+    order.has_priority = priority.is_some();
     match priority {
         Some("High") => order.priority = Priority::High,
         Some("EightHours") => order.priority = Priority::Emergency,

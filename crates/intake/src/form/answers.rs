@@ -112,6 +112,7 @@ impl Answers {
     pub(super) fn into_received(self, form: &Form) -> Result<Received, ReadError> {
         let mut order = Received {
             typed: true,
+            has_priority: true,
             ..Received::default()
         };
         if let Some(aim) = form.european {

@@ -238,6 +238,7 @@ fn a_certificate_that_was_converted_from_its_form() {
     };
     let data = [Data::Subscriber, Data::Identification];
     let expected = Received {
+        has_priority: true,
         instrument: "european-production-order".parse().ok(),
         legal_basis: Some("Regulation (EU) 2023/1543".to_owned()),
         forum: "DE".parse().ok(),

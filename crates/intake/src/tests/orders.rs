@@ -243,3 +243,44 @@ fn a_message_is_read_within_its_name_too() {
     let received = read(wrapped.as_bytes()).unwrap();
     assert_eq!(Ok(received), read(plain.as_bytes()));
 }
+
+#[test]
+fn what_a_message_leaves_out_is_assumed_and_gives_way_to_the_offence() {
+    let draft_with = |more, offence: &str| {
+        let task = disclosure(
+            subscriber_data(),
+            identifier("ServiceAccessIdentifier", "ada"),
+        );
+        let received = order(&message(vec![authorisation(more), task]));
+        let mut draft = received.draft(0, &[]).unwrap();
+        draft.set("offence.code", offence).unwrap();
+        draft.with_case_type()
+    };
+    for (stated, offence, kind) in [
+        (None, "hate-speech", "hate-speech"),
+        (None, "terrorist-offence", "terrorism"),
+        (None, "insult", "not-specified"),
+        (Some("NotSpecified"), "fraud", "fraud"),
+        (Some("Defamation"), "fraud", "defamation"),
+    ] {
+        let more = stated.map(|word| {
+            entry(
+                "auth:AuthorisationTypeOfCase",
+                "AuthorisationTypeOfCase",
+                word,
+            )
+        });
+        let draft = draft_with(more.into_iter().collect(), offence);
+        assert_eq!(draft.value("case_type"), Some(kind), "{stated:?} {offence}");
+        assert_eq!(draft.stated("case_type").is_some(), kind == "defamation");
+        assert_eq!(draft.value("priority"), Some("routine"));
+        assert_eq!(draft.stated("priority"), None);
+    }
+    let priority = entry(
+        "auth:AuthorisationPriority",
+        "AuthorisationPriority",
+        "Routine",
+    );
+    let draft = draft_with(vec![priority], "fraud");
+    assert_eq!(draft.stated("priority"), Some("routine"));
+}

@@ -41,6 +41,7 @@ fn replay_shows_where_a_draft_decides_differently() {
     let draft = text
         .replace("2026-08-18T00:00:00Z", "2030-01-01T00:00:00Z")
         .replace("\"insult\", ", "")
+        .replace("\"other\", ", "")
         .replace("max_subjects = 50", "max_subjects = 60");
     let current = shipped("EU");
     let draft = Policy::parse(&draft).unwrap();

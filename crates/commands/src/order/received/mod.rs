@@ -308,7 +308,8 @@ fn draft_of(
             let what = format!("no such part: {}", options.part);
             Failure::usage(what, why, "name one of them with --part")
         })?
-        .with(&draft_from_settings(&options.set)?);
+        .with(&draft_from_settings(&options.set)?)
+        .with_case_type();
     name_people(&mut draft, &received.parts[options.part - 1], policies);
     let missing: Vec<_> = draft
         .missing()

@@ -10,14 +10,14 @@ use bailiwick_daemon::clock;
 use bailiwick_envelope::order::{FILES_BYTES, attachments_digest};
 use bailiwick_envelope::sha256;
 use bailiwick_intake::{Aim, Draft, Input, Missing, ReadError, Received, input};
-use bailiwick_policy::vocabulary::Priority;
+use bailiwick_policy::vocabulary::{CaseType, Priority};
 use bailiwick_policy::{IntakeFindings, Order, OrderRefusal, UtcOffset};
 use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp};
 
 use super::authority_search::is_search;
 use super::compat;
 use super::extent::{self, EXTENT, Issue};
-use super::lists::{Lists, case_type_of};
+use super::lists::{Lists, imply};
 use super::lookup::Lookup;
 use super::preservation;
 use super::targets::{DATE_ORDER, SUBJECTS, TypedTarget, scope_of};
@@ -243,7 +243,8 @@ impl OrderDraft {
             Source::Paper => self.scan_only(),
         };
         let (typed, mut wrong) = self.typed(&stated);
-        let mut filled = lists.complete(self.prefilled().with(&stated).with(&typed));
+        let known = self.prefilled().with(&stated).with(&typed);
+        let mut filled = lists.complete(known.with_case_type());
         let forum = filled.value("forum").and_then(|forum| forum.parse().ok());
         let zone = self.typed_zone().and_then(Zone::parse);
         let issue = self.issue(&filled, zone.as_ref());
@@ -331,19 +332,28 @@ impl OrderDraft {
         })
     }
 
-    /// Builds the order from all its fields. Releases up to 1.3.0 wrote the time of issue in UTC, and
-    /// an order that they entered keeps its bytes.
+    /// Builds the order from all its fields. An order that an earlier release entered keeps its bytes:
+    /// 1.3.0 wrote the time of issue in UTC, and 1.4.0 left a message's kind of case unspecified.
     fn finish(&self, filled: &Draft) -> Result<(Order, String), OrderRefusal> {
         let entered = self
             .arrival
             .as_ref()
             .and_then(|arrival| arrival.entered_order);
-        let mut in_utc = filled.clone();
-        in_utc.set_issued_offset(UtcOffset::default());
-        match in_utc.order() {
-            Ok((order, json)) if entered == Some(sha256(json.as_bytes())) => Ok((order, json)),
-            _ => filled.order(),
+        let mut unspecified = Draft::default();
+        if filled.stated("case_type").is_none() {
+            imply(&mut unspecified, "case_type", CaseType::NotSpecified);
         }
+        for mut earlier in [filled.clone(), filled.clone().with(&unspecified)] {
+            for offset in [filled.issued_offset(), UtcOffset::default()] {
+                earlier.set_issued_offset(offset);
+                if let Ok((order, json)) = earlier.order()
+                    && entered == Some(sha256(json.as_bytes()))
+                {
+                    return Ok((order, json));
+                }
+            }
+        }
+        filled.order()
     }
 
     /// Returns the registered authority that sent the order, if the mail server has verified that.
@@ -354,7 +364,7 @@ impl OrderDraft {
     /// Returns whether the e-mail calls itself urgent, and the clerk has yet to say how urgent the
     /// unfinished order is. The form then suggests no urgency.
     pub(super) fn awaits_urgency(&self, stand: &DraftStatus) -> bool {
-        let is_stated = |stated: &Draft| stated.value("priority").is_some();
+        let is_stated = |stated: &Draft| stated.stated("priority").is_some();
         self.arrival
             .as_ref()
             .is_some_and(|arrival| arrival.announced_as_urgent == Some(true))
@@ -431,16 +441,6 @@ impl OrderDraft {
                     wrong.push((key.clone(), error.to_string()));
                 }
             }
-        }
-        if draft
-            .value("case_type")
-            .or(stated.value("case_type"))
-            .is_none()
-            && let Some(kind) = draft.value("offence.code").and_then(case_type_of)
-        {
-            draft
-                .set("case_type", kind.as_str())
-                .expect("an order takes every kind of case");
         }
         (draft, wrong)
     }
@@ -736,6 +736,51 @@ mod tests {
         assert_eq!(uses, [(Some(52002), at), (Some(443), None)]);
         assert_eq!(order.scope.from.to_string(), "2026-11-20T20:14:30Z");
         assert_eq!(order.scope.to.to_string(), "2026-11-20T23:00:00Z");
+    }
+
+    #[test]
+    fn a_message_without_a_kind_of_case_takes_it_from_the_offence() {
+        use crate::pages::desk::fields::OrderForm;
+
+        let received = bailiwick_intake::read(FORM.as_bytes()).expect("a form");
+        let policy = include_str!("../../../../../config/policies/EU.toml");
+        let mut draft = OrderDraft {
+            source: Arc::new(Source::from_received(received)),
+            files: vec![Digest([1; 32])],
+            lists: Arc::new(Lists {
+                policy: bailiwick_policy::Policy::parse(policy).ok(),
+                ..Lists::default()
+            }),
+            ..OrderDraft::default()
+        };
+        // A browser would send a prefilled kind back as if the clerk had typed it.
+        for (offence, kind, is_asked) in [
+            (None, "not-specified", false),
+            (Some("insult"), "not-specified", true),
+            (Some("hate-speech"), "hate-speech", false),
+        ] {
+            draft.typed = pairs(offence.map(|code| ("offence.code", code)).as_slice());
+            let stand = draft.stand();
+            assert_eq!(stand.filled.value("case_type"), Some(kind));
+            let form = OrderForm {
+                language: bailiwick_answer::Language::English,
+                draft: &draft,
+                stand: &stand,
+            };
+            let fields = form.fields();
+            assert_eq!(fields.iter().any(|it| it.name == "case_type"), is_asked);
+        }
+
+        // An order that 1.4.0 entered keeps its text.
+        draft.typed.extend(pairs(&[TYPED[4], TYPED[8], TYPED[12]]));
+        let text = |draft: &OrderDraft| draft.package().expect("whole").order;
+        let old = text(&draft).replace(r#"type": "hate-speech"#, r#"type": "not-specified"#);
+        assert_ne!(old, text(&draft));
+        let now = clock::now().into();
+        let mut arrival = ArrivalDetail::new(Digest([1; 32]), String::new(), now, now, Vec::new());
+        arrival.entered_order = Some(sha256(old.as_bytes()));
+        draft.arrival = Some(arrival);
+        assert_eq!(text(&draft), old);
     }
 
     #[test]

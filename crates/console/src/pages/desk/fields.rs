@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use bailiwick_answer::Language;
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_intake::{Input, input};
-use bailiwick_policy::vocabulary::{Extent, IssuerKind, Priority};
+use bailiwick_policy::vocabulary::{CaseType, Extent, IssuerKind, Priority};
 use bailiwick_types::{Name, Timestamp};
 
 use super::authority_search::{AUTHORITY_NAME, SEARCHES, label};
@@ -346,11 +346,8 @@ impl OrderForm<'_> {
     fn is_asked(&self, key: &str) -> bool {
         let lists = &self.draft.lists;
         let order = &self.stand.filled;
-        let is_stated = self
-            .stand
-            .stated
-            .as_ref()
-            .is_some_and(|stated| stated.value(key).is_some());
+        let file = self.stand.stated.as_ref();
+        let is_stated = file.is_some_and(|file| file.stated(key).is_some());
         let issuer = lists.authority(order.value("authority"));
         // A field that the clerk has typed stays on the page, so that it can be corrected.
         if !self.typed(key).is_empty() {
@@ -363,7 +360,7 @@ impl OrderForm<'_> {
             && !preservation::FIELDS.contains(&key)
             && key != ANSWER_BY
             && !preservation::needs_search(order);
-        if is_for_other_kind || (is_stated && self.assumption(key).is_none()) {
+        if is_for_other_kind || is_stated {
             return false;
         }
         match key {
@@ -380,15 +377,15 @@ impl OrderForm<'_> {
                         .iter()
                         .any(|kind| Some(kind.as_str()) == order.value("issuer"))
                 };
-                is_stated
+                self.assumption(key).is_some()
                     || lists
                         .terms(order)
                         .any(|terms| terms.validated_others && !may_issue(&terms.issuers))
             }
             // The list of offences has the kinds of case too, so few offences leave this open.
-            "case_type" if !is_stated && lists.law().is_some() => {
-                order.value("offence.code").is_some() && order.value(key).is_none()
-            }
+            "case_type" if lists.law().is_some() => order
+                .value("offence.code")
+                .is_some_and(|code| CaseType::of_offence(code).is_none()),
             "law" => {
                 (!lists.laws().is_empty() && self.is_asked("legal_basis"))
                     || order.missing().iter().any(|gap| gap.field == key)
@@ -480,7 +477,7 @@ impl OrderForm<'_> {
             _ => "",
         };
         let typed = self.typed(key);
-        let assumption = self.assumption(key);
+        let assumption = self.assumption(key).filter(|_| !awaits_urgency);
         // Do not prefill a value that is derived from other fields. It would be submitted as typed,
         // and would then no longer be updated with them.
         let is_prefilled =

@@ -7,7 +7,7 @@ use bailiwick_api::desk::{AuthorityCard, AuthorityCards, PolicyText};
 use bailiwick_envelope::ticket::DRILL;
 use bailiwick_intake::Draft;
 use bailiwick_policy::law::{CategoryTerms, Instrument};
-use bailiwick_policy::vocabulary::{CaseType, DataCategory, Extent};
+use bailiwick_policy::vocabulary::{DataCategory, Extent};
 use bailiwick_policy::{Law, Policy};
 use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::{Jurisdiction, Name, Timestamp};
@@ -180,17 +180,6 @@ impl Lists {
             Some(instrument) => order.under_laws(&instrument.legal_bases),
             None => order,
         }
-    }
-}
-
-/// Returns the kind of case that follows from the code of an offence.
-pub(super) fn case_type_of(offence: &str) -> Option<CaseType> {
-    match offence {
-        "attack-on-information-systems" => Some(CaseType::Cybercrime),
-        "child-sexual-abuse" => Some(CaseType::ChildExploitation),
-        "fraud-of-non-cash-payment" => Some(CaseType::Fraud),
-        "terrorist-offence" => Some(CaseType::Terrorism),
-        _ => CaseType::from_word(offence),
     }
 }
 
