@@ -150,6 +150,28 @@ async fn refused(people: &People<'_>, window: Window) -> anyhow::Result<()> {
     people.is_refused(request, expression).await
 }
 
+/// Checks that the panel's refusal sends an ordinary order about the same account to the panel, although
+/// that order had already reached the reviewers.
+async fn refusal_lasts(people: &People<'_>, window: Window) -> anyhow::Result<()> {
+    let to = window.from.plus(Duration::from_secs(30 * 60));
+    let order = people.order(&OrderParameters {
+        offence: people.country.speech,
+        ..fraud("political", Window { to, ..window })
+    })?;
+    let refused = people.enter(&order, None).await?.id;
+    people.reaches(refused, RequestState::Escalated).await?;
+    let order = people.order(&fraud("political", window))?;
+    let meanwhile = people.enter(&order, None).await?.id;
+    people.reaches(meanwhile, RequestState::InReview).await?;
+    let expression = RefusalCode::PressOrExpression;
+    people.panel(refused, Decision::Refuse(expression)).await?;
+    people.reaches(meanwhile, RequestState::Escalated).await?;
+    people.clear(meanwhile).await?;
+    let values = people.disclose(meanwhile).await?;
+    ensure!(values.len() == 3, "{values:?}");
+    Ok(())
+}
+
 /// Checks that an emergency order is answered after a call-back, with both quorums. An officer's
 /// first emergency also needs the rights panel's consent.
 async fn emergency(
@@ -239,6 +261,7 @@ async fn every_shipped_policy_from_order_to_end() -> anyhow::Result<()> {
     let told = all.iter().map(|people| tell(people, window));
     let urgent = futures::future::try_join_all(told).await?;
     report::counts(&cluster).await?;
+    refusal_lasts(&all[0], window).await?;
     reading::is_in_no_log(&cluster)?;
 
     clocks.forward(LATE_HOURS)?;

@@ -30,7 +30,7 @@ pub async fn cover_other_cases(
     let with_records = Intake::new(cluster.clone())
         .accounts_with_records_under((request.jurisdiction, key), &lines, case)
         .await;
-    let mut added = Vec::new();
+    let mut added = lower_case_lines(&entered.document.accounts, &lines, key);
     extend_scope(&mut added, lines, with_records.ok().as_ref());
     let added = key.lines_under(request.pseudonym_keys(), &added);
     extend_scope(&mut request.scope, added, None);
@@ -56,6 +56,24 @@ fn other_lines(accounts: &[String], scope: &[ScopeLine], key: &PseudonymKey) -> 
         .collect()
 }
 
+/// Returns those of `lines` that have a UUID of mixed case in lower case. They are always added, because
+/// approvers could not otherwise recognise the account in a later order (rules R20 and R25).
+fn lower_case_lines(
+    accounts: &[String],
+    lines: &[ScopeLine],
+    key: &PseudonymKey,
+) -> Vec<ScopeLine> {
+    let subjects: Vec<_> = accounts
+        .iter()
+        .filter_map(|account| match &other_cases(account)[..] {
+            [lower, _upper] => Some(named_pseudonym(key, lower)),
+            _ => None,
+        })
+        .collect();
+    let lines = lines.iter().filter(|line| subjects.contains(&line.subject));
+    lines.cloned().collect()
+}
+
 /// Adds all lines of each subject that has a line's index in `with_records`, or of every subject if the lookup failed.
 /// With only some of a subject's lines, the letter would say that a part of the order was not searched.
 fn extend_scope(
@@ -75,6 +93,7 @@ fn extend_scope(
             .filter(|line| subjects.contains(&line.subject)),
     );
     scope.sort();
+    scope.dedup();
 }
 
 /// Returns the canonical spelling of an account. Its records may be stored under several spellings,
@@ -103,6 +122,21 @@ pub(crate) mod tests {
         let mut scope = Vec::new();
         extend_scope(&mut scope, lines.to_vec(), Some(&BTreeSet::from([1])));
         assert_eq!(scope, lines);
+    }
+
+    #[test]
+    fn a_uuid_of_mixed_case_is_always_asked_for_in_lower_case_too() {
+        let key = PseudonymKey::new(1, [1; 32]);
+        let line = |account: &str| {
+            let subject = named_pseudonym(&key, account);
+            scope_line(subject, vec![Category::Phone], Timestamp(0), Timestamp(1))
+        };
+        let mixed = LOWER.replace('f', "F");
+        for (account, expected) in [(mixed.as_str(), vec![line(LOWER)]), (UPPER, vec![])] {
+            let accounts = [account.to_owned()];
+            let lines = other_lines(&accounts, &[line(account)], &key);
+            assert_eq!(lower_case_lines(&accounts, &lines, &key), expected);
+        }
     }
 
     #[test]

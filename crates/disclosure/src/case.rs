@@ -14,6 +14,7 @@ pub mod earlier_requests;
 pub mod found;
 pub(crate) mod last_address;
 pub mod links;
+pub mod panel_refusals;
 pub(crate) mod received_files;
 pub mod subjects;
 mod unsigned_emergencies;
@@ -454,6 +455,7 @@ impl CaseAssembly<'_> {
             unsigned_emergencies_today: authority
                 .map_or(0, |entry| self.unsigned_emergencies_today(entry)),
             panel: self.clearing_panel_members(),
+            panel_refusal: self.panel_refusal(subjects),
             order,
         })
     }

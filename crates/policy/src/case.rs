@@ -172,6 +172,16 @@ pub struct EarlierFact {
     pub is_for_last_address: bool,
 }
 
+/// When the rights panel refused an earlier request about one of a request's subjects.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum PanelRefusal {
+    /// The panel refused before any reviewer decided on the current request.
+    BeforeReview,
+    /// The panel refused after a reviewer had decided on the current request.
+    AfterReviewBegan,
+}
+
 /// Whether the alleged conduct is also an offence outside the issuing state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -236,4 +246,6 @@ pub struct CaseFacts {
     pub unsigned_emergencies_today: u32,
     /// The members of the rights panel whose signed approval of this request was verified.
     pub panel: Vec<Name>,
+    /// The rights panel's first refusal of an earlier request about one of the subjects, if any.
+    pub panel_refusal: Option<PanelRefusal>,
 }

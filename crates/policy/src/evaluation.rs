@@ -8,6 +8,7 @@ use bailiwick_types::Digest;
 
 use crate::facts::RequestFacts;
 use crate::policy::Policy;
+use crate::reason::Reason;
 use crate::rule::{Outcome, RuleId};
 use crate::rules::{self, Context};
 
@@ -140,7 +141,11 @@ impl Evaluation {
         }
         let asks = |rule: &RuleId| {
             let found = self.findings.get(rule);
-            found.is_some_and(|f| matches!(f.outcome, Outcome::NeedsHuman { .. }))
+            // The panel has done its part, and this finding is left for the reviewers.
+            let cleared = Reason::ClearedAfterRefusal;
+            found.is_some_and(
+                |f| matches!(f.outcome, Outcome::NeedsHuman { reason } if reason != cleared),
+            )
         };
         if asks(&RuleId::R23) {
             return Disposition::HoldForAuthority;

@@ -424,6 +424,7 @@ impl FindingsEntry {
             validate_by,
             unsigned_emergencies_today: 0,
             panel: self.panel,
+            panel_refusal: None,
         })
     }
 }

@@ -90,7 +90,7 @@ rules! {
     R23 = 23,
     /// Notice to the subject, or a gag with its end, is recorded.
     R24 = 24,
-    /// No marker of a protected subject, else the rights panel decides.
+    /// No marker of a protected subject, and no earlier request about a subject that the rights panel refused, else the rights panel decides.
     R25 = 25,
     /// Nobody decides twice, in two roles, or on a request they entered; both quorums are met.
     R26 = 26,

@@ -38,6 +38,8 @@ struct EarlierRequest {
     subjects: u32,
     documents: Digest,
     not_after: Timestamp,
+    /// When the vaults delete it, unless they must keep it for a notice.
+    deleted_at: Timestamp,
     /// The end of its windows, if it asks for the last address.
     last_address_end: Option<Timestamp>,
 }
@@ -140,6 +142,7 @@ impl EarlierRequests {
             subjects: count_subjects(request),
             documents: request.documents,
             not_after: request.not_after,
+            deleted_at: request.kept_until().plus(CASES_KEPT),
             last_address_end: request
                 .last_address_lines()
                 .map(|line| line.to.start())
@@ -168,6 +171,34 @@ impl EarlierRequests {
     /// Returns whether a request has been read and is a search.
     pub(crate) fn is_search(&self, request: RequestId) -> bool {
         self.searches.contains(&request)
+    }
+
+    /// Returns the subjects of a request that has been read, and that the vaults still keep at `at`.
+    /// They include the numbers and addresses of its case's earlier searches, by which its accounts
+    /// were found.
+    pub(crate) fn kept_subjects(
+        &self,
+        follower: &LogFollower,
+        id: RequestId,
+        at: Timestamp,
+    ) -> BTreeSet<SubjectPseudonym> {
+        let place = |id: RequestId| Some(follower.facts().request(id)?.logged()?.index);
+        let Some(own) = self.requests.get(&id).filter(|own| at < own.deleted_at) else {
+            return BTreeSet::new();
+        };
+        let searches = (self.searches.iter())
+            .filter(|search| !self.is_search(id) && place(**search) < place(id))
+            .filter_map(|search| self.requests.get(search))
+            .filter(|search| {
+                at < search.deleted_at
+                    && search.authority == own.authority
+                    && is_same_reference(&search.reference, &own.reference)
+            });
+        searches
+            .chain([own])
+            .flat_map(|request| &request.scope)
+            .map(|line| line.subject)
+            .collect()
     }
 
     /// Records that a vault does not have a request, and returns whether the vault was allowed to
@@ -527,7 +558,7 @@ fn may_be_forgotten(follower: &LogFollower, request: RequestId) -> bool {
 /// Iterates over the requests logged before `place`, with their history. Requests that ended long
 /// ago have no history left. They are included only if they were answered, because the vaults have
 /// deleted the others.
-fn requests_logged_before(
+pub(super) fn requests_logged_before(
     follower: &LogFollower,
     place: LeafPlace,
 ) -> impl Iterator<Item = (RequestId, Option<&RequestHistory>)> {

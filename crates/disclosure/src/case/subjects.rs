@@ -58,6 +58,7 @@ pub struct SubjectsConfirmed {
     last_addresses: LastAddresses,
     /// The document's IP addresses, by the pseudonyms under which a search asks for them.
     addresses: BTreeMap<SubjectPseudonym, IpAddr>,
+    all_names: BTreeSet<SubjectPseudonym>,
 }
 
 /// The reason that an approver cannot match a request's subjects to the accounts in its order. No
@@ -287,8 +288,19 @@ impl<'a> OpenedOrder<'a> {
                 addresses.extend(subjects.map(|subject| (subject, address)));
             }
         }
+        let accounts = &self.document.accounts;
+        let identifiers = (accounts.iter())
+            .filter_map(|account| Identifier::parse(account))
+            .flat_map(|identifier| identifier.forms())
+            .map(|form| form.pseudonym(pseudonyms));
+        let all_names = (pseudonyms.pseudonyms_by_account(accounts).into_values())
+            .flatten()
+            .chain(identifiers)
+            .chain(named_subjects.iter().copied())
+            .collect();
         Ok(SubjectsConfirmed {
             addresses,
+            all_names,
             last_addresses: LastAddresses::verify(self.request, names, pseudonyms)?,
             request: self.request.id(),
             seat: self.seat,
@@ -480,6 +492,13 @@ impl SubjectsConfirmed {
         line.categories == [Category::Ip]
             && is_proven(line.from)
             && is_proven(Minute(line.to.0.saturating_sub(1)))
+    }
+
+    /// Returns the pseudonyms by which another request may name one of these subjects: the accounts,
+    /// numbers and addresses in every spelling, and the people who were found. Every request has its
+    /// subjects' first pseudonyms, whichever later keys it also covers.
+    pub(crate) fn all_names(&self) -> &BTreeSet<SubjectPseudonym> {
+        &self.all_names
     }
 
     /// Returns the IP address that a line of a search asks for.

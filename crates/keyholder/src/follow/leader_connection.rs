@@ -135,6 +135,7 @@ impl<'a> LeaderConnection<'a> {
         })??;
         releases.note_taken_back(&leaves);
         orders.forget_ended(self.log());
+        orders.note_refusals(self.log(), &leaves);
         self.member
             .approver
             .publish_followed_log(jurisdiction, self.log());

@@ -13,6 +13,7 @@ use bailiwick_api::request::ReadRequest;
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
 use bailiwick_disclosure::case::SealFinder;
+use bailiwick_disclosure::case::panel_refusals::entered_meanwhile;
 use bailiwick_disclosure::checks::PolicyRefusal;
 use bailiwick_disclosure::{
     CaseRefusal, CaseSources, EarlierRequests, Judgement, KnownCase, LogFollower, OpenedOrder,
@@ -21,9 +22,10 @@ use bailiwick_disclosure::{
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::case::{OrderForMember, RequestView};
+use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::order::SealedFile;
 use bailiwick_envelope::request::DisclosureRequest;
-use bailiwick_policy::Register;
+use bailiwick_policy::{Register, RuleId};
 use bailiwick_types::seal::SealFailure;
 use bailiwick_types::{RejectionCode, RequestId, SelectionId, Timestamp};
 
@@ -46,6 +48,8 @@ pub(crate) struct Orders {
     member: Arc<Member>,
     /// The requests whose orders this approver still has to assess.
     pending: BTreeSet<RequestId>,
+    /// The requests to assess again, because the rights panel has since refused an earlier one.
+    overtaken: BTreeSet<RequestId>,
     /// A cache of earlier requests, used to detect order shopping: asking again for data that was
     /// refused.
     earlier: EarlierRequests,
@@ -57,6 +61,7 @@ impl Orders {
         Self {
             member,
             pending: BTreeSet::new(),
+            overtaken: BTreeSet::new(),
             earlier: EarlierRequests::default(),
             is_waiting_for_verifier: false,
         }
@@ -97,6 +102,16 @@ impl Orders {
         }
     }
 
+    /// Queues the requests that a refusal by the rights panel among the folded `leaves` may concern.
+    /// The leader does not ask for these assessments.
+    pub(crate) fn note_refusals(&mut self, follower: &LogFollower, leaves: &[OpenedLeaf]) {
+        for leaf in leaves {
+            if let LeafContent::Refusal { request, .. } = &leaf.content {
+                self.overtaken.extend(entered_meanwhile(follower, *request));
+            }
+        }
+    }
+
     /// Assesses every queued request whose leaves have been folded.
     pub(crate) async fn assess_orders(
         &mut self,
@@ -106,20 +121,19 @@ impl Orders {
         if !certificates.are_keys_active() {
             return Ok(());
         }
-        for request in self.pending.clone() {
+        for request in &self.pending | &self.overtaken {
             match self.assess_order(connection, certificates, request).await {
-                Ok(true) => {
-                    self.pending.remove(&request);
-                }
-                Ok(false) => {}
+                Ok(true) => {}
+                Ok(false) => continue,
                 Err(FollowerError::Link(LinkError::Refused(refusal)))
                     if !refusal.is_transient() =>
                 {
                     tracing::warn!(shard = %self.member.shard, %request, %refusal, "cannot read or assess an order");
-                    self.pending.remove(&request);
                 }
                 Err(error) => return Err(error),
             }
+            self.pending.remove(&request);
+            self.overtaken.remove(&request);
         }
         Ok(())
     }
@@ -132,6 +146,13 @@ impl Orders {
         certificates: &mut Certificates,
         request: RequestId,
     ) -> Result<bool, FollowerError> {
+        let is_asked = self.pending.contains(&request);
+        if !is_asked {
+            let view = self.read_request(&connection.link, request).await?;
+            if !view.state.is_pending() {
+                return Ok(true);
+            }
+        }
         let read = ReadOrder {
             shard: self.member.shard,
             request,
@@ -170,6 +191,10 @@ impl Orders {
         let Some(judgement) = judgement else {
             return Ok(false);
         };
+        let rule = RuleId::R25 as u8;
+        if !is_asked && judgement.disposition() != (AssessedDisposition::Escalate { rule }) {
+            return Ok(true);
+        }
         let disposition = judgement.disposition().as_str();
         tracing::info!(shard = %self.member.shard, %request, disposition, "assessed an order");
         self.member.approver.metrics.count_assessment(disposition);

@@ -2,10 +2,12 @@
 
 use bailiwick_envelope::approval::RefusalCode as Code;
 
-use super::{Context, Ruling, failed, not_applicable, passed, unknown};
+use super::{Context, Ruling, failed, needs_human, not_applicable, passed, unknown};
+use crate::case::PanelRefusal;
+use crate::facts::Stage;
 use crate::measurement::Measurement;
 use crate::reason::Reason;
-use crate::vocabulary::{Conflict, SubjectRole};
+use crate::vocabulary::{CaseType, Conflict, SubjectRole};
 
 /// Checks R10: the offence's maximum sentence reaches the policy's threshold, or the policy lists
 /// the offence as exempt.
@@ -55,8 +57,8 @@ pub(super) fn dual_criminality(context: &Context<'_>) -> Ruling {
 }
 
 /// Checks R12: the offence is not one that the policy refuses. Offences of speech or politics go to
-/// the rights panel. The case type is checked as well, so that a harmless offence code cannot hide
-/// such a case.
+/// the rights panel. Both the stated case type and the one that follows from the offence are checked,
+/// so that neither can hide such a case.
 pub(super) fn speech_or_political(context: &Context<'_>) -> Ruling {
     let case = context.case()?;
     let safeguards = &context.law()?.safeguards;
@@ -67,12 +69,12 @@ pub(super) fn speech_or_political(context: &Context<'_>) -> Ruling {
     if let Some(code) = safeguards.refused_offences.get(&offence.code) {
         return failed(*code, Reason::OffenceNeverAnswered, evidence);
     }
+    // The code `other` goes with any kind of case.
+    let implied = CaseType::of_offence(offence.code.as_str()).filter(|it| *it != CaseType::Other);
+    let is_for_panel = |kind| safeguards.escalate_case_types.contains(&kind);
     let reason = if safeguards.speech_offences.contains(&offence.code) {
         Reason::SpeechOffence
-    } else if safeguards
-        .escalate_case_types
-        .contains(&case.order.case_type)
-    {
+    } else if is_for_panel(case.order.case_type) || implied.is_some_and(is_for_panel) {
         Reason::PanelDecidesCaseType
     } else if safeguards.escalate_every_case {
         Reason::PanelDecidesForum
@@ -126,10 +128,27 @@ pub(super) fn no_conflict(context: &Context<'_>) -> Ruling {
 /// Checks R25: a request about a protected subject, such as a journalist, lawyer, member of
 /// parliament, refugee or NGO, goes to the rights panel. The rule's result does not say which
 /// protection applies.
+///
+/// So does a request about a subject of one that the panel refused, whatever the clerk has found. A
+/// user's request for their own data is exempt from that.
 pub(super) fn protected_subject(context: &Context<'_>) -> Ruling {
     let evidence = "markers looked at";
-    match &context.case()?.protected {
+    let case = context.case()?;
+    let was_refused = match case.panel_refusal {
+        Some(PanelRefusal::BeforeReview) => true,
+        // The request may have been approved by then, and could no longer go to the panel.
+        Some(PanelRefusal::AfterReviewBegan) => context.facts.stage == Stage::Intake,
+        None => false,
+    };
+    match &case.protected {
         None => Err(unknown(Reason::ProtectionNotLookedUp, "no markers")),
+        Some(_) if was_refused && !context.is_subject_access() => {
+            if context.panel_cleared() {
+                context.reviewed(Reason::ClearedAfterRefusal, evidence)
+            } else {
+                needs_human(Reason::PanelRefusedBefore, evidence)
+            }
+        }
         Some(found) if found.is_empty() => passed(evidence),
         Some(_) => context.escalated(Reason::SubjectMayBeProtected, evidence),
     }

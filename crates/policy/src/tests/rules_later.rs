@@ -8,10 +8,11 @@ use bailiwick_types::{Digest, Timestamp};
 use super::world::{DAY, HOUR, NOON, World, european, line, name, shipped, without_urgent_traffic};
 use crate::case::{
     AttributionPoint, EarlierFact, EnforcingAnswer, HoldFact, NoticeFact, NotificationFact,
+    PanelRefusal,
 };
 use crate::order::Validator;
 use crate::vocabulary::{Conflict, IssuerKind, Priority, ProtectedSubject, SubjectRole};
-use crate::{Disposition, Outcome, RuleId as R};
+use crate::{Disposition, Outcome, Reason, RuleId as R, Stage};
 
 #[test]
 fn r15_windows_and_attributions() {
@@ -439,6 +440,27 @@ fn r25_protected_subjects_go_to_the_panel() {
     }
     let vague = Code::InsufficientInformation;
     World::changed(|w| w.case.protected = None).fails(R::R25, vague, "nobody looked");
+}
+
+#[test]
+fn r25_the_panel_decides_again_and_the_reviewers_read_that_it_refused() {
+    let escalated = Disposition::Escalate { rule: R::R25 };
+    for mut world in [World::new(), World::emergency()] {
+        world.case.panel_refusal = Some(PanelRefusal::BeforeReview);
+        for stage in [Stage::Release, Stage::Intake] {
+            world.stage = stage;
+            let reason = Reason::PanelRefusedBefore;
+            assert_eq!(world.outcome(R::R25), Outcome::NeedsHuman { reason });
+            assert_eq!(world.evaluate().disposition(), escalated);
+        }
+        world.case.panel = vec![name("rita"), name("rosa")];
+        assert_eq!(world.evaluate().disposition(), Disposition::Review);
+        world.needs_reviewers(R::R25, "the rights panel refused");
+    }
+    let mut world = World::changed(|w| w.case.panel_refusal = Some(PanelRefusal::AfterReviewBegan));
+    world.passes(R::R25);
+    world.stage = Stage::Intake;
+    assert_eq!(world.evaluate().disposition(), escalated);
 }
 
 #[test]

@@ -3,9 +3,9 @@
 
 use bailiwick_types::limits::SELECTION_RECORDS;
 
-use super::world::{SHIPPED, shipped};
-use crate::vocabulary::{DataCategory, IssuerKind, Party};
-use crate::{Policy, RuleId};
+use super::world::{SHIPPED, World, name, shipped};
+use crate::vocabulary::{CaseType, DataCategory, IssuerKind, Party};
+use crate::{Outcome, Policy, RuleId};
 
 #[test]
 fn the_samples_are_illustrative_complete_and_marked() {
@@ -51,6 +51,54 @@ fn the_samples_admit_the_longest_history_and_fifty_accounts() {
             .map(|terms| terms.max_subjects.min(limits.max_subjects))
             .max();
         assert_eq!(accounts, Some(if name == "AE" { 3 } else { 50 }), "{name}");
+    }
+}
+
+/// This is the claim of docs/reviewers/policies.md, "The samples".
+#[test]
+fn every_sample_stops_the_offences_that_are_used_against_dissidents() {
+    use CaseType::{Defamation, Fraud, HateSpeech, NotSpecified, Other, Terrorism};
+
+    let installed = include_str!("../../../../deploy/ansible/inventories/FR.toml");
+    for (sample, text) in SHIPPED.into_iter().chain([("the playbook's", installed)]) {
+        let policy = Policy::parse(text).unwrap();
+        let outcome = |offence: &str, kind| {
+            let mut world = World::changed(|w| w.case.order.case_type = kind);
+            world.offence().code = name(offence);
+            world.evaluate_under(&policy).findings()[&RuleId::R12]
+                .outcome
+                .clone()
+        };
+        for offence in [
+            "insulting-the-state",
+            "criticism-of-the-government",
+            "apostasy",
+            "unlicensed-assembly",
+        ] {
+            let is_refused = matches!(outcome(offence, Fraud), Outcome::Fail { .. });
+            assert!(is_refused, "{sample}: {offence}");
+        }
+        let offences = [
+            "defamation",
+            "insult",
+            "incitement",
+            "hate-speech",
+            "terrorism",
+            "terrorist-offence",
+        ];
+        let kinds = [Defamation, HateSpeech, Terrorism, Other, NotSpecified];
+        let cases = offences.map(|offence| (offence, Fraud)).into_iter();
+        for (offence, kind) in cases.chain(kinds.map(|kind| ("fraud", kind))) {
+            let is_for_panel = matches!(outcome(offence, kind), Outcome::NeedsHuman { .. });
+            assert!(is_for_panel, "{sample}: {offence}, {kind}");
+        }
+        for offence in ["fraud", "other"] {
+            assert_eq!(
+                outcome(offence, Fraud) == Outcome::Pass,
+                sample != "AE",
+                "{sample}"
+            );
+        }
     }
 }
 

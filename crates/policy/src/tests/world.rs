@@ -434,6 +434,7 @@ fn case(
         validate_by: None,
         unsigned_emergencies_today: 0,
         panel: Vec::new(),
+        panel_refusal: None,
         order,
     }
 }

@@ -17,10 +17,10 @@ use crate::found::SearchResultRefusal;
 use crate::refusal::ReleaseRefusal;
 use crate::subjects::SubjectRefusal;
 
-const NUMBER: &str = "+33612345678";
+pub(super) const NUMBER: &str = "+33612345678";
 
 /// Returns a story in which subject 1 has the phone number `NUMBER`.
-fn story() -> Story {
+pub(super) fn story() -> Story {
     let mut story = Story::new();
     let search = "[search]\nkinds = [\"phone\"]\nmax_minutes = 10\n";
     story.world.use_policy(|_| format!("{POLICY}\n{search}"));
@@ -32,7 +32,7 @@ fn story() -> Story {
 }
 
 /// Prepares a request whose order names the phone number instead of the account.
-fn seal(story: &mut Story, mut filing: Filing) -> (DisclosureRequest, OrderTicket) {
+pub(super) fn seal(story: &mut Story, mut filing: Filing) -> (DisclosureRequest, OrderTicket) {
     filing.order = filing.order.replace("account-1", NUMBER);
     let (mut request, ticket) = story.seal(filing);
     let mut document = story.world.documents[&request.documents].clone();
@@ -43,7 +43,7 @@ fn seal(story: &mut Story, mut filing: Filing) -> (DisclosureRequest, OrderTicke
 }
 
 /// Enters the search for an order that names the phone number.
-fn enter_search(story: &mut Story, mut filing: Filing) -> Case {
+pub(super) fn enter_search(story: &mut Story, mut filing: Filing) -> Case {
     let search = story.world.search_request(&[NUMBER]);
     (filing.request.purpose, filing.request.scope) = (Purpose::Search, search.scope);
     // The number may have been confirmed at any time.
