@@ -9,6 +9,7 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
 use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::files::sync_parent;
 
 /// Reads a text file and parses it with `parse`.
 ///
@@ -23,7 +24,8 @@ pub fn parse<T, E: std::error::Error>(
 }
 
 /// Writes a new file that only its owner can read. An existing file is never overwritten, because a
-/// user may have edited it.
+/// user may have edited it. If the file cannot be written and synced, it is deleted, so that nobody
+/// takes a part for the whole and the command can be repeated.
 ///
 /// # Errors
 /// Returns a usage [`Failure`] if the file exists or cannot be written.
@@ -36,5 +38,7 @@ pub fn write_new(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
         .for_file(path)?;
     file.write_all(bytes)
         .and_then(|()| file.sync_all())
+        .and_then(|()| sync_parent(path))
+        .inspect_err(|_| drop(std::fs::remove_file(path)))
         .for_file(path)
 }

@@ -48,7 +48,7 @@ where
             return ExitCode::from(if fine { 0 } else { FailureKind::Usage as u8 });
         }
     };
-    match commands::run(&arguments) {
+    match commands::run(&arguments).and_then(|()| output::check_printed()) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
             output::print_failure(&failure);

@@ -3,7 +3,10 @@
 //! Results go to standard output. Failures, prompts and progress go to standard error. The
 //! services' log messages do not use this module, but `tracing`.
 use std::collections::BTreeMap;
-use std::io::{BufRead, IsTerminal, Write};
+use std::fs::File;
+use std::io::{self, BufRead, IsTerminal, Write};
+use std::os::fd::AsFd;
+use std::sync::OnceLock;
 
 use bailiwick_daemon::failure::Failure;
 use comfy_table::presets::NOTHING;
@@ -11,6 +14,9 @@ use comfy_table::{ContentArrangement, Table};
 use serde::Serialize;
 
 pub use bailiwick_service::terminal::note;
+
+/// The first error of a write to standard output.
+static WRITE_ERROR: OnceLock<io::Error> = OnceLock::new();
 
 /// The output format.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
@@ -63,8 +69,12 @@ impl Output {
             .map(|(name, _)| name.len())
             .max()
             .unwrap_or_default();
-        for (name, value) in fields {
-            print(&format!("{name:width$}  {value}"));
+        let lines: Vec<String> = fields
+            .iter()
+            .map(|(name, value)| format!("{name:width$}  {value}"))
+            .collect();
+        if !lines.is_empty() {
+            print(&lines.join("\n"));
         }
     }
 
@@ -139,14 +149,62 @@ fn print_json<T: Serialize + ?Sized>(value: &T) {
     }
 }
 
-/// Prints a text to standard output. A closed pipe, as with `head`, is not an error: the command
-/// itself has succeeded.
+/// Prints a text to standard output. If that fails, the command goes on, and [`check_printed`] or
+/// [`secure_printed`] reports the error.
 pub fn print(text: &str) {
-    if let Err(error) = writeln!(std::io::stdout().lock(), "{text}")
-        && error.kind() != std::io::ErrorKind::BrokenPipe
-    {
-        note(&format!("could not write to standard output: {error}"));
+    // With one write, a reader that needs only the first line cannot close the pipe in between.
+    if let Err(error) = io::stdout().write_all(format!("{text}\n").as_bytes()) {
+        WRITE_ERROR.get_or_init(|| {
+            if error.kind() != io::ErrorKind::BrokenPipe {
+                note(&format!("could not write to standard output: {error}"));
+            }
+            error
+        });
     }
+}
+
+/// Checks that a command which has succeeded could also print its results. A closed pipe, as with
+/// `head`, is not an error.
+///
+/// # Errors
+/// Returns a [`Failure`] if a write to standard output has failed for another reason.
+pub fn check_printed() -> Result<(), Failure> {
+    match WRITE_ERROR.get() {
+        Some(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(not_printed(
+            error,
+            "the command has taken effect, but its output is incomplete",
+            "make room for the output, and repeat the command only if it changes nothing",
+        )),
+        _ => Ok(()),
+    }
+}
+
+/// Makes sure that standard output has taken all that was printed, and syncs it if it is a file.
+/// Call this when the output is the only copy of something.
+///
+/// # Errors
+/// Returns a [`Failure`] with `what` and `remedy` after any error, including a closed pipe.
+pub fn secure_printed(what: &str, remedy: &str) -> Result<(), Failure> {
+    if let Some(error) = WRITE_ERROR.get() {
+        return Err(not_printed(error, what, remedy));
+    }
+    sync_stream(io::stdout().lock()).map_err(|error| not_printed(&error, what, remedy))
+}
+
+fn sync_stream(mut stream: impl Write + AsFd) -> io::Result<()> {
+    stream.flush()?;
+    let mut file = File::from(stream.as_fd().try_clone_to_owned()?);
+    // `Stdout` hides the error of a descriptor that is not open for writing, but a `File` does not.
+    let _nothing = file.write(&[])?;
+    if file.metadata()?.is_file() {
+        file.sync_all()?;
+    }
+    Ok(())
+}
+
+fn not_printed(error: &io::Error, what: &str, remedy: &str) -> Failure {
+    let why = format!("could not write to standard output: {error}");
+    Failure::refused(what, why, remedy)
 }
 
 /// Removes control characters from a text that another service wrote, so that it cannot control the terminal or forge lines.
@@ -168,7 +226,7 @@ pub(crate) fn note_fields(fields: &[(&str, String)]) {
 
 /// Returns whether standard error is a terminal.
 pub fn is_terminal() -> bool {
-    std::io::stderr().is_terminal()
+    io::stderr().is_terminal()
 }
 
 /// Prints a question to standard error and reads the answer. Returns `true` only for `yes`.
@@ -176,18 +234,18 @@ pub fn is_terminal() -> bool {
 /// # Errors
 /// [`Failure`] when standard input is not a terminal.
 pub fn confirm(question: &str) -> Result<bool, Failure> {
-    if !std::io::stdin().is_terminal() {
+    if !io::stdin().is_terminal() {
         return Err(Failure::usage(
             "this command asks for confirmation",
             "standard input is not a terminal, so you cannot answer",
             "check what would happen, then run it again with --yes",
         ));
     }
-    let mut stream = std::io::stderr().lock();
+    let mut stream = io::stderr().lock();
     let _ = write!(stream, "{question} Type yes to continue: ").and_then(|()| stream.flush());
     drop(stream);
     let mut answer = String::new();
-    match std::io::stdin().lock().read_line(&mut answer) {
+    match io::stdin().lock().read_line(&mut answer) {
         Ok(_) => Ok(answer.trim() == "yes"),
         Err(_) => Ok(false),
     }
@@ -236,5 +294,15 @@ mod tests {
             (object["scope"].as_str(), object["by"].as_str()),
             ("a; c", "b")
         );
+    }
+
+    #[test]
+    fn only_a_stream_that_takes_writes_can_be_synced() -> io::Result<()> {
+        let file = tempfile::NamedTempFile::new()?;
+        sync_stream(file.as_file())?;
+        let (_reader, writer) = io::pipe()?;
+        sync_stream(writer)?;
+        assert!(sync_stream(File::open(file.path())?).is_err());
+        Ok(())
     }
 }

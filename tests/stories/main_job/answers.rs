@@ -2,12 +2,14 @@
 //! attributes each record to an account, or a letter in the authority's language. People use the
 //! commands as they would at work, and need not type a 64-digit id.
 
+use std::fs::File;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_client::auditor::read_log;
+use bailiwick_daemon::access::AccessLog;
 use bailiwick_devcluster::layout::{AUDITOR, INTAKE, RECIPIENT};
 use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::leaf::{LeafContent, LeafKind};
@@ -81,6 +83,41 @@ impl Desk<'_> {
     }
 }
 
+/// Prints a request's records to outputs that do not take them. Each attempt must fail, and be in the
+/// access log. The caller then checks that the records still open.
+async fn lose_output(cluster: &Running, request: &str) -> anyhow::Result<()> {
+    let full_disk = || File::options().write(true).open("/dev/full");
+    let (reader, closed_pipe) = std::io::pipe()?;
+    drop(reader);
+    let open = ["disclose", "open", request];
+    let attempts: [(&str, &[&str], Stdio); 5] = [
+        ("json", &open, full_disk()?.into()),
+        ("table", &open, full_disk()?.into()),
+        ("json", &open, closed_pipe.into()),
+        ("json", &open, File::open("/dev/null")?.into()),
+        ("json", &["openapi"], full_disk()?.into()),
+    ];
+    let profile = cluster.stage.layout.profile(RECIPIENT);
+    for (form, arguments, output) in attempts {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_bailiwick-process"));
+        command.args(["--output", form, "--profile"]).arg(&profile);
+        command.args(arguments).stdin(Stdio::null()).stdout(output);
+        let done = tokio::task::spawn_blocking(move || command.output()).await??;
+        let said = String::from_utf8(done.stderr)?;
+        ensure!(
+            done.status.code() == Some(1) && said.contains("why: could not write to standard"),
+            "{arguments:?}: {said}"
+        );
+    }
+    let folder = cluster.stage.profile(RECIPIENT).map_err(failed)?.access_log;
+    let mut openings = 0;
+    AccessLog::new(folder.context("an access log")?).read(|entry, _| {
+        openings += usize::from(entry.access.object.contains(request));
+    })?;
+    ensure!(openings == 4, "the access log has {openings} openings");
+    Ok(())
+}
+
 /// Checks that an order about two people is answered, and that the answer attributes each address
 /// to its account.
 pub(crate) async fn answered(cluster: &Running) -> anyhow::Result<()> {
@@ -115,6 +152,7 @@ pub(crate) async fn answered(cluster: &Running) -> anyhow::Result<()> {
     desk.does(INTAKE, &[&read[..], &documents].concat()).await?;
     ensure!(std::fs::read(folder.join("kept/file-1.pdf"))? == b"%PDF-1.7");
 
+    lose_output(cluster, request).await?;
     // The recipient needs no file from the clerk.
     let open = ["disclose", "open", "2026/77", "--package", "answer"];
     desk.does(RECIPIENT, &open).await?;

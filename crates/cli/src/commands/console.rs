@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use bailiwick_approver::console::{KeyHolder, router};
 use bailiwick_commands::options::GlobalOptions;
-use bailiwick_commands::output::Output;
+use bailiwick_commands::output::{Output, secure_printed};
 use bailiwick_commands::serving::{self, ServiceOptions};
 use bailiwick_console::ConsoleConfig;
 use bailiwick_daemon::data_folder::keeping_owner;
@@ -107,6 +107,10 @@ fn invite(
         ("person", person.to_string()),
         ("page", format!("{}/enrol", config.origin)),
     ]);
+    secure_printed(
+        "the invitation's code was lost",
+        "run the command again for a new code",
+    )?;
     output.say(
         "The code works once, within 24 hours. Give it to this person yourself: whoever has it can enrol passkeys in their name.",
     );

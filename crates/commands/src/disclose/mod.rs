@@ -295,6 +295,10 @@ async fn open(
     let is_kept = file.is_some() || options.package.is_some();
     if !is_kept {
         print_records(&records, caller.output);
+        output::secure_printed(
+            "the records were not saved, and the delivery was not acknowledged",
+            "run it again before the request lapses, with --out FILE on a disk that has room",
+        )?;
     }
     report(&disclosure.opening);
     let disputes = Dispute::find(

@@ -20,7 +20,7 @@ use serde::Serialize;
 use crate::caller::Caller;
 use crate::confirmation::{ConfirmOptions, confirm_or_fail};
 use crate::options::GlobalOptions;
-use crate::output::Output;
+use crate::output::{Output, secure_printed};
 
 /// `bailiwick erase`.
 #[derive(Debug, Subcommand)]
@@ -136,10 +136,9 @@ async fn request(caller: &Caller, options: &RequestOptions) -> Result<(), Failur
     let erased = summarise(outcomes);
     // Print the receipts even after a failure, because they cannot be obtained anywhere else.
     if erased.is_ok() || !receipts.is_empty() {
-        show(
-            &receipts.iter().map(receipt).collect::<Vec<_>>(),
-            caller.output,
-        );
+        let receipts: Vec<Receipt> = receipts.iter().map(receipt).collect();
+        let shown = show(&receipts, caller.output);
+        return erased.and(shown);
     }
     erased
 }
@@ -213,7 +212,8 @@ async fn erase(
         ))
 }
 
-fn show(receipts: &[Receipt], output: Output) {
+/// Prints the receipts. If standard output does not take them, they go to standard error.
+fn show(receipts: &[Receipt], output: Output) -> Result<(), Failure> {
     output.list(
         receipts,
         &[
@@ -226,7 +226,15 @@ fn show(receipts: &[Receipt], output: Output) {
             ("salt", |receipt| receipt.salt.clone()),
         ],
     );
+    let secured = secure_printed(
+        "the records were erased, but their receipts were not saved",
+        "keep the receipts that are shown above, because they cannot be obtained again",
+    );
+    if secured.is_err() {
+        note(&serde_json::json!(receipts).to_string());
+    }
     output.say("Ask the desk before you tell the subject about a hold: a gag order may forbid it.");
+    secured
 }
 
 fn receipt(receipt: &ErasureReceipt) -> Receipt {

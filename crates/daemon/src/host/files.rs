@@ -115,14 +115,17 @@ pub fn sync_folder(folder: &Path) -> io::Result<()> {
     File::open(folder)?.sync_all()
 }
 
-/// Syncs the folder that contains `path`, which makes the file's entry durable.
+/// Syncs the folder that contains `path`, which makes the file's entry durable. It skips a folder
+/// that the user may write to but not read, and one whose file system cannot sync folders.
 ///
 /// # Errors
 /// Returns the I/O error.
 pub fn sync_parent(path: &Path) -> io::Result<()> {
-    match path.parent() {
-        Some(parent) if !parent.as_os_str().is_empty() => sync_folder(parent),
-        _ => Ok(()),
+    use io::ErrorKind::{InvalidInput, PermissionDenied};
+    let parent = path.parent().filter(|path| !path.as_os_str().is_empty());
+    match sync_folder(parent.unwrap_or(Path::new("."))) {
+        Err(error) if matches!(error.kind(), InvalidInput | PermissionDenied) => Ok(()),
+        result => result,
     }
 }
 

@@ -1,11 +1,11 @@
 //! Writes the files of an answer into a folder, and encrypts them if the authority asks for that.
 
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use bailiwick_answer::package::{File, MANIFEST};
 use bailiwick_daemon::failure::{Failure, ForFile};
-use bailiwick_daemon::files::create_private_folder;
+use bailiwick_daemon::files::{create_private_folder, sync_parent};
 use bailiwick_envelope::sha256;
 use bailiwick_types::Digest;
 
@@ -57,28 +57,43 @@ impl Package<'_> {
     }
 
     /// Writes the files into `folder`, creating it if necessary. The names of encrypted files end
-    /// in `.p7m`.
+    /// in `.p7m`. After a failure, the files that it has written are deleted, so that it can be repeated.
     ///
     /// # Errors
-    /// Returns a usage [`Failure`] if one of the files already exists.
+    /// Returns a usage [`Failure`] if one of the files already exists, or cannot be written.
     pub fn write(&self, folder: &Path) -> Result<(), Failure> {
         create_private_folder(folder).for_file(folder)?;
+        sync_parent(folder).for_file(folder)?;
+        let mut written = Vec::new();
         for file in &self.files {
-            match self.only_for {
-                None => write_new(&folder.join(file.name), &file.bytes)?,
-                Some(certificate) => {
-                    let path = folder.join(format!("{}.p7m", file.name));
-                    write_new(&path, &certificate.encrypt(&file.bytes).for_file(&path)?)?;
+            match self.write_file(folder, file) {
+                Ok(path) => written.push(path),
+                Err(failure) => {
+                    for path in written {
+                        let _ = std::fs::remove_file(path);
+                    }
+                    return Err(failure);
                 }
             }
         }
         Ok(())
     }
 
+    fn write_file(&self, folder: &Path, file: &File) -> Result<PathBuf, Failure> {
+        let Some(certificate) = self.only_for else {
+            let path = folder.join(file.name);
+            return write_new(&path, &file.bytes).map(|()| path);
+        };
+        let path = folder.join(format!("{}.p7m", file.name));
+        write_new(&path, &certificate.encrypt(&file.bytes).for_file(&path)?)?;
+        Ok(path)
+    }
+
     /// Writes the files in the layout of [`crate::disclose::kept_packages`]. The unencrypted manifest is
     /// written last, because its presence marks the package as complete.
     pub(super) fn write_served(&self, folder: &Path) -> Result<(), Failure> {
         create_private_folder(folder).for_file(folder)?;
+        sync_parent(folder).for_file(folder)?;
         if self.only_for.is_some() {
             self.write(&folder.join(ENCRYPTED))?;
         }
