@@ -38,7 +38,7 @@ pub struct Profile {
     /// The address of an edge, as `https://host:port`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edge: Option<String>,
-    /// The address of the intake desk, as `https://host:port`. `disclose` then opens no records that an unread e-mail holds back.
+    /// The address of the intake desk, as `https://host:port`. `disclose` then opens no records that an unread e-mail holds back. With a bundle, `true` stands for its first desk.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub desk: Option<String>,
     /// The caller's own trust file, which says whose key certificates and cosignatures it accepts.

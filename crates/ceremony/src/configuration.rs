@@ -93,10 +93,7 @@ impl Generator<'_> {
                 "key": key,
             }}),
             Kind::Backend => {
-                let edge = (self.bundle.own.all(Kind::Edge))
-                    .find_map(|edge| edge.card.address.as_ref())
-                    .map(|address| format!("https://{address}"));
-                json!({"edge": edge, "seeds": null, "trust": null})
+                json!({"edge": self.first_url(Kind::Edge), "seeds": null, "trust": null})
             }
             Kind::Vault | Kind::Approver | Kind::Edge | Kind::Auditor => json!({}),
         };
@@ -108,6 +105,13 @@ impl Generator<'_> {
             "register": self.register().filter(|_| writes_letters),
         });
         merge_into_table([self.common_settings(), profile, role_settings])
+    }
+
+    /// Returns the URL of the organisation's first edge or desk.
+    pub fn first_url(self, kind: Kind) -> Option<String> {
+        (self.bundle.own.all(kind))
+            .find_map(|member| member.card.address.as_ref())
+            .map(|address| format!("https://{address}"))
     }
 
     fn common_settings(self) -> Value {

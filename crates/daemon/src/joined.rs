@@ -47,6 +47,8 @@ const UNPACKED_FOLDER: &str = "bundle";
 pub(crate) const ACCEPTED_FILE: &str = "accepted.bundle";
 /// The key of a configuration or profile that names the bundle.
 const BUNDLE_KEY: &str = "bundle";
+/// The key of a profile that names the desk.
+const DESK_KEY: &str = "desk";
 /// How often a running service looks for a new bundle.
 pub const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -155,6 +157,12 @@ impl MemberFolder {
         };
         let mut generated = generator.configuration()?;
         overlay(&mut generated, own_keys);
+        // A profile with `desk = true` follows the bundle's desk, and names none while it has none.
+        if generated.get(DESK_KEY) == Some(&toml::Value::Boolean(true)) {
+            generated.remove(DESK_KEY);
+            let desk = generator.first_url(Kind::Desk);
+            generated.extend(desk.map(|url| (DESK_KEY.to_owned(), url.into())));
+        }
         Ok(generated)
     }
 

@@ -114,10 +114,15 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
         _ => "profile.toml".to_owned(),
     });
     if !config.exists() {
-        let text = format!(
+        let mut text = format!(
             "# The bundle supplies all keys of docs/reference/configuration.md. A key that you add here replaces its value.\n\
              bundle = \"{BUNDLE_FILE}\"\n"
         );
+        if kind == Kind::Recipient {
+            text.push_str(
+                "desk = true    # `disclose` asks the bundle's first desk about unread mail\n",
+            );
+        }
         write_public(&config, &text)?;
     }
     let label = if kind.is_service() {
