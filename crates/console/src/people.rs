@@ -239,8 +239,8 @@ fn read(data: &Path) -> anyhow::Result<Arc<[EnrolledPerson]>> {
 pub(crate) struct Invitation {
     pub(crate) person: Name,
     until: Moment,
-    /// Whether the person also creates a passkey for decisions. At an approver's console every user
-    /// does, regardless of this flag.
+    /// Whether the person also creates a passkey for decisions. At an approver's console, a user who
+    /// has none does so regardless of this flag.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) signs: bool,
 }
@@ -257,7 +257,7 @@ fn invitation(data: &Path, code: &str) -> PathBuf {
 }
 
 /// Invites a person to enrol passkeys at the console with the data folder `data`, and returns the
-/// invitation code. With `signs`, a user of a desk's console also creates a passkey for decisions.
+/// invitation code. With `signs`, the person also creates a passkey for decisions.
 ///
 /// # Errors
 /// When the folder cannot be written.

@@ -38,8 +38,7 @@ pub enum ConsoleVerb {
     Invite {
         /// The person's id, as in the trust file.
         person: Name,
-        /// For clerks and members of the rights panel: also create the passkey that signs their statements and decisions.
-        /// Reviewers always create one.
+        /// Also create a passkey that signs statements and decisions. A reviewer who has none always creates one.
         #[arg(long)]
         signs: bool,
         /// Keep the person's earlier passkeys and codes, to add another device.

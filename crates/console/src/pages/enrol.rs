@@ -1,6 +1,6 @@
 //! The pages on which an invited person creates two passkeys: one to sign in, and one to sign
-//! decisions. A person who signs nothing, like many clerks, creates only the first. The invitation
-//! says which applies.
+//! decisions. A person who signs nothing, like many clerks, creates only the first. So does a
+//! reviewer who already has a signing passkey, unless the invitation asks for another.
 //!
 //! Each passkey makes a trial signature, so that a missing PIN is not first discovered in an
 //! emergency. The last page shows the text to send to the trust file's owner. Decisions signed with
@@ -108,14 +108,10 @@ fn empty(console: &Console, language: Language, text: &'static str) -> EnrolPage
 }
 
 fn first_page(console: &Console, language: Language, problem: Option<&'static str>) -> Response {
-    let text = match console.config.serves {
-        Serves::Approver => language.of(enrol::BEGIN),
-        Serves::Desk => language.of(enrol::BEGIN_ONE),
-    };
     page(&EnrolPage {
         is_first: true,
         problem,
-        ..empty(console, language, text)
+        ..empty(console, language, language.of(enrol::BEGIN_ONE))
     })
 }
 
@@ -143,10 +139,12 @@ pub(crate) async fn begin(
         let problem = language.of(enrol::UNKNOWN_CODE);
         return Ok(first_page(&console, language, Some(problem)));
     };
+    let can_sign = (console.people.now().iter())
+        .any(|enrolled| enrolled.person == invited.person && !enrolled.decide.is_empty());
     let enrolment = Enrolment {
         code: form.code,
         person: invited.person,
-        decides: invited.signs || console.config.serves == Serves::Approver,
+        decides: invited.signs || (console.config.serves == Serves::Approver && !can_sign),
         sign_in: None,
         step: Step::Make,
     };
@@ -190,14 +188,18 @@ fn next_page(
 
 impl Console {
     fn creation_options(&self, person: &Name, is_second: bool) -> CreationOptions {
-        // An authenticator keeps one passkey per user id and site. The two passkeys get different
-        // user ids, so that the second does not replace the first.
+        // An authenticator keeps one passkey per user id and site. Each signing passkey gets a new
+        // user id, so that it replaces neither the sign-in passkey nor one that a trust file lists.
         let (of, resident, hint) = if is_second {
             ("decide", "discouraged", "security-key")
         } else {
             ("sign in", "required", "client-device")
         };
-        let user = sha256(format!("{of} {person}").as_bytes());
+        let user = if is_second {
+            Digest(bailiwick_random::bytes())
+        } else {
+            sha256(format!("{of} {person}").as_bytes())
+        };
         CreationOptions {
             // The challenge for creating a passkey is never verified. Only the test signature that
             // the new passkey makes afterwards is.
@@ -431,6 +433,33 @@ mod tests {
             "{}",
             page.text
         );
+    }
+
+    #[tokio::test]
+    async fn a_further_device_leaves_the_signing_passkey_alone() {
+        let world = World::new();
+        let ben = name("ben");
+        let mut users = Vec::new();
+        for (signs, sign_in, decide) in [
+            (false, "b25l", Some("Zmlyc3Q")),
+            (false, "dHdv", None),
+            (true, "dGhyZWU", Some("c2Vjb25k")),
+        ] {
+            let code = invite(world.data(), &ben, signs).expect("a code");
+            let page = world.post("/enrol", &[("code", &code)], "").await;
+            let mut page = make(&world, &page, sign_in, 0x05).await;
+            if let Some(id) = decide {
+                users.push(page.value("data-user"));
+                page = make(&world, &page, id, 0x05).await;
+            }
+            assert!(!page.text.contains("data-resident"), "{}", page.text);
+            assert_eq!(page.text.contains("review enrol"), decide.is_some());
+        }
+        assert_ne!(users[0], users[1], "a phone would replace the first one");
+        let people = world.console.people.now();
+        let enrolled = people.iter().find(|enrolled| enrolled.person == ben);
+        let enrolled = enrolled.expect("enrolled");
+        assert_eq!((enrolled.sign_in.len(), enrolled.decide.len()), (3, 2));
     }
 
     #[tokio::test]

@@ -1073,7 +1073,6 @@ desk_tables-protected-non-governmental = Nichtregierungsorganisation oder ihr Pe
 ## enrol: The texts of the pages for enrolling passkeys.
 
 enrol-title = Passkeys erstellen
-enrol-begin = Geben Sie den Code aus Ihrer Einladung ein. Danach erstellen Sie zwei Passkeys: einen zum Anmelden und einen, der Ihre Entscheidungen unterschreibt.
 enrol-unknown-code = Dieser Code ist nicht gültig. Er lässt sich nur einmal und nur 24 Stunden lang verwenden: Bitten Sie um einen neuen.
 enrol-code = Einladungscode
 enrol-next = Weiter

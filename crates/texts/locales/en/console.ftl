@@ -1354,7 +1354,6 @@ desk_tables-protected-non-governmental = A non-governmental organisation or its 
 ## enrol: The texts of the pages for enrolling passkeys.
 
 enrol-title = Create your passkeys
-enrol-begin = Enter the code from your invitation. You then create two passkeys: one to sign in, and one to sign your decisions.
 enrol-unknown-code = This code does not work. It can be used once, within 24 hours: ask for a new one.
 enrol-code = Code
 enrol-next = Continue
@@ -1363,8 +1362,8 @@ enrol-first-step-2-4 = Step 2 of 4: try the passkey that signs you in.
 enrol-second-step-3-4 = Step 3 of 4: create the passkey that signs your decisions. Have your security key ready.
 enrol-second-step-4-4 = Step 4 of 4: try the passkey that signs your decisions.
 
-# The introduction for users who need only a sign-in passkey. `only` and `made_one` are their
-# instructions and their closing text.
+# The introduction for all users. `only` and `made_one` are the instructions and the closing text for
+# those who need only a sign-in passkey.
 enrol-begin-one = Enter the code from your invitation. You then create the passkey that signs you in.
 
 enrol-only-step-1-2 = Step 1 of 2: create your passkey. Save it on this computer.

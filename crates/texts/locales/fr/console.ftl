@@ -1069,7 +1069,6 @@ desk_tables-protected-non-governmental = Organisation non gouvernementale ou son
 ## enrol: The texts of the pages for enrolling passkeys.
 
 enrol-title = Créer vos clés d'accès
-enrol-begin = Saisissez le code de votre invitation. Vous créerez ensuite deux clés d'accès : l'une pour vous connecter, l'autre pour signer vos décisions.
 enrol-unknown-code = Ce code ne fonctionne pas. Il est utilisable une seule fois, dans les 24 heures : demandez-en un nouveau.
 enrol-code = Code d'invitation
 enrol-next = Continuer
