@@ -310,7 +310,7 @@ impl Desk {
             source,
             access_log: AccessLog::new(config.data.join(ACCESS_LOG)),
             recipients: recipients(&config)?,
-            mailroom: Arc::new(Mailroom::new(inbox.clone())),
+            mailroom: Arc::new(Mailroom::new(inbox.clone(), config.kept_time())),
             inbox,
             custodies,
             register: register(&config)?,

@@ -100,11 +100,15 @@ impl Mailroom {
         // A correction must not get a second case number.
         let numbered = named.is_empty().then_some(id);
         let received_at = mail.received_at.min(now);
+        // The desk may have answered and deleted such an old e-mail. It may also be an order that was
+        // found in the junk folder, so it is stored all the same.
+        let may_be_forgotten = received_at.plus(self.kept) <= now;
         // Only a registered address is asked to confirm an e-mail, because any other may be a forger's victim.
         let is_acknowledged = (mail.is_authenticated || (mail.has_failed_lookup && is_registered))
             && !mail.is_automatic
             && !address.is_empty()
             && !is_follow_up
+            && !may_be_forgotten
             && twin
                 .as_ref()
                 .is_none_or(|(_, twin)| twin.mail.dispatches.is_empty())

@@ -46,6 +46,8 @@ const MAX_SILENCE: Duration = Duration::from_secs(180);
 /// The desk's correspondence. Its methods block on the disk.
 pub(super) struct Mailroom {
     inbox: Arc<Inbox>,
+    /// How long the inbox keeps a closed case, and so recognises its e-mails.
+    kept: Duration,
     state: Mutex<State>,
     /// The time of the mail service's last call, and the faults that it reported.
     last_report: Mutex<(Instant, Vec<String>)>,
@@ -67,9 +69,10 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 impl Mailroom {
-    pub(super) fn new(inbox: Arc<Inbox>) -> Self {
+    pub(super) fn new(inbox: Arc<Inbox>, kept: Duration) -> Self {
         Self {
             inbox,
+            kept,
             state: Mutex::default(),
             last_report: Mutex::new((Instant::now(), Vec::new())),
         }

@@ -22,6 +22,7 @@ use crate::case::{Case, EnteredOrder, RequestKey};
 const MONDAY: Timestamp = Timestamp(1_800_000_000_000_000);
 const COURT: &str = "greffe@tribunal.example";
 const INBOX_BYTES: u64 = 40 << 20;
+const KEPT: Duration = Duration::from_secs(30 * 86_400);
 
 fn register() -> Register {
     let sample = include_str!("../../../../config/register.toml");
@@ -32,7 +33,7 @@ fn register() -> Register {
 fn open(data: &TempDir) -> Mailroom {
     let keys = vec![DecapsulationKey::from_bytes(&[1; 32])];
     let inbox = Inbox::open(data.path(), keys, INBOX_BYTES).expect("an inbox");
-    Mailroom::new(inbox.into())
+    Mailroom::new(inbox.into(), KEPT)
 }
 
 fn from(address: &str) -> Incoming {
@@ -153,12 +154,28 @@ fn an_order_is_one_arrival_with_one_acknowledgement_across_restarts() -> io::Res
 }
 
 #[test]
+fn an_order_that_the_desk_may_have_forgotten_is_listed_but_not_acknowledged() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    for (age, acknowledgements) in [(KEPT, 0), (KEPT / 30 * 29, 1)] {
+        let mail = Incoming {
+            received_at: MONDAY.minus(age),
+            ..from(COURT)
+        };
+        let stored = room.inbox.get(deliver(&room, &mail)).expect("stored");
+        assert!(stored.is_waiting() && stored.received_at == mail.received_at);
+        assert_eq!(send_all(&room).len(), acknowledgements);
+    }
+    Ok(())
+}
+
+#[test]
 fn a_restored_case_sends_no_answer_until_it_is_checked() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let inbox = crate::inbox::testing::open(data.path(), 1)?;
     let (case, _) = crate::inbox::testing::enter(&inbox, 7, false)?;
     let (second_copy, _) = crate::inbox::testing::enter(&inbox, 8, false)?;
-    let room = Mailroom::new(inbox);
+    let room = Mailroom::new(inbox, KEPT);
     room.inbox
         .update(case, |case| case.hold_for_check(MONDAY))?;
     assert!(!post_answer(&room, case, 1)? && !post_answer(&room, second_copy, 1)?);
