@@ -30,3 +30,13 @@ jobs:
           chmod +x /usr/local/bin/micromamba
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: bash .ci/run
+
+  # This is a job of its own, because a new advisory can make it fail without any change.
+  advisories:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    container:
+      image: rust:1.95-bookworm
+    steps:
+      - uses: actions/checkout@v4
+      - run: .ci/deny check advisories
