@@ -13,4 +13,5 @@ pub mod parties;
 pub mod passkey;
 pub mod requests;
 pub mod search;
+pub mod stalls;
 pub mod views;

@@ -15,6 +15,7 @@ use bailiwick_client::Cluster;
 use bailiwick_client::sealing::{MemoryHighWater, Sealed, Sealing};
 use bailiwick_envelope::block::SealedBlock;
 use bailiwick_envelope::session_state::SessionState;
+use bailiwick_testkit::stalls::undisturbed;
 use bailiwick_transport::Operation;
 use bailiwick_types::{Digest, NodeId, RejectionCode, SessionId, codec};
 use bytes::Bytes;
@@ -192,87 +193,102 @@ impl Voters {
 
 #[tokio::test]
 async fn blocks_that_a_vault_swallows_are_sent_again_through_another() {
-    let voters = Voters::start(&[Operation::AppendRecords], 0, DEADLINE).await;
-    voters.put(1).await;
-    voters.put(2).await;
-    let swallowed = voters.first.asked(Operation::AppendRecords);
-    assert_eq!(swallowed.len(), 2, "the liar was believed");
-    let sent_again = |voters: &Voters| voters.second.asked(Operation::AppendRecords);
-    voters
-        .until("they are sent again", |voters| {
-            sent_again(voters).len() == 2
-        })
-        .await;
-    assert_eq!(sent_again(&voters), swallowed, "the same bytes, in order");
-    assert_eq!(voters.sealing.contradictions(), 1);
+    undisturbed(async || {
+        let voters = Voters::start(&[Operation::AppendRecords], 0, DEADLINE).await;
+        voters.put(1).await;
+        voters.put(2).await;
+        let swallowed = voters.first.asked(Operation::AppendRecords);
+        assert_eq!(swallowed.len(), 2, "the liar was believed");
+        let sent_again = |voters: &Voters| voters.second.asked(Operation::AppendRecords);
+        voters
+            .until("they are sent again", |voters| {
+                sent_again(voters).len() == 2
+            })
+            .await;
+        assert_eq!(sent_again(&voters), swallowed, "the same bytes, in order");
+        assert_eq!(voters.sealing.contradictions(), 1);
 
-    // From now on the edge sends nothing to the lying vault, even though it still claims to lead.
-    voters.put(3).await;
-    assert_eq!(sent_again(&voters).len(), 3);
-    assert_eq!(voters.first.asked(Operation::AppendRecords).len(), 2);
+        // From now on the edge sends nothing to the lying vault, even though it still claims to lead.
+        voters.put(3).await;
+        assert_eq!(sent_again(&voters).len(), 3);
+        assert_eq!(voters.first.asked(Operation::AppendRecords).len(), 2);
+    })
+    .await;
 }
 
 #[tokio::test]
 async fn nothing_is_sealed_under_a_session_that_one_vault_alone_calls_open() {
-    let swallowed = &[Operation::OpenSession, Operation::AppendRecords];
-    let voters = Voters::start(swallowed, 0, DEADLINE).await;
-    voters.put(1).await;
-    assert!(voters.first.asked(Operation::AppendRecords).is_empty());
-    assert_eq!(voters.second.asked(Operation::AppendRecords).len(), 1);
-    assert_eq!(voters.sealing.contradictions(), 1);
+    undisturbed(async || {
+        let swallowed = &[Operation::OpenSession, Operation::AppendRecords];
+        let voters = Voters::start(swallowed, 0, DEADLINE).await;
+        voters.put(1).await;
+        assert!(voters.first.asked(Operation::AppendRecords).is_empty());
+        assert_eq!(voters.second.asked(Operation::AppendRecords).len(), 1);
+        assert_eq!(voters.sealing.contradictions(), 1);
+    })
+    .await;
 }
 
 #[tokio::test]
 async fn a_voter_that_is_behind_is_asked_again_and_raises_no_alarm() {
-    let voters = Voters::start(&[], 1, PATIENCE).await;
-    let begun = Instant::now();
-    voters.put(1).await;
-    assert!(voters.sealing.unconfirmed() > Duration::ZERO);
-    voters
-        .until("the second voter has it", |voters| {
-            voters.sealing.unconfirmed().is_zero()
-        })
-        .await;
-    // The second voter was asked once about the session, and twice about its block. Each timeout
-    // for which there was time can have lost or repeated one question.
-    let spare = begun.elapsed().saturating_sub(CHECK_INTERVAL);
-    let timeouts = spare.as_secs() / VOTER_TIMEOUT.as_secs();
-    let questions = voters.second.asked(Operation::ConfirmSession);
-    let count = questions.len() as u64;
-    assert!(count.abs_diff(3) <= timeouts, "{count} questions");
-    let about_block = questions.iter().filter(|question| names_block(question));
-    assert!(about_block.count() >= 2, "it was asked again");
-    assert_eq!(voters.sealing.contradictions(), 0);
-    assert!(voters.second.asked(Operation::AppendRecords).is_empty());
+    undisturbed(async || {
+        let voters = Voters::start(&[], 1, PATIENCE).await;
+        let begun = Instant::now();
+        voters.put(1).await;
+        assert!(voters.sealing.unconfirmed() > Duration::ZERO);
+        voters
+            .until("the second voter has it", |voters| {
+                voters.sealing.unconfirmed().is_zero()
+            })
+            .await;
+        // The second voter was asked once about the session, and twice about its block. Each timeout
+        // for which there was time can have lost or repeated one question.
+        let spare = begun.elapsed().saturating_sub(CHECK_INTERVAL);
+        let timeouts = spare.as_secs() / VOTER_TIMEOUT.as_secs();
+        let questions = voters.second.asked(Operation::ConfirmSession);
+        let count = questions.len() as u64;
+        assert!(count.abs_diff(3) <= timeouts, "{count} questions");
+        let about_block = questions.iter().filter(|question| names_block(question));
+        assert!(about_block.count() >= 2, "it was asked again");
+        assert_eq!(voters.sealing.contradictions(), 0);
+        assert!(voters.second.asked(Operation::AppendRecords).is_empty());
+    })
+    .await;
 }
 
 #[tokio::test]
 async fn a_new_vault_is_not_avoided_for_the_blocks_of_an_old_one_of_its_name() {
-    let voters = Voters::start(&[], 1, DEADLINE).await;
-    voters.put(1).await;
-    // The group is restored without the block, and the edge gets a new trust file.
-    voters.group.lock().expect("not poisoned").blocks.clear();
-    let reloaded = seal_with(&voters.cluster, "successor");
-    voters
-        .until("the block is stored again", |voters| {
-            voters.sealing.unconfirmed().is_zero()
-        })
-        .await;
-    assert_eq!(voters.first.asked(Operation::AppendRecords).len(), 2);
-    assert!(voters.second.asked(Operation::AppendRecords).is_empty());
-    assert_eq!(reloaded.contradictions(), 1, "the loss raises the alarm");
+    undisturbed(async || {
+        let voters = Voters::start(&[], 1, DEADLINE).await;
+        voters.put(1).await;
+        // The group is restored without the block, and the edge gets a new trust file.
+        voters.group.lock().expect("not poisoned").blocks.clear();
+        let reloaded = seal_with(&voters.cluster, "successor");
+        voters
+            .until("the block is stored again", |voters| {
+                voters.sealing.unconfirmed().is_zero()
+            })
+            .await;
+        assert_eq!(voters.first.asked(Operation::AppendRecords).len(), 2);
+        assert!(voters.second.asked(Operation::AppendRecords).is_empty());
+        assert_eq!(reloaded.contradictions(), 1, "the loss raises the alarm");
+    })
+    .await;
 }
 
 #[tokio::test]
 async fn the_loss_of_a_confirmed_block_raises_the_alarm() {
-    let voters = Voters::start(&[], 0, PATIENCE).await;
-    voters.put(1).await;
-    voters
-        .until("the second voter has it", |voters| {
-            voters.sealing.unconfirmed().is_zero()
-        })
-        .await;
-    voters.group.lock().expect("not poisoned").blocks.clear();
-    voters.put(2).await;
-    assert_eq!(voters.sealing.contradictions(), 1);
+    undisturbed(async || {
+        let voters = Voters::start(&[], 0, PATIENCE).await;
+        voters.put(1).await;
+        voters
+            .until("the second voter has it", |voters| {
+                voters.sealing.unconfirmed().is_zero()
+            })
+            .await;
+        voters.group.lock().expect("not poisoned").blocks.clear();
+        voters.put(2).await;
+        assert_eq!(voters.sealing.contradictions(), 1);
+    })
+    .await;
 }

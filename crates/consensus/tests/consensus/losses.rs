@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use bailiwick_consensus::{GroupSpec, HostError, RaftTimings};
 use bailiwick_storage::SimulatedDisk;
+use bailiwick_testkit::stalls::undisturbed;
 use bailiwick_types::{GroupId, NodeId, codec};
 use bytes::Bytes;
 use tokio::time::Instant;
@@ -115,131 +116,143 @@ async fn revert(cluster: &mut Cluster, earlier: SimulatedDisk) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_loss_that_one_group_reports_holds_for_all_groups_but_not_for_ever() {
-    let (mut cluster, earlier) = cluster_with_two_copies().await;
-    // Node 4 leads another group, and so remembers what the forgetful node has acknowledged.
-    let other = GroupSpec {
-        id: GroupId(2),
-        voters: vec![NodeId(4)],
-        learners: vec![NodeId(FORGETFUL)],
-        ..cluster.spec()
-    };
-    cluster.start(4).await;
-    for node in [FORGETFUL, 4] {
-        let host = cluster.host(node);
-        host.ensure_group(other.clone()).await.unwrap();
-    }
-    until("the learner to have caught up", || {
-        let report = cluster.host(4).group_report(other.id)?;
-        (report.member(NodeId(FORGETFUL))?.trailing == Some(0)).then_some(())
+    undisturbed(async || {
+        let (mut cluster, earlier) = cluster_with_two_copies().await;
+        // Node 4 leads another group, and so remembers what the forgetful node has acknowledged.
+        let other = GroupSpec {
+            id: GroupId(2),
+            voters: vec![NodeId(4)],
+            learners: vec![NodeId(FORGETFUL)],
+            ..cluster.spec()
+        };
+        cluster.start(4).await;
+        for node in [FORGETFUL, 4] {
+            let host = cluster.host(node);
+            host.ensure_group(other.clone()).await.unwrap();
+        }
+        until("the learner to have caught up", || {
+            let report = cluster.host(4).group_report(other.id)?;
+            (report.member(NodeId(FORGETFUL))?.trailing == Some(0)).then_some(())
+        })
+        .await;
+        let command = Bytes::from_static(b"other");
+        cluster.host(4).propose(other.id, command).await.unwrap();
+        // The forgetful node must not give up before the test has seen its fault.
+        let impatient = cluster.timings.clone();
+        cluster.timings.inquiry_patience = Duration::from_secs(3600);
+        cluster.timings.loss_patience = Duration::from_secs(3600);
+        revert(&mut cluster, earlier).await;
+        let host = cluster.host(FORGETFUL).clone();
+        host.ensure_group(other).await.unwrap();
+        cluster.ensure(FORGETFUL).await;
+        until("the report to reach the first group", || {
+            let fault = host.replica_fault(GROUP)?;
+            fault.contains("has lost the end of its log").then_some(())
+        })
+        .await;
+
+        // The report outlasts a restart, even without the node that made it.
+        drop(host);
+        cluster.stop(4).await;
+        cluster.stop(FORGETFUL).await;
+        restart(&mut cluster, FORGETFUL).await;
+        assert!(cluster.host(FORGETFUL).replica_fault(GROUP).is_some());
+        wait_for_fault(&cluster, FORGETFUL, "has lost the end of its log").await;
+
+        // The report could be false, so the group goes on in the end, and records the loss.
+        cluster.stop(FORGETFUL).await;
+        cluster.timings = impatient;
+        let begun = Instant::now();
+        for node in [ABSENT, FORGETFUL] {
+            restart(&mut cluster, node).await;
+        }
+        cluster.leader().await;
+        assert!(begun.elapsed() >= LOSS_PATIENCE);
+        wait_for_rows(&cluster, &[b"everywhere", b"again", LOSS]).await;
     })
     .await;
-    let command = Bytes::from_static(b"other");
-    cluster.host(4).propose(other.id, command).await.unwrap();
-    // The forgetful node must not give up before the test has seen its fault.
-    let impatient = cluster.timings.clone();
-    cluster.timings.inquiry_patience = Duration::from_secs(3600);
-    cluster.timings.loss_patience = Duration::from_secs(3600);
-    revert(&mut cluster, earlier).await;
-    let host = cluster.host(FORGETFUL).clone();
-    host.ensure_group(other).await.unwrap();
-    cluster.ensure(FORGETFUL).await;
-    until("the report to reach the first group", || {
-        let fault = host.replica_fault(GROUP)?;
-        fault.contains("has lost the end of its log").then_some(())
-    })
-    .await;
-
-    // The report outlasts a restart, even without the node that made it.
-    drop(host);
-    cluster.stop(4).await;
-    cluster.stop(FORGETFUL).await;
-    restart(&mut cluster, FORGETFUL).await;
-    assert!(cluster.host(FORGETFUL).replica_fault(GROUP).is_some());
-    wait_for_fault(&cluster, FORGETFUL, "has lost the end of its log").await;
-
-    // The report could be false, so the group goes on in the end, and records the loss.
-    cluster.stop(FORGETFUL).await;
-    cluster.timings = impatient;
-    let begun = Instant::now();
-    for node in [ABSENT, FORGETFUL] {
-        restart(&mut cluster, node).await;
-    }
-    cluster.leader().await;
-    assert!(begun.elapsed() >= LOSS_PATIENCE);
-    wait_for_rows(&cluster, &[b"everywhere", b"again", LOSS]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_replica_that_kept_lost_entries_has_the_loss_recorded_and_is_not_overwritten() {
-    let (mut cluster, earlier) = cluster_with_two_copies().await;
-    revert(&mut cluster, earlier).await;
-    cluster.ensure(FORGETFUL).await;
-    cluster.start(ABSENT).await;
-    cluster.ensure(ABSENT).await;
-    // No node knows of the loss yet.
-    assert_eq!(cluster.propose(b"instead").await, 2);
+    undisturbed(async || {
+        let (mut cluster, earlier) = cluster_with_two_copies().await;
+        revert(&mut cluster, earlier).await;
+        cluster.ensure(FORGETFUL).await;
+        cluster.start(ABSENT).await;
+        cluster.ensure(ABSENT).await;
+        // No node knows of the loss yet.
+        assert_eq!(cluster.propose(b"instead").await, 2);
 
-    cluster.start(HOLDER).await;
-    cluster.ensure(HOLDER).await;
-    let recorded: [&[u8]; 4] = [b"everywhere", b"again", b"instead", LOSS];
-    until("the loss to be recorded", || {
-        serves_rows(&cluster, ABSENT, &recorded).then_some(())
+        cluster.start(HOLDER).await;
+        cluster.ensure(HOLDER).await;
+        let recorded: [&[u8]; 4] = [b"everywhere", b"again", b"instead", LOSS];
+        until("the loss to be recorded", || {
+            serves_rows(&cluster, ABSENT, &recorded).then_some(())
+        })
+        .await;
+        let holder = cluster.host(HOLDER);
+        wait_for_fault(&cluster, HOLDER, "entries that its group has lost").await;
+        let mut kept = crate::support::rows(&holder.inspect(GROUP).unwrap());
+        // If the forgetful node has led one term twice, both commands have the same id. Only the digests
+        // then show the loss, and the holder still applies the entries that follow.
+        kept.pop_if(|row| row == LOSS);
+        assert_eq!(kept[2..], [b"on two disks"]);
+
+        holder.rebuild_replica(GROUP).await.unwrap();
+        wait_for_rows(&cluster, &recorded).await;
+        assert_eq!(holder.replica_fault(GROUP), None);
     })
     .await;
-    let holder = cluster.host(HOLDER);
-    wait_for_fault(&cluster, HOLDER, "entries that its group has lost").await;
-    let mut kept = crate::support::rows(&holder.inspect(GROUP).unwrap());
-    // If the forgetful node has led one term twice, both commands have the same id. Only the digests
-    // then show the loss, and the holder still applies the entries that follow.
-    kept.pop_if(|row| row == LOSS);
-    assert_eq!(kept[2..], [b"on two disks"]);
-
-    holder.rebuild_replica(GROUP).await.unwrap();
-    wait_for_rows(&cluster, &recorded).await;
-    assert_eq!(holder.replica_fault(GROUP), None);
 }
 
 /// The forgetful node has forgotten the holder's terms, so the holder's log looks newer than theirs.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_that_most_voters_refuse_gives_way() {
-    let (mut cluster, earlier) = cluster_with_two_copies().await;
-    pass_terms(&cluster, 6).await;
-    revert(&mut cluster, earlier).await;
-    cluster.ensure(FORGETFUL).await;
-    restart(&mut cluster, ABSENT).await;
-    let mut rows: Vec<&[u8]> = vec![b"everywhere", b"again"];
-    for _ in 0..3 {
-        cluster.propose(b"instead").await;
-        rows.push(b"instead");
-    }
-    wait_for_rows(&cluster, &rows).await;
+    undisturbed(async || {
+        let (mut cluster, earlier) = cluster_with_two_copies().await;
+        pass_terms(&cluster, 6).await;
+        revert(&mut cluster, earlier).await;
+        cluster.ensure(FORGETFUL).await;
+        restart(&mut cluster, ABSENT).await;
+        let mut rows: Vec<&[u8]> = vec![b"everywhere", b"again"];
+        for _ in 0..3 {
+            cluster.propose(b"instead").await;
+            rows.push(b"instead");
+        }
+        wait_for_rows(&cluster, &rows).await;
 
-    cluster.stop(FORGETFUL).await;
-    restart(&mut cluster, HOLDER).await;
-    let holder = cluster.host(HOLDER).clone();
-    until("the holder to win", || {
-        holder.is_leader(GROUP).then_some(())
+        cluster.stop(FORGETFUL).await;
+        restart(&mut cluster, HOLDER).await;
+        let holder = cluster.host(HOLDER).clone();
+        until("the holder to win", || {
+            holder.is_leader(GROUP).then_some(())
+        })
+        .await;
+        restart(&mut cluster, FORGETFUL).await;
+        rows.push(LOSS);
+        until("the others to go on", || {
+            serves_rows(&cluster, ABSENT, &rows).then_some(())
+        })
+        .await;
+        wait_for_fault(&cluster, HOLDER, "entries that its group has lost").await;
+        let kept = crate::support::rows(&holder.inspect(GROUP).unwrap());
+        assert_eq!(kept[2..], [b"on two disks"]);
     })
     .await;
-    restart(&mut cluster, FORGETFUL).await;
-    rows.push(LOSS);
-    until("the others to go on", || {
-        serves_rows(&cluster, ABSENT, &rows).then_some(())
-    })
-    .await;
-    wait_for_fault(&cluster, HOLDER, "entries that its group has lost").await;
-    let kept = crate::support::rows(&holder.inspect(GROUP).unwrap());
-    assert_eq!(kept[2..], [b"on two disks"]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_voter_that_goes_back_to_a_time_before_its_group_has_the_loss_recorded() {
-    let (mut cluster, _) = cluster_with_two_copies().await;
-    revert(&mut cluster, SimulatedDisk::new(2)).await;
-    let joined = cluster.host(FORGETFUL).join_group(cluster.spec());
-    joined.await.unwrap();
-    restart(&mut cluster, ABSENT).await;
-    wait_for_rows(&cluster, &[b"everywhere", b"again", LOSS]).await;
+    undisturbed(async || {
+        let (mut cluster, _) = cluster_with_two_copies().await;
+        revert(&mut cluster, SimulatedDisk::new(2)).await;
+        let joined = cluster.host(FORGETFUL).join_group(cluster.spec());
+        joined.await.unwrap();
+        restart(&mut cluster, ABSENT).await;
+        wait_for_rows(&cluster, &[b"everywhere", b"again", LOSS]).await;
+    })
+    .await;
 }
 
 /// Starts all voters after the forgetful node's log has lost its end, and the holder's log has lost
@@ -269,101 +282,122 @@ async fn cluster_with_two_damaged_logs(damaged: fn(&[u8]) -> usize) -> Cluster {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_longest_log_is_passed_on_although_it_has_lost_its_votes() {
-    let cluster = cluster_with_two_damaged_logs(|log| offset_of(log, b"on two disks")).await;
-    let rows: [&[u8]; 4] = [b"everywhere", b"again", b"on two disks", b"last"];
-    until("the others to get the commands", || {
-        let has_all = |node| {
-            let view = cluster.host(node).read_local(GROUP);
-            view.is_ok_and(|view| crate::support::rows(&view).iter().take(4).eq(rows))
-        };
-        (has_all(FORGETFUL) && has_all(ABSENT)).then_some(())
+    undisturbed(async || {
+        let cluster = cluster_with_two_damaged_logs(|log| offset_of(log, b"on two disks")).await;
+        let rows: [&[u8]; 4] = [b"everywhere", b"again", b"on two disks", b"last"];
+        until("the others to get the commands", || {
+            let has_all = |node| {
+                let view = cluster.host(node).read_local(GROUP);
+                view.is_ok_and(|view| crate::support::rows(&view).iter().take(4).eq(rows))
+            };
+            (has_all(FORGETFUL) && has_all(ABSENT)).then_some(())
+        })
+        .await;
     })
     .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_group_does_not_wait_for_ever_for_a_replica_that_cannot_lead() {
-    let cluster = cluster_with_two_damaged_logs(<[u8]>::len).await;
-    let recorded: [&[u8]; 3] = [b"everywhere", b"again", LOSS];
-    until("the loss to be recorded", || {
-        serves_rows(&cluster, ABSENT, &recorded).then_some(())
+    undisturbed(async || {
+        let cluster = cluster_with_two_damaged_logs(<[u8]>::len).await;
+        let recorded: [&[u8]; 3] = [b"everywhere", b"again", LOSS];
+        until("the loss to be recorded", || {
+            serves_rows(&cluster, ABSENT, &recorded).then_some(())
+        })
+        .await;
     })
     .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replica_that_drops_the_only_copy_of_an_entry_has_the_loss_recorded() {
-    let mut cluster = cluster_with_a_gap_in_the_only_copy().await;
-    pass_terms(&cluster, 4).await;
-    cluster.start(HOLDER).await;
-    open_with_gap(&cluster, HOLDER).await;
-    wait_for_rows(&cluster, &[PURGED, LOSS]).await;
+    undisturbed(async || {
+        let mut cluster = cluster_with_a_gap_in_the_only_copy().await;
+        pass_terms(&cluster, 4).await;
+        cluster.start(HOLDER).await;
+        open_with_gap(&cluster, HOLDER).await;
+        wait_for_rows(&cluster, &[PURGED, LOSS]).await;
+    })
+    .await;
 }
 
 /// The handover races with the other voters' election.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_only_copy_of_an_entry_is_handed_over_or_its_loss_is_recorded() {
-    let mut cluster = cluster_with_a_gap_in_the_only_copy().await;
-    cluster.start(HOLDER).await;
-    open_with_gap(&cluster, HOLDER).await;
-    let outcomes: [&[&[u8]]; 3] = [
-        &[PURGED, b"on two disks"],
-        &[PURGED, b"on two disks", LOSS],
-        &[PURGED, LOSS],
-    ];
-    until("the voters to have the command or the loss", || {
-        let is_served = |rows: &&[&[u8]]| (1..=3).all(|node| serves_rows(&cluster, node, rows));
-        outcomes.iter().any(is_served).then_some(())
+    undisturbed(async || {
+        let mut cluster = cluster_with_a_gap_in_the_only_copy().await;
+        cluster.start(HOLDER).await;
+        open_with_gap(&cluster, HOLDER).await;
+        let outcomes: [&[&[u8]]; 3] = [
+            &[PURGED, b"on two disks"],
+            &[PURGED, b"on two disks", LOSS],
+            &[PURGED, LOSS],
+        ];
+        until("the voters to have the command or the loss", || {
+            let is_served = |rows: &&[&[u8]]| (1..=3).all(|node| serves_rows(&cluster, node, rows));
+            outcomes.iter().any(is_served).then_some(())
+        })
+        .await;
     })
     .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_dropped_entry_is_accounted_for_although_the_leader_has_purged_its_place() {
-    let mut cluster = cluster_with_a_gap_in_the_only_copy().await;
-    pass_terms(&cluster, 4).await;
-    cluster.propose(b"instead").await;
-    wait_for_rows(&cluster, &[PURGED, b"instead"]).await;
-    purge_logs(&cluster).await;
-    cluster.start(HOLDER).await;
-    open_with_gap(&cluster, HOLDER).await;
-    wait_for_rows(&cluster, &[PURGED, b"instead", LOSS]).await;
+    undisturbed(async || {
+        let mut cluster = cluster_with_a_gap_in_the_only_copy().await;
+        pass_terms(&cluster, 4).await;
+        cluster.propose(b"instead").await;
+        wait_for_rows(&cluster, &[PURGED, b"instead"]).await;
+        purge_logs(&cluster).await;
+        cluster.start(HOLDER).await;
+        open_with_gap(&cluster, HOLDER).await;
+        wait_for_rows(&cluster, &[PURGED, b"instead", LOSS]).await;
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_entries_behind_a_gap_go_to_the_voter_whose_store_covers_it() {
-    let mut cluster = cluster_that_keeps_its_logs().await;
-    let forgotten = cluster.host(ABSENT).forget_applied(GROUP, u64::MAX);
-    forgotten.await.unwrap();
-    let rows = leave_entries_behind_a_gap(&mut cluster).await;
-    start_without_group(&mut cluster, ABSENT).await;
-    tokio::time::sleep(cluster.timings.inquiry_patience).await;
-    assert_holder_waits(&cluster).await;
+    undisturbed(async || {
+        let mut cluster = cluster_that_keeps_its_logs().await;
+        let forgotten = cluster.host(ABSENT).forget_applied(GROUP, u64::MAX);
+        forgotten.await.unwrap();
+        let rows = leave_entries_behind_a_gap(&mut cluster).await;
+        start_without_group(&mut cluster, ABSENT).await;
+        tokio::time::sleep(cluster.timings.inquiry_patience).await;
+        assert_holder_waits(&cluster).await;
 
-    // The holder keeps its entries after a failed handover, and tries again.
-    let take = codec::encode(&(MEMBER, GROUP, cluster.kind, TAKE)).unwrap();
-    let calls = &cluster.nodes[&ABSENT].repair_calls;
-    calls.refuse(Some(&take));
-    open_with_gap(&cluster, ABSENT).await;
-    assert_holder_waits_until(&cluster, || calls.count(&take) >= 2).await;
-    calls.refuse(None);
-    open_all_with_rows(&cluster, &rows).await;
+        // The holder keeps its entries after a failed handover, and tries again.
+        let take = codec::encode(&(MEMBER, GROUP, cluster.kind, TAKE)).unwrap();
+        let calls = &cluster.nodes[&ABSENT].repair_calls;
+        calls.refuse(Some(&take));
+        open_with_gap(&cluster, ABSENT).await;
+        assert_holder_waits_until(&cluster, || calls.count(&take) >= 2).await;
+        calls.refuse(None);
+        open_all_with_rows(&cluster, &rows).await;
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_voter_that_starts_late_with_the_same_gap_still_gets_the_entries_behind_it() {
-    let mut cluster = cluster_that_keeps_its_logs().await;
-    let rows = leave_entries_behind_a_gap(&mut cluster).await;
-    let damaged = copy_with_gap(&cluster, ABSENT);
-    cluster.disks.insert(ABSENT, damaged);
-    tokio::time::sleep(cluster.timings.inquiry_patience).await;
-    assert_holder_waits(&cluster).await;
-    start_without_group(&mut cluster, ABSENT).await;
-    // The holder must still wait once it has reached the late voter.
-    let question = codec::encode(&ENTRY).unwrap();
-    let calls = &cluster.nodes[&ABSENT].repair_calls;
-    assert_holder_waits_until(&cluster, || calls.count(&question) > 0).await;
-    open_all_with_rows(&cluster, &rows).await;
+    undisturbed(async || {
+        let mut cluster = cluster_that_keeps_its_logs().await;
+        let rows = leave_entries_behind_a_gap(&mut cluster).await;
+        let damaged = copy_with_gap(&cluster, ABSENT);
+        cluster.disks.insert(ABSENT, damaged);
+        tokio::time::sleep(cluster.timings.inquiry_patience).await;
+        assert_holder_waits(&cluster).await;
+        start_without_group(&mut cluster, ABSENT).await;
+        // The holder must still wait once it has reached the late voter.
+        let question = codec::encode(&ENTRY).unwrap();
+        let calls = &cluster.nodes[&ABSENT].repair_calls;
+        assert_holder_waits_until(&cluster, || calls.count(&question) > 0).await;
+        open_all_with_rows(&cluster, &rows).await;
+    })
+    .await;
 }
 
 /// Starts a group with two commands, whose stores become durable only when their nodes stop.
