@@ -257,6 +257,14 @@ async fn the_cluster_of_d93d504d_opens_whole() -> anyhow::Result<()> {
     continues_where_it_stopped(&released, 3055)
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn the_cluster_of_9fb254cf_opens_whole() -> anyhow::Result<()> {
+    let released =
+        ReleasedCluster::open("9fb254cf", Timestamp::from_seconds(1_798_903_700)).await?;
+    // Fifty-seven records were stored besides `records.ndjson`.
+    continues_where_it_stopped(&released, 3057)
+}
+
 /// Checks the cluster of a release after the first. Those fixtures have the same records and
 /// requests.
 fn continues_where_it_stopped(released: &ReleasedCluster, record_count: u64) -> anyhow::Result<()> {

@@ -167,8 +167,13 @@ fn the_logs_of_70d12863_give_the_same_results() {
 
 #[test]
 fn the_logs_of_d93d504d_give_the_same_results() {
+    assert_same_results("d93d504d");
+}
+
+#[test]
+fn the_logs_of_9fb254cf_give_the_same_results() {
     if let Some(data_folder) = std::env::var_os("BAILIWICK_TESTS_RECORD_LOGS") {
         recording::record_vault(Path::new(&data_folder));
     }
-    assert_same_results("d93d504d");
+    assert_same_results("9fb254cf");
 }
