@@ -403,12 +403,15 @@ pub(crate) fn describe(error: &serde_json::Error) -> String {
     let text = error.to_string();
     let place = format!("line {} column {}", error.line(), error.column());
     // Key names are safe to show, but quoted values come from the sender and may identify a person.
-    let named = [
-        "missing field",
-        "unknown field",
-        "duplicate field",
-        "unknown variant",
-    ];
+    if text.starts_with("unknown variant") {
+        // The allowed values are our own, and come after the sender's.
+        let allowed = text.rsplit_once("`, expected ").map(|(_, allowed)| allowed);
+        return allowed.map_or_else(
+            || format!("unknown variant at {place}"),
+            |allowed| format!("unknown variant, expected {allowed}"),
+        );
+    }
+    let named = ["missing field", "unknown field", "duplicate field"];
     match named.iter().find(|kind| text.starts_with(**kind)) {
         Some(kind) => {
             let key = text[kind.len()..].split('`').nth(1).unwrap_or_default();

@@ -444,3 +444,17 @@ fn only_an_order_for_the_phone_number_needs_no_period() {
     let bounded = Order::parse(ORDER).unwrap().scope;
     assert_eq!(bounded.window_at(entered), (bounded.from, bounded.to));
 }
+
+#[test]
+fn an_unknown_value_is_not_repeated_and_the_allowed_ones_are_named() {
+    let sample = include_str!("../../../../config/order.json");
+    for value in ["alice", "alice`, expected alice"] {
+        let text = sample.replace("\"routine\"", &format!("\"{value}\""));
+        let said = Order::parse(&text).unwrap_err().to_string();
+        assert!(!said.contains("alice"), "{said}");
+        assert!(
+            said.contains("emergency") && said.contains("line"),
+            "{said}"
+        );
+    }
+}
