@@ -1,7 +1,8 @@
 - name: Admit what is new
   vars:
     cards: "{{ pending.stdout_lines | select('search', '[.](card|passkey)$') | list }}"
-    policies: "{{ pending.stdout_lines | select('match', 'incoming/.*[.]toml$') | list }}"
+    # They keep the inventory's order, because the first one becomes the default jurisdiction.
+    policies: "{{ bailiwick_policies | default([]) | map('basename') | map('regex_replace', '^', 'incoming/') | select('in', pending.stdout_lines) | list }}"
     lists: "{{ pending.stdout_lines | select('match', 'incoming/(register|clerks|regions)$') | list }}"
     admit: >-
       {{ ['bailiwick', 'org', 'admit'] + cards + ['--policy'] | product(policies) | flatten + (region_options or '').split()
