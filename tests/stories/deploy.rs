@@ -67,3 +67,9 @@ fn told(command: &mut Command, install: &str) -> anyhow::Result<String> {
     );
     String::from_utf8(output.stdout).with_context(|| format!("the output of {command:?}"))
 }
+
+#[test]
+fn the_playbook_merges_the_inventorys_settings() -> anyhow::Result<()> {
+    let script = shipped("../tests/stories/deploy/ansible_settings.py");
+    told(Command::new("python3").arg(script), TOOLS).map(drop)
+}

@@ -8,10 +8,12 @@
   ansible.builtin.import_tasks: backup-keys.yml
 
 - name: Write the settings
-  ansible.builtin.blockinfile:
-    path: "{{ organisation_folder }}/settings.toml"
-    block: "{{ bailiwick_settings | default('') }}"
-    marker: "# {mark} of the settings from the Ansible inventory"
+  ansible.builtin.command:
+    argv: [python3, -I, -c, "{{ lookup('ansible.builtin.file', playbook_dir ~ '/files/merge_settings.py') }}"]
+    stdin: "{{ bailiwick_settings | default('') }}\n"
+    chdir: "{{ organisation_folder }}"
+  register: merging
+  changed_when: merging.stdout | length > 0
 
 - name: Copy the cards, the policies and the other organisation's roster
   ansible.builtin.import_tasks: incoming.yml
