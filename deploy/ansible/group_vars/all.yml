@@ -8,6 +8,10 @@ organisation_folder: /var/lib/bailiwick-org
 # For each region with backups, the name of its key's files without their ending.
 backup_keys: >-
   {{ dict(bailiwick_settings | default('') | regex_findall('(?ms)^.backup[.]([^]]+)].*?^key *= *"([^"]+)[.]writer"')) }}
+# For each region with a bucket, the name under which machines have its credentials.
+credential_files: >-
+  {{ dict(bailiwick_settings | default('')
+          | regex_findall('(?ms)^.backup[.]([^].]+)](?:(?!^.backup[.][^].]+]).)*?credentials *= *"([^"/]+)"')) }}
 
 login_address: "{{ ansible_host | default(inventory_hostname) }}:{{ ansible_port | default(22) }}"
 is_person: "{{ 'people' in group_names }}"

@@ -9,7 +9,7 @@
     - name: Copy the bucket's credentials
       ansible.builtin.copy:
         src: "{{ [inventory_dir, bailiwick_bucket_credentials] | path_join }}"
-        dest: "{{ organisation_folder }}/bucket.credentials"
+        dest: "{{ organisation_folder }}/{{ credential_files[vault_regions[0]] | default('bucket.credentials') }}"
         owner: bailiwick-org
         mode: "0600"
       diff: false

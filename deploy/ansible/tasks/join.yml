@@ -21,7 +21,7 @@
     - name: Copy the bucket's credentials
       ansible.builtin.copy:
         src: "{{ [inventory_dir, bailiwick_bucket_credentials] | path_join }}"
-        dest: /etc/bailiwick/bucket.credentials
+        dest: /etc/bailiwick/{{ credential_files[bailiwick_region] | default('bucket.credentials') }}
         owner: bailiwick
         mode: "0600"
       diff: false

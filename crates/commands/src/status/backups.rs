@@ -1,16 +1,21 @@
 //! Shows how far each group's backup is behind, and when it was rehearsed. A missing backup or
 //! rehearsal is stated, but is no problem for `--check`; a vault itself reports a configured backup that needs an operator.
 
+use std::collections::BTreeSet;
+
 use bailiwick_client::{Cluster, calls};
-use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
+use bailiwick_types::{Jurisdiction, ShardId, Timestamp, VaultNode};
 use serde::Serialize;
 
 use super::faults::group_name;
+use crate::output::listed;
 
 /// The state of one group's backup.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub(super) struct BackupRow {
     pub(super) group: String,
+    /// The region of the group's leader, whose target has the backup.
+    pub(super) region: String,
     pub(super) configured: bool,
     pub(super) behind_seconds: Option<u64>,
     pub(super) error: Option<String>,
@@ -25,9 +30,10 @@ impl BackupRow {
     /// Asks a vault about the groups that it leads. A vault of an earlier release gives no rows.
     pub(super) async fn read(
         cluster: &Cluster,
-        address: &str,
+        node: &VaultNode,
         only: Option<Jurisdiction>,
     ) -> Vec<Self> {
+        let address = &node.address;
         let asked = cluster.send_to_node(address, calls::READ_BACKUPS, &());
         let is_shown = |shard: Option<ShardId>| {
             only.is_none_or(|code| shard.is_some_and(|shard| shard.jurisdiction == code))
@@ -46,6 +52,7 @@ impl BackupRow {
                 let checks = checks.cloned().unwrap_or_default();
                 Self {
                     group: group_name(status.shard),
+                    region: node.region.to_string(),
                     configured: status.is_configured,
                     behind_seconds: status.behind_seconds,
                     error: status.error,
@@ -80,14 +87,17 @@ fn describe_rehearsals(rows: &[BackupRow]) -> Option<String> {
     if let Some(time) = configured.clone().map(|row| &row.rehearsed_at).min()? {
         return Some(format!("backups: the last rehearsal passed at {time}"));
     }
-    let mut groups: Vec<_> = configured
+    let (groups, regions): (BTreeSet<_>, BTreeSet<_>) = configured
         .filter(|row| row.rehearsed_at.is_none())
-        .map(|row| row.group.as_str())
-        .collect();
-    groups.sort_unstable();
+        .map(|row| (row.group.as_str(), row.region.as_str()))
+        .unzip();
     Some(format!(
-        "backups: no rehearsal is recorded for {}; docs/backup.md explains how to put it on a timer",
-        groups.join(", ")
+        "backups: no rehearsal is recorded for {}; docs/backup.md explains how to put it on a timer in {}",
+        listed(groups, ""),
+        listed(
+            regions.iter().map(|region| format!("the region {region}")),
+            ""
+        )
     ))
 }
 
@@ -130,6 +140,21 @@ mod tests {
         let without = "backup of DE/0: none; its leader has no [backup] section";
         assert_eq!(lines[..2], [without, "backup of FR/0: 12 s behind"]);
         assert!(lines[2].starts_with("backups: no rehearsal is recorded for FR/0;"));
+    }
+
+    #[test]
+    fn a_region_without_a_rehearsal_is_named() {
+        let passed = Some("2027-01-08T03:00:00Z".to_owned());
+        let rows = [("FR/0", "eu", passed), ("BR/0", "sa", None)];
+        let rows = rows.map(|(group, region, rehearsed_at)| BackupRow {
+            group: group.to_owned(),
+            region: region.to_owned(),
+            configured: true,
+            rehearsed_at,
+            ..BackupRow::default()
+        });
+        let line = describe_rehearsals(&rows).expect("a line");
+        assert!(line.contains(" for BR/0;") && line.ends_with(" in the region sa"));
     }
 
     #[test]

@@ -22,6 +22,7 @@ use futures::future::LocalBoxFuture;
 
 use super::catalog::{Catalog, Copies, Location};
 use super::name::{ObjectName, Rehearsal, Route};
+use super::target::Target;
 use super::{MAX_BEHIND_SECONDS, MAX_LEAD_SECONDS};
 use crate::backup::{SnapshotHeader, verify};
 use crate::snapshots::capture::read_facts;
@@ -65,6 +66,20 @@ pub struct Retrieval {
 }
 
 impl Source {
+    /// Adds a region's target, unless that region already has one.
+    ///
+    /// # Errors
+    /// Fails if the target cannot be listed.
+    pub fn add_region(&mut self, section: BackupSection) -> LocalBoxFuture<'_, anyhow::Result<()>> {
+        Box::pin(async move {
+            if (self.sections.iter()).all(|known| known.region != section.region) {
+                Target::open(&section)?.survey().await?;
+                self.sections.push(section);
+            }
+            Ok(())
+        })
+    }
+
     /// Writes a snapshot file for each group in `scope` to the folder `work`, except for the groups
     /// that are in the `given` files.
     ///

@@ -56,6 +56,10 @@ pub struct VerifyOptions {
     /// shows when it passed.
     #[arg(long, requires = "backup_key", conflicts_with = "until")]
     pub record: bool,
+    /// Also read the backups that the files `backup-*.toml` in this folder name, because only one
+    /// region backs up the directory. A backup that cannot be read is left out.
+    #[arg(long, value_name = "DIR", requires = "backup_key")]
+    pub other_regions: Option<PathBuf>,
 }
 
 /// A folder with decrypted snapshots, which is deleted when this is dropped.
@@ -144,12 +148,42 @@ fn retrieve(
     Ok(retrieval)
 }
 
+/// Adds the further regions whose files are in an organisation's folder. Each has its own rehearsal, so
+/// its failure does not fail this one.
+fn add_other_regions(source: &mut Source, folder: &Path) -> Result<(), Failure> {
+    let mut paths = Vec::new();
+    for entry in std::fs::read_dir(folder).for_file(folder)? {
+        let entry = entry.for_file(folder)?;
+        let name = entry.file_name().to_string_lossy().into_owned();
+        if name.starts_with("backup-") && name.ends_with(".toml") {
+            paths.push(entry.path());
+        }
+    }
+    paths.sort();
+    block_on(async {
+        for path in paths {
+            let added = match BackupSection::load(&path) {
+                Ok(section) => source.add_region(section).await,
+                Err(error) => Err(error.into()),
+            };
+            if let Err(error) = added {
+                let path = path.display();
+                note(&format!("warning: {path} is left out: {error:#}"));
+            }
+        }
+        Ok(())
+    })
+}
+
 /// Verifies snapshot files, and rehearses the restore of a backup if a key was given.
 pub(super) fn verify(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
-    let source = match &options.config {
+    let mut source = match &options.config {
         Some(config) => options.backup.source(config)?,
         None => None,
     };
+    if let (Some(source), Some(folder)) = (&mut source, &options.other_regions) {
+        add_other_regions(source, folder)?;
+    }
     let region = source.as_ref().and_then(|source| source.sections.first());
     let region = region.and_then(|section| section.region.as_ref());
     let (Some(source), Some(region)) = (&source, region) else {
