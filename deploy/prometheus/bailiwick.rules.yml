@@ -245,7 +245,7 @@ groups:
           summary: "{{ $labels.jurisdiction }} has been frozen for an hour: no records are accepted or released"
           runbook_url: docs/runbooks.md#alert-BailiwickJurisdictionFrozen
       - alert: BailiwickReleasesStuck
-        expr: max by (jurisdiction) (bailiwick_requests_pending{state=~"approved|releasing"}) > 0 unless on (jurisdiction) max by (jurisdiction) (bailiwick_jurisdiction_frozen) == 1
+        expr: max by (jurisdiction) (bailiwick_requests_pending{state=~"approved|releasing|failed"}) > 0 unless on (jurisdiction) max by (jurisdiction) (bailiwick_jurisdiction_frozen) == 1
         for: 15m
         labels: {severity: ticket}
         annotations:
@@ -288,8 +288,8 @@ groups:
           summary: "an object of the backup of {{ $labels.jurisdiction }} (group {{ $labels.group }}) was missing or changed"
           runbook_url: docs/runbooks.md#alert-BailiwickBackupDamaged
       - alert: BailiwickRehearsalMissing
-        # A vault reports 0 until a rehearsal has been recorded, which `bailiwick status` says.
-        expr: time() - max by (group, jurisdiction, partition) (bailiwick_backup_rehearsal_timestamp_seconds != 0) > 8 * 86400
+        # A vault reports 0 until a rehearsal has been recorded. Such a group counts once its backup is eight days old.
+        expr: time() - max by (group, jurisdiction, partition) (bailiwick_backup_rehearsal_timestamp_seconds != 0) > 8 * 86400 or (max by (group, jurisdiction, partition) (bailiwick_backup_rehearsal_timestamp_seconds) == 0 and max by (group, jurisdiction, partition) (bailiwick_backup_configured offset 8d) == 1)
         for: 1h
         labels: {severity: ticket}
         annotations:

@@ -852,6 +852,21 @@ tests:
             exp_annotations:
               summary: 'an approved request of FR has not been released for 15 minutes'
               runbook_url: docs/runbooks.md#alert-BailiwickReleasesStuck
+  - name: ReleasesStuck fires for a request that is above a budget
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_requests_pending{instance="vault-1:7461",job="bailiwick-vault",jurisdiction="FR",state="failed"}'
+        values: '1x30'
+    alert_rule_test:
+      - alertname: BailiwickReleasesStuck
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels:
+              jurisdiction: 'FR'
+              severity: 'ticket'
+            exp_annotations:
+              summary: 'an approved request of FR has not been released for 15 minutes'
+              runbook_url: docs/runbooks.md#alert-BailiwickReleasesStuck
   - name: ReleasesStuck is quiet
     interval: 1m
     input_series:
@@ -997,6 +1012,29 @@ tests:
               severity: 'ticket'
             exp_annotations:
               summary: 'no rehearsal has restored FR (group 3) for more than eight days'
+              runbook_url: docs/runbooks.md#alert-BailiwickRehearsalMissing
+  - name: RehearsalMissing fires for a group that never had a rehearsal
+    interval: 5m
+    input_series:
+      - series: 'bailiwick_backup_rehearsal_timestamp_seconds{group="3",instance="vault-4:7461",job="bailiwick-vault",jurisdiction="BR",partition="0"}'
+        values: '0x2340'
+      - series: 'bailiwick_backup_configured{group="3",instance="vault-4:7461",job="bailiwick-vault",jurisdiction="BR",partition="0"}'
+        values: '1x2340'
+      - series: 'bailiwick_backup_rehearsal_timestamp_seconds{group="4",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="DE",partition="0"}'
+        values: '0x2340'
+      - series: 'bailiwick_backup_configured{group="4",instance="vault-1:7461",job="bailiwick-vault",jurisdiction="DE",partition="0"}'
+        values: '0x100 1x2240'
+    alert_rule_test:
+      - alertname: BailiwickRehearsalMissing
+        eval_time: 194h
+        exp_alerts:
+          - exp_labels:
+              group: '3'
+              jurisdiction: 'BR'
+              partition: '0'
+              severity: 'ticket'
+            exp_annotations:
+              summary: 'no rehearsal has restored BR (group 3) for more than eight days'
               runbook_url: docs/runbooks.md#alert-BailiwickRehearsalMissing
   - name: RehearsalMissing is quiet
     interval: 5m

@@ -31,7 +31,7 @@ second_look = { minutes = 10 }
 
 # The most records that each of your approvers releases, even if more were approved.
 [budget]
-records_per_request = 1000
+records_per_request = 10000
 records_per_day = 10000
 
 [budget.orders]

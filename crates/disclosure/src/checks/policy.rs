@@ -59,7 +59,10 @@ pub enum PolicyRefusal {
     #[error("the enforcing authority can still object, under the policy of {0}")]
     EnforcingAuthority(Jurisdiction),
     /// The selection exceeds the member's budget for one request.
-    #[error("{count} records are more than the {budget} that this member releases for one request")]
+    #[error(
+        "{count} records are more than the {budget} that this member releases for one request; its \
+         organisation's administrator can raise that budget"
+    )]
     RequestBudget {
         /// The number of records in the selection.
         count: u32,

@@ -382,7 +382,9 @@ impl Releases {
             ReleaseNews::OverBudget(refusal) => {
                 // Report a generic reason, because the refusal counts other requests, which a
                 // recipient must not learn about.
-                note_waiting("its budget for today has no room for this request".to_owned());
+                let reason = "its budget for today has no room for this request; its \
+                              organisation's administrator can raise it";
+                note_waiting(reason.to_owned());
                 tracing::warn!(%shard, %request, %refusal, "the request waits: it exceeds this member's budget for today");
             }
             ReleaseNews::LaterReviewer(refusal) => {

@@ -1,6 +1,8 @@
 //! The part of a case whose forms the page shows: its steps, its order, and what else a clerk or a
 //! member of the rights panel can do with it.
 
+use std::collections::BTreeSet;
+
 use bailiwick_answer::Language;
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_answer::questions::question;
@@ -100,6 +102,8 @@ pub(super) struct PartView {
     pub(super) steps: Vec<Step>,
     /// The steps of other people.
     pub(super) waiting: Vec<Step>,
+    /// The reasons that approvers gave, if so many refuse to release that the request has failed.
+    pub(super) not_released: Option<BTreeSet<String>>,
     /// The rules that the approvers cited against the order.
     pub(super) failed: Vec<RuleObjection>,
     /// The order in words, if the visitor may read it.
@@ -163,6 +167,8 @@ impl PartView {
         let instrument = detail.case.as_ref().map(|case| &case.instrument);
         let authority = visit.console.authority(&detail.authority);
         Self {
+            not_released: (detail.state == RequestState::Failed)
+                .then(|| (detail.not_released.iter().map(|said| said.reason.clone())).collect()),
             failed: rules::explain_cited_rules(visit, file).await,
             summary: order(file)
                 .map(|order| summary(visit.language, &authority, detail.purpose, &order)),

@@ -130,6 +130,8 @@ impl StepContext<'_> {
             step.how = tables::panel_how(language, true).to_owned();
         } else if next.duty == Duty::Panel {
             self.add_task(&mut step, TaskKind::Panel, None);
+        } else if next.duty == Duty::Release && self.detail.state != RequestState::Failed {
+            step.how = (self.visit.say(desk::RELEASE_HINT)).to_owned();
         }
         step
     }

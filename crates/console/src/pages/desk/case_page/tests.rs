@@ -311,6 +311,35 @@ async fn a_clerk_signs_her_transcription_on_the_page_of_the_case() {
 }
 
 #[tokio::test]
+async fn a_clerk_learns_whom_to_ask_about_a_request_above_a_budget() {
+    use bailiwick_api::desk::MemberWords;
+    use bailiwick_envelope::case::Awaited;
+    use bailiwick_types::{Role, Slot};
+
+    let desk = Arc::new(Desk::default());
+    let world = World::at(&desk);
+    let ada = world.cookie();
+    let reason = "1200 records are more than the 1000";
+    for state in [RequestState::Approved, RequestState::Failed] {
+        let mut stuck = RequestDetail { state, ..request() };
+        stuck.set_steps(&[PendingStep::Action(Awaited::Releases(Role::Workflow, 2))]);
+        stuck.not_released.push(MemberWords {
+            role: Role::Workflow,
+            slot: Slot::new(1).expect("a slot"),
+            reason: reason.to_owned(),
+        });
+        *desk.changed.lock().expect("unpoisoned") = Some(stuck);
+        let page = world.get(&path(RequestId([1; 32])), &ada).await;
+        let says = |text| page.text.contains(Language::English.of(text));
+        let has_failed = state == RequestState::Failed;
+        assert_eq!(says(desk::RELEASE_HINT), !has_failed);
+        assert_eq!(says(desk::NOTHING_TO_DO), !has_failed);
+        assert_eq!(says(desk::NOT_RELEASED), has_failed);
+        assert_eq!(page.text.contains(reason), has_failed);
+    }
+}
+
+#[tokio::test]
 async fn a_missing_request_is_the_next_step() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();
