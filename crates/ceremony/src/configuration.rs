@@ -200,13 +200,18 @@ impl Generator<'_> {
             .filter(|member| member.card.store_only)
             .map(|member| &member.card.name)
             .collect();
+        let edge = self.bundle.services.edge.as_ref();
+        let earlier = self.bundle.earlier_custodies();
         json!({
             "store_only": (!shippers.is_empty()).then_some(shippers),
             "signing_key": path_text(&self.paths.identity_key),
             "record_key": self.unpacked_path("keys/record.key"),
-            "unknown": self.served_jurisdictions().first(),
+            "unknown": self.bundle.default_jurisdiction(),
+            "unserved": edge.and_then(|edge| edge.unserved),
+            "territories": edge.map(|edge| &edge.territories).filter(|all| !all.is_empty()),
+            "earlier_custody": (!earlier.is_empty()).then_some(earlier),
             "opaque_accounts": true,
-            "conceal_addresses": self.bundle.services.edge.as_ref().map(|edge| edge.conceal_addresses),
+            "conceal_addresses": edge.map(|edge| edge.conceal_addresses),
             "store_foreign_numbers": self.bundle.services.store_foreign_numbers.then_some(true),
         })
     }

@@ -25,6 +25,7 @@ pub mod configuration;
 #[cfg(feature = "full")]
 mod consent;
 mod continuity;
+mod custody;
 mod dates;
 mod deprecated;
 mod document;
@@ -64,6 +65,7 @@ pub use authority::Authority;
 pub use bundle::{Bundle, UnpackedFile};
 pub use card::{Card, EncryptionKey, Kind, Passkey};
 pub use code::Code;
+pub use custody::{EarlierCustody, Unserved};
 pub use document::Document;
 pub use error::CeremonyError;
 #[cfg(feature = "full")]

@@ -3,13 +3,16 @@
 //! [backups](crate::backups), they are in the bundle but in no roster, so they do not change the
 //! organisations' digest.
 
+use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 
+use bailiwick_types::Jurisdiction;
 #[cfg(feature = "full")]
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
+use crate::custody::{EarlierCustody, Unserved};
 #[cfg(feature = "full")]
 use crate::error::{CeremonyError, invalid_input_error, require};
 #[cfg(feature = "full")]
@@ -18,8 +21,19 @@ use crate::own_files::OwnFiles;
 use crate::roster::Roster;
 
 /// The keys of the settings that [`ServiceSettings`] holds.
-pub(crate) const SERVICE_KEYS: [&str; 5] =
-    ["metrics", "console", "public", "edge", FOREIGN_NUMBERS_KEY];
+pub(crate) const SERVICE_KEYS: [&str; 7] = [
+    "metrics",
+    "console",
+    "public",
+    "edge",
+    FOREIGN_NUMBERS_KEY,
+    UNSERVED_KEY,
+    EARLIER_CUSTODY_KEY,
+];
+/// The default for the key of this name in `[edge]`. `org init` cannot write that table, because
+/// administrators append their own.
+const UNSERVED_KEY: &str = "unserved";
+const EARLIER_CUSTODY_KEY: &str = "earlier_custody";
 const FOREIGN_NUMBERS_KEY: &str = "store_foreign_numbers";
 
 /// The settings that an organisation gives to all of its services.
@@ -42,15 +56,29 @@ pub struct ServiceSettings {
     /// How the edges store records.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edge: Option<EdgeSettings>,
+    /// The jurisdictions that used to keep other countries' records, and still get their endings.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub earlier_custody: Vec<EarlierCustody>,
 }
 
-/// The table `[edge]`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// The table `[edge]`, whose keys are those of every edge's configuration. A bundle has a later key
+/// only if it is set, so that earlier releases can read the others.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct EdgeSettings {
-    /// The key of this name in every edge's configuration.
+    /// Whether the record key cannot test guesses of new addresses.
+    #[serde(default)]
     pub conceal_addresses: bool,
+    /// The default jurisdiction, if that is not the roster's first.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unknown: Option<Jurisdiction>,
+    /// What happens to the records of a country without a jurisdiction.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unserved: Option<Unserved>,
+    /// The territories with a country code of their own, each with the state that keeps its records.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub territories: BTreeMap<Jurisdiction, Jurisdiction>,
 }
 
 /// The table `[metrics]`.
@@ -90,14 +118,20 @@ impl ServiceSettings {
     #[cfg(feature = "full")]
     pub(crate) fn read(own: &Roster, own_files: &OwnFiles) -> Result<Self, CeremonyError> {
         let mut all = own_files.parsed_settings()?;
-        let settings = Self {
+        let mut settings = Self {
             store_foreign_numbers: take(&mut all, FOREIGN_NUMBERS_KEY, "true or false")?
                 .unwrap_or_default(),
             metrics: take_table(&mut all, "metrics", "an IP address without a port")?,
             console: take_table(&mut all, "console", "an IP address with a port")?,
             public: take_table(&mut all, "public", "an IP address with a port")?,
-            edge: take(&mut all, "edge", "a table with `conceal_addresses`")?,
+            edge: take(&mut all, "edge", "a table as in docs/install.md")?,
+            earlier_custody: take(&mut all, EARLIER_CUSTODY_KEY, "tables with `kept_in`")?
+                .unwrap_or_default(),
         };
+        if let Some(unserved) = take(&mut all, UNSERVED_KEY, "\"unknown\" or \"refuse\"")? {
+            let edge = settings.edge.get_or_insert_default();
+            edge.unserved.get_or_insert(unserved);
+        }
         require!(
             (settings.console.iter())
                 .all(|console| console.tls.is_some() || console.listen.ip().is_loopback()),
@@ -113,6 +147,7 @@ impl ServiceSettings {
             "settings: [edge]: {} has no edges",
             own.organisation
         );
+        settings.check_custody(own)?;
         Ok(settings)
     }
 

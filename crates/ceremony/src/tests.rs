@@ -2,6 +2,7 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
 mod couriers;
+mod custody;
 mod foreign_policies;
 mod later_pseudonym_keys;
 mod passkey_reviewers;
@@ -242,7 +243,7 @@ fn both_organisations_compute_one_digest_and_keep_their_own_budgets() {
     assert_eq!((second.digest, second.changes), (digest, Vec::new()));
 
     counsel.own_files.settings += "[FR.budget]\nrecords_per_request = 7\nrecords_per_day = 7\n";
-    for (side, budget) in [(&mut provider, 1000), (&mut counsel, 7)] {
+    for (side, budget) in [(&mut provider, 10_000), (&mut counsel, 7)] {
         let trust = TrustFile::parse(&side.publish_bundle().trust).unwrap();
         let france = trust.jurisdictions().next().unwrap();
         assert_eq!(france.budget().records_per_request, budget);

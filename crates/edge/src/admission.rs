@@ -265,7 +265,8 @@ impl Edge {
         let now = clock::now();
         for admission in &mut records {
             if let Ok(valid) = admission
-                && let Err(error) = self.stolen.check(valid.record.custody, backend)
+                && let Err(error) = (self.stolen.check(valid.record.custody, backend))
+                    .and_then(|()| self.check_not_awaited(valid.record.custody))
             {
                 *admission = Err(error);
             }

@@ -71,6 +71,9 @@ pub struct EdgeConfig {
     /// A table of territories that have their own country code, each with the state that keeps its records.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub territories: BTreeMap<Jurisdiction, Jurisdiction>,
+    /// The jurisdictions that used to keep another country's records. They get that country's endings too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub earlier_custody: Vec<EarlierCustody>,
     /// Whether to refuse account ids that look like a phone number, an IP address or a range, or contain `*` or `?`. A
     /// person with the pseudonym key can guess an id that is a phone number, and then sees when that user has records.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -94,6 +97,18 @@ pub struct EdgeConfig {
     /// The file that these settings came from, which is read again with each new trust file.
     #[serde(skip)]
     pub file: Option<PathBuf>,
+}
+
+/// A jurisdiction that used to keep another country's records.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct EarlierCustody {
+    /// The country. Without it, the table is about all countries that the cluster does not serve.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub country: Option<Jurisdiction>,
+    /// The jurisdiction.
+    pub kept_in: Jurisdiction,
 }
 
 impl EdgeConfig {
@@ -137,6 +152,10 @@ impl EdgeConfig {
                 let reason = format!("{state} has no entry in `pseudonym_keys`");
                 return Err(refuse(path, "territories", &reason));
             }
+        }
+        if let Some(earlier) = (config.earlier_custody.iter()).find(|it| !writes_to(&it.kept_in)) {
+            let reason = format!("{} has no entry in `pseudonym_keys`", earlier.kept_in);
+            return Err(refuse(path, "earlier_custody", &reason));
         }
         Ok(config)
     }

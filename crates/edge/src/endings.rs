@@ -74,7 +74,7 @@ impl Edge {
         };
         self.check_times(&mut endings, now, dated).await;
         let patience = Patience::new(self, BTreeSet::new());
-        self.store_endings(backend, endings, over_budget, patience)
+        self.store_wherever_kept(backend, endings, &[], over_budget, patience)
             .await
     }
 
@@ -114,8 +114,10 @@ impl Edge {
             .into_iter()
             .map(|(index, ending)| (index, Ok(ending)))
             .unzip();
+        let successors: Vec<_> = indices.iter().map(|at| results[*at].custody).collect();
+        let over_budget = OverBudget::Accept;
         let ended = self
-            .store_endings(Some(backend), endings, OverBudget::Accept, patience)
+            .store_wherever_kept(Some(backend), endings, &successors, over_budget, patience)
             .await;
         for (index, ended) in indices.into_iter().zip(ended) {
             if let Some(error) = former_failure(ended) {
@@ -126,7 +128,7 @@ impl Edge {
     }
 
     /// Stores endings as a further step of the call that has this `patience`.
-    async fn store_endings(
+    pub(super) async fn store_endings(
         self: &Arc<Self>,
         backend: Option<&Name>,
         endings: Vec<Result<NormalisedEnding, FieldError>>,

@@ -13,6 +13,7 @@ mod api;
 pub mod config;
 mod deferred;
 mod deletions;
+mod earlier_custody;
 mod endings;
 mod feeds;
 mod guesses;

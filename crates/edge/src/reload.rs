@@ -2,15 +2,17 @@
 //!
 //! The edge opens sessions under the new trust file while the old ones still take records, and only
 //! then switches. A new jurisdiction is served once it has a session, because the other organisation
-//! and the operator may need hours to add it. Until then, its records are treated as before.
+//! and the operator may need hours to add it. Until then, its records are treated as before, except
+//! that an edge which keeps other countries' records has them sent again.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use bailiwick_api::edge::{FieldError, FieldErrorCode};
 use bailiwick_client::leaders::LeaderWatch;
-use bailiwick_client::normalise::Rules;
+use bailiwick_client::normalise::{Rules, Unserved};
 use bailiwick_client::sealing::SealingIdentity;
 use bailiwick_daemon::current::Current;
 use bailiwick_daemon::reporting::Reporting;
@@ -80,6 +82,16 @@ async fn until(holds: impl Fn() -> bool) {
 }
 
 impl Edge {
+    /// Fails for a new jurisdiction that has no session yet. The sender must then try again.
+    pub(super) fn check_not_awaited(&self, custody: Jurisdiction) -> Result<(), FieldError> {
+        if !self.awaited.contains_key(&custody) {
+            return Ok(());
+        }
+        let message = format!("{custody} is not served yet: send this again later");
+        let code = FieldErrorCode::NoSession;
+        Err(FieldError::new("residence", code, &message))
+    }
+
     async fn until_awaited_is_ready(&self) {
         if self.awaited.is_empty() {
             return std::future::pending().await;
@@ -100,6 +112,8 @@ impl Edge {
             let on_disk = EdgeConfig::load(file)?;
             config.pseudonym_keys = on_disk.pseudonym_keys;
             config.seeds = on_disk.seeds;
+            config.unserved = on_disk.unserved;
+            config.earlier_custody = on_disk.earlier_custody;
             config.territories = on_disk.territories;
             config.store_only = on_disk.store_only;
             config.conceal_addresses = on_disk.conceal_addresses;
@@ -145,6 +159,9 @@ impl Edge {
         {
             tracing::info!(%jurisdiction, "serving a new jurisdiction");
         }
+        // Other edges may already serve an awaited jurisdiction, so its records must not go elsewhere.
+        let reserved = (awaited.keys()).filter(|_| config.unserved == Unserved::Unknown);
+        let served: BTreeSet<Jurisdiction> = custodies.keys().chain(reserved).copied().collect();
         // While a jurisdiction is awaited, a territory may still need the state that it had before.
         let before = self
             .rules
@@ -154,18 +171,17 @@ impl Edge {
         let territories: BTreeMap<Jurisdiction, Jurisdiction> = before
             .chain(&config.territories)
             .map(|(territory, state)| (*territory, *state))
-            .filter(|(territory, state)| {
-                !custodies.contains_key(territory) && custodies.contains_key(state)
-            })
+            .filter(|(territory, state)| !served.contains(territory) && served.contains(state))
             .collect();
         let rules = Rules {
-            served: custodies.keys().copied().collect(),
+            served,
             unknown: Some(config.unknown),
+            unserved: config.unserved,
             territories,
             ..self.rules.clone()
         };
         Self {
-            leaders: LeaderWatch::start(self.cluster.clone(), rules.served.clone()),
+            leaders: LeaderWatch::start(self.cluster.clone(), custodies.keys().copied().collect()),
             was_ready: AtomicBool::new(self.was_ready.load(Ordering::Relaxed)),
             config,
             rules,

@@ -119,7 +119,7 @@ fn clock_error(field: &str, now: Timestamp, vaults: Option<Timestamp>) -> FieldE
 
 /// Returns the status of an event that has failed a check of the edge.
 pub(super) fn status_after(error: &FieldError) -> RecordStatus {
-    if error.code.as_str() == FieldErrorCode::CLOCK {
+    if error.code.as_str() == FieldErrorCode::CLOCK || error.code == FieldErrorCode::NoSession {
         RecordStatus::Unknown
     } else {
         RecordStatus::Refused

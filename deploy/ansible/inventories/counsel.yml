@@ -9,6 +9,10 @@ all:
     bailiwick_register: register.toml
     bailiwick_drill: FR
     bailiwick_settings: |
+      [budget]
+      records_per_request = 10000
+      records_per_day = 10000
+
       [metrics]
       listen = "0.0.0.0"
 

@@ -9,6 +9,7 @@ all:
     # Relative paths start at this file's folder.
     bailiwick_package: bailiwick_amd64.deb
 
+    # The first policy is the default jurisdiction, so put your own country first.
     bailiwick_policies: [FR.toml]
     # For each jurisdiction, the regions whose vaults may store its records.
     bailiwick_regions: {FR: [eu]}
@@ -19,13 +20,22 @@ all:
     bailiwick_clerks: [mila, noah]
 
     bailiwick_bucket_credentials: bucket.credentials
+    # These values replace those of a new settings.toml.
     bailiwick_settings: |
+      # The most records that each of your approvers releases. Counsel has a budget of its own.
+      [budget]
+      records_per_request = 10000
+      records_per_day = 10000
+
       [backup.eu]
       key = "backup.writer"
       bucket = { endpoint = "https://s3.example.org", name = "bailiwick-eu", credentials = "bucket.credentials" }
 
       [edge]
       conceal_addresses = true
+      # The default jurisdiction keeps the records of countries without a policy. "refuse" turns them away.
+      unserved = "unknown"
+      # territories = { RE = "FR", GP = "FR" }
 
       [metrics]
       listen = "0.0.0.0"
@@ -41,7 +51,7 @@ all:
 administrator:
   hosts:
     provider:
-      # This machine decrypts the region's backups every week, so it must be in that region.
+      # This machine decrypts these regions' backups every week, so it must be allowed to hold their sealed records.
       bailiwick_rehearsal: eu
 
 vault:

@@ -50,7 +50,7 @@ wait_until readyz $((PORT + 10))
 . "$SOURCE/deploy/local/callers.sh"
 put --account alice --phone +33612345678
 
-# Only the provider has the new jurisdiction. Its edge stays ready, and treats records as before.
+# Only the provider has the new jurisdiction. Its edge stays ready, and does not let the default jurisdiction keep the new one's records.
 cp nodes/workflow-1/bundle/trust.toml older.toml
 sed 's/"FR"/"DE"/' policies/FR.toml > policies/DE.toml
 add_service edge edge-2 5 15 --policy policies/DE.toml
@@ -58,16 +58,17 @@ give provider
 soon says 10 'DE: not served yet'
 soon has_logged 'trust file reloaded' workflow-{1,2,3} office
 put --account bob --phone +33612345679
+bailiwick --profile profiles/backend-1.toml record put --residence ES --at "$at" --account ines --phone +34612345678 | grep 'stored in FR'
 german() { bailiwick --profile profiles/backend-1.toml record put --residence DE --at "$at" --account hans --phone +4915112345678; }
 german > german.txt 2>&1 && false
-grep 'does not serve DE' german.txt
+grep 'DE is not served yet' german.txt
 
 # Once the other organisation has accepted it, the running approvers, edge and desk serve it.
 hand_out
 bailiwick operator bootstrap
 start edge edge-2
 soon has_logged 'serving a new jurisdiction' edge-1
-german
+german | grep 'stored in DE'
 soon is_well 15
 soon bailiwick status --check
 attends() { [[ $(curl --silent "http://127.0.0.1:$((PORT + 31))/metrics") == *'approver_attending{jurisdiction="DE"} 1'* ]]; }

@@ -227,6 +227,7 @@ fn validate(
         jurisdiction: custody,
         basis,
         territory,
+        ..
     } = custody;
     let record = NormalisedRecord {
         id: RecordId([0; 16]),

@@ -36,15 +36,16 @@ use bailiwick_service::config::{BackupSection, PublicSection};
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_transport::tls::check_loadable;
 
-use super::courier;
+use super::{courier, earlier_custody};
 use crate::output::Output;
 
 const STATE: &str = "state.toml";
 const SETTINGS: &str = "settings.toml";
 /// The lines with which a new provider's settings begin.
 const PROVIDER_SETTINGS: &str = "\
-# While you have one jurisdiction, it also keeps the foreign numbers of users without a residence.
-store_foreign_numbers = true
+# Your first jurisdiction also keeps the records of all countries that have no policy.
+# To turn them away, put unserved = \"refuse\" here or into the table [edge].
+unserved = \"unknown\"
 
 ";
 const REGISTER: &str = "register.toml";
@@ -63,6 +64,8 @@ pub struct OrgFolder {
     pub organisation: Organisation,
     /// The organisation's own files.
     pub own: OwnFiles,
+    /// Whether signing has added to the settings in `own`.
+    has_added_settings: bool,
     _lock: File,
 }
 
@@ -130,6 +133,7 @@ impl OrgFolder {
             path: path.to_owned(),
             organisation,
             own: own_files(path)?,
+            has_added_settings: false,
             _lock: lock(path)?,
         };
         folder.save()?;
@@ -169,6 +173,7 @@ impl OrgFolder {
             path: path.to_owned(),
             organisation: Organisation::restore(keys, state).for_file(path)?,
             own: own_files(path)?,
+            has_added_settings: false,
             _lock: lock,
         })
     }
@@ -260,6 +265,9 @@ impl OrgFolder {
             backups: Vec::new(),
         };
         if let Some(mut bundle) = published.bundle {
+            let last = self.document_path("bundle");
+            self.has_added_settings |=
+                earlier_custody::record(&last, &mut bundle, &mut self.own.settings)?;
             let remedy = format!("correct the change, or {SETTINGS}");
             TrustFile::parse(&bundle.trust).or_usage(what, remedy)?;
             for (region, text) in &bundle.backups {
@@ -293,6 +301,9 @@ impl OrgFolder {
     pub fn write(&self, signed: &Signed, output: Output) -> Result<(), Failure> {
         if let Some(register) = &self.own.register {
             write_public(&self.path.join(REGISTER), register)?;
+        }
+        if self.has_added_settings {
+            write_public(&self.path.join(SETTINGS), &self.own.settings)?;
         }
         for (name, text) in &signed.backups {
             write_public(&self.path.join(name), text)?;
@@ -392,7 +403,7 @@ fn own_files(path: &Path) -> Result<OwnFiles, Failure> {
     })
 }
 
-fn read_optional(path: &Path) -> Result<Option<String>, Failure> {
+pub(super) fn read_optional(path: &Path) -> Result<Option<String>, Failure> {
     files::optional(std::fs::read_to_string(path)).for_file(path)
 }
 

@@ -5,6 +5,7 @@ mod admit;
 mod attendance;
 mod consequences;
 mod courier;
+mod earlier_custody;
 pub mod folder;
 mod outages;
 mod publish;

@@ -5,6 +5,7 @@
 mod authorities;
 mod backups;
 mod bundles;
+mod custody;
 mod faults;
 mod losses;
 mod margins;
@@ -36,6 +37,7 @@ use crate::options::GlobalOptions;
 use crate::output::{Output, listed, printable};
 use backups::{BackupRow, describe_backups};
 use bundles::BundleRow;
+use custody::CustodyRules;
 use faults::{GroupFault, at_risk, ensure_no_faults, group_name, leaderless_groups};
 use margins::{FaultyReplica, describe_spares, spare_vaults};
 use older_records::OlderRecords;
@@ -173,6 +175,9 @@ struct Document {
     bundles: Vec<BundleRow>,
     /// What the cluster lacks for production, or `None` if the profile has no bundle.
     missing_for_production: Option<Vec<MissingPart>>,
+    /// Where records without a jurisdiction of their own go, if the profile has the provider's bundle.
+    #[serde(flatten)]
+    custody: Option<CustodyRules>,
     /// Groups that do not work.
     faults: Vec<GroupFault>,
     /// Whether every jurisdiction can store records, or `None` if that is unknown because of the
@@ -415,6 +420,7 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
             let mut missing = MissingPart::list(&bundle.services, &document.backups);
             missing.extend(document.system.iter().flat_map(MissingPart::reported));
             document.missing_for_production = Some(missing);
+            document.custody = CustodyRules::of(bundle);
         }
         (document.problems).extend(document.bundles.iter().flat_map(BundleRow::problems));
         (document.problems).extend(refused_bundle.map(|error| format!("this profile: {error:#}")));
@@ -476,7 +482,7 @@ async fn read_status(
                 faulty_replicas.extend(FaultyReplica::list(&status, faults));
                 let asked = cluster.send_to_node(&node.address, calls::READ_REFUSING_GROUPS, &());
                 refusing.extend(asked.await.unwrap_or_default());
-                backups.extend(BackupRow::read(cluster, &node.address, only).await);
+                backups.extend(BackupRow::read(cluster, &node, only).await);
                 nodes.push(status);
             }
             // The nodes are up, but the caller has no permission.
@@ -525,6 +531,7 @@ async fn read_status(
         faulty_replicas,
         backups,
         missing_for_production: None,
+        custody: None,
         cluster: description.cluster.map(|id| id.to_string()),
         commands,
         groups: rows(&nodes),
@@ -644,6 +651,9 @@ fn print(document: &Document, up: usize, output: Output) {
     }
     for row in &document.bundles {
         say_wrapped(output, &row.describe());
+    }
+    for line in document.custody.iter().flat_map(CustodyRules::lines) {
+        say_wrapped(output, &line);
     }
     for part in document.missing_for_production.iter().flatten() {
         output.say(&part.describe());

@@ -240,6 +240,7 @@ mod tests {
             faulty_replicas: Vec::new(),
             backups: Vec::new(),
             missing_for_production: None,
+            custody: None,
             cluster: None,
             commands: None,
             groups: Vec::new(),

@@ -82,6 +82,8 @@ pub(super) struct Custody {
     pub(super) jurisdiction: Jurisdiction,
     pub(super) basis: CustodyBasis,
     pub(super) territory: Option<Jurisdiction>,
+    /// The country that the residence or the number shows.
+    pub(super) country: Option<Jurisdiction>,
 }
 
 impl Rules {
@@ -121,6 +123,7 @@ impl Rules {
                 jurisdiction,
                 basis,
                 territory: state.map(|_| named),
+                country: Some(named),
             });
         }
         match self.unserved {
@@ -128,7 +131,10 @@ impl Rules {
                 let message = format!("this cluster does not serve {jurisdiction}");
                 Err(fault(field, Code::Unserved, &message))
             }
-            Unserved::Unknown => self.unknown(CustodyBasis::Unserved),
+            Unserved::Unknown => Ok(Custody {
+                country: Some(named),
+                ..self.unknown(CustodyBasis::Unserved)?
+            }),
         }
     }
 
@@ -160,6 +166,7 @@ impl Rules {
             jurisdiction,
             basis,
             territory: None,
+            country: None,
         })
     }
 }

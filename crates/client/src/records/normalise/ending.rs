@@ -14,6 +14,7 @@ use super::{
 };
 
 /// A validated statement that an account no longer has its phone number. `Debug` hides the account.
+#[derive(Clone)]
 #[non_exhaustive]
 pub struct NormalisedEnding {
     /// The account id, zeroed on drop; it never leaves the edge.
@@ -22,6 +23,8 @@ pub struct NormalisedEnding {
     pub custody: Jurisdiction,
     /// The basis on which the custody jurisdiction was chosen.
     pub basis: CustodyBasis,
+    /// The country for which it was chosen, if one is known.
+    pub country: Option<Jurisdiction>,
     /// The minute in which the number ended.
     pub minute: Minute,
     /// The first instant at which the account no longer had the number.
@@ -86,6 +89,7 @@ pub fn normalise_named_ending(
         account,
         custody: custody.jurisdiction,
         basis: custody.basis,
+        country: custody.country,
         minute: ended_at.minute(),
         at: ended_at,
         digits: number.map(|number| Zeroizing::new(number.digits)),
@@ -120,6 +124,7 @@ pub fn former_ending(
             account: record.account.clone(),
             custody: former.jurisdiction,
             basis: former.basis,
+            country: former.country,
             minute: phone.confirmed_at.minute(),
             at: phone.confirmed_at,
             digits: None,

@@ -29,7 +29,10 @@ fn the_settings_reach_the_services_and_keep_the_digest() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
-    renew_with(root, "p", "").unwrap();
+    // The first of these bundles notes that FR has kept other countries' records.
+    for _ in 0..2 {
+        renew_with(root, "p", "").unwrap();
+    }
     let join = || {
         command(root, "node join @p/p.bundle --yes --dir @v1").unwrap();
         let line = "node join @p/p.bundle --yes --dir @p1 --console https://decide.example.org";
@@ -109,16 +112,45 @@ fn settings_with_which_a_service_cannot_start_are_not_signed() {
 }
 
 #[test]
-fn only_a_new_provider_stores_foreign_numbers() {
+fn only_a_new_provider_keeps_the_records_of_other_countries() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
     let bundle = signed_bundle(root, "p");
-    assert!(bundle.services.store_foreign_numbers);
+    assert!(bundle.keeps_other_countries());
     assert!(bundle.has_settings_of(&bundle.own_files().unwrap()));
     // The settings of an existing provider lack the key.
     renew_with(root, "p", "").unwrap();
-    assert!(!signed_bundle(root, "p").services.store_foreign_numbers);
+    assert!(!signed_bundle(root, "p").keeps_other_countries());
+}
+
+#[test]
+fn a_later_jurisdiction_has_an_earlier_custody_until_the_administrator_deletes_it() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+    let read = |file: &str| std::fs::read_to_string(root.join(file)).unwrap();
+    let earlier = || -> Vec<String> {
+        let all = signed_bundle(root, "p").earlier_custodies();
+        all.iter().map(ToString::to_string).collect()
+    };
+    let first_settings = read("p/settings.toml");
+    let policy = read("FR.toml").replace("\"FR\"", "\"BE\"");
+    std::fs::write(root.join("BE.toml"), policy).unwrap();
+    command(root, "org admit --policy @BE.toml --dry-run --dir @p").unwrap();
+    assert_eq!(read("p/settings.toml"), first_settings);
+
+    for line in ["org admit --policy @BE.toml --dir @p", "org renew --dir @p"] {
+        command(root, line).unwrap();
+        let expected = "FR may have numbers of users in BE, so it gets their endings too";
+        assert_eq!(earlier(), [expected], "{line}");
+    }
+    let default = signed_bundle(root, "p").default_jurisdiction();
+    assert_eq!(default, "FR".parse().ok());
+
+    std::fs::write(root.join("p/settings.toml"), first_settings).unwrap();
+    command(root, "org renew --dir @p").unwrap();
+    assert!(earlier().is_empty());
 }
 
 #[test]
