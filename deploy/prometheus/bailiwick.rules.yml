@@ -203,6 +203,12 @@ groups:
         annotations:
           summary: "backend {{ $labels.backend }} has sent no record for six hours"
           runbook_url: docs/runbooks.md#alert-BailiwickFeedSilent
+      - alert: BailiwickEndingsUnusable
+        expr: sum(increase(bailiwick_edge_unusable_endings_total[1h])) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "the edges have refused endings that name a number's digits, so those numbers are still on record"
+          runbook_url: docs/runbooks.md#alert-BailiwickEndingsUnusable
       - alert: BailiwickOutboxDamaged
         expr: time() - (bailiwick_edge_outbox_damage_timestamp_seconds != 0) < 86400
         labels: {severity: ticket}

@@ -623,6 +623,23 @@ tests:
       - alertname: BailiwickEdgeOverloaded
         eval_time: 70m
         exp_alerts: []
+  - name: EndingsUnusable fires for an hour after one such ending
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_edge_unusable_endings_total{instance="edge-1:7481",job="bailiwick-edge"}'
+        values: '0x10 1x80'
+    alert_rule_test:
+      - alertname: BailiwickEndingsUnusable
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels:
+              severity: 'ticket'
+            exp_annotations:
+              summary: "the edges have refused endings that name a number's digits, so those numbers are still on record"
+              runbook_url: docs/runbooks.md#alert-BailiwickEndingsUnusable
+      - alertname: BailiwickEndingsUnusable
+        eval_time: 80m
+        exp_alerts: []
   - name: FeedRefused fires
     interval: 1m
     input_series:

@@ -70,6 +70,9 @@ pub struct EdgeSettings {
     /// Whether the record key cannot test guesses of new addresses.
     #[serde(default)]
     pub conceal_addresses: bool,
+    /// Whether it cannot test guesses of new phone numbers.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub conceal_numbers: bool,
     /// The default jurisdiction, if that is not the roster's first.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unknown: Option<Jurisdiction>,

@@ -33,6 +33,8 @@ all:
 
       [edge]
       conceal_addresses = true
+      # In a cluster that already has numbers, upgrade the senders first: docs/backends/store-records.md.
+      conceal_numbers = true
       # The default jurisdiction keeps the records of countries without a policy. "refuse" turns them away.
       unserved = "unknown"
       # territories = { RE = "FR", GP = "FR" }

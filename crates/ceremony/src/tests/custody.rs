@@ -57,6 +57,18 @@ fn the_settings_on_custody_reach_the_edge() {
 }
 
 #[test]
+fn an_edge_conceals_numbers_only_on_request() {
+    for (settings, expected) in [
+        (DEFAULT_SETTINGS, None),
+        ("edge.conceal_addresses = true", None),
+        ("edge.conceal_numbers = true", Some(true.into())),
+    ] {
+        let mut generated = edge_configuration(&bundle("FR", settings).unwrap());
+        assert_eq!(generated.remove("conceal_numbers"), expected, "{settings}");
+    }
+}
+
+#[test]
 fn the_table_of_an_earlier_release_gets_no_further_key() {
     for text in ["conceal_addresses = true", "conceal_addresses = false"] {
         let services = bundle("FR", &format!("[edge]\n{text}")).unwrap().services;
