@@ -23,6 +23,7 @@ import traceback
 from pathlib import Path
 
 from bucket import Bucket
+from court import Court
 from publishing import check_publishing
 
 REPOSITORY = Path(__file__).resolve().parents[3]
@@ -31,6 +32,7 @@ PROGRAM, WORK = (Path(argument).resolve() for argument in sys.argv[1:3])
 # A package has these programs beside the large one. The tests' own program contains them.
 KEY_HOLDER = [PROGRAM.with_name(name) for name in ["bailiwick-keyholder", "bailiwick-sandbox"]] if PROGRAM.name == "bailiwick" else []
 WEED = shutil.which("weed", path=f"{REPOSITORY}/target/tools/seaweedfs/bin:{os.environ['PATH']}")
+COURT = Court(PROGRAM, WORK / "court")
 
 ADMINS = ["provider", "counsel"]
 SERVERS = [f"{kind}-{n}" for kind, count in [("vault", 3), ("legal", 4), ("workflow", 4)] for n in range(1, count + 1)]
@@ -254,14 +256,17 @@ class Reader:
 
     def __init__(self, hosts):
         self.hosts, self.codes, self.copied, self.counts = hosts, {}, set(), collections.Counter()
+        # The id of the change that was proposed last.
+        self.change = "CHANGE"
 
     def follow(self, step):
-        command = re.sub(CODE, lambda shown: self.codes[shown[0]], step.command)
+        command = re.sub(CODE, lambda shown: self.codes[shown[0]], step.command).replace("CHANGE", self.change)
         for name in step.hosts:
             host = self.hosts[name]
             if re.match(r"\w+\(\) \{", command):
                 host.functions += command + "\n"
                 continue
+            COURT.deliver(command, host.path(host.home))
             began, shown = time.monotonic(), step.output if name == step.hosts[0] else []
             code, output = host.run(command)
             while command.startswith(REPEATED) and (code or not self.match(shown, output)) and time.monotonic() < began + PATIENCE:
@@ -270,6 +275,8 @@ class Reader:
             print(f"[{time.monotonic() - began:.1f} s] {name}$ {command}\n{output}", end="", flush=True)
             require(code == 0, f"{name}$ {command}\nended with {code}:\n{output[-2000:]}")
             self.compare(shown, output)
+            if change := re.search(r"^change +([0-9a-f]+)", output, re.M):
+                self.change = change[1]
             if re.match("bailiwick|systemctl", command):
                 self.counts[step.section, "provider" if "operator bootstrap" in command else name] += 1
             for unit in host.take("/run/stops"):
@@ -416,7 +423,9 @@ def check_owners(host):
 
 def check_lost_record(clerk, subject):
     """Checks that neither the clerk nor the court is simply told that a lost record never existed."""
-    code, output = clerk.run(order_steps(subject, "2027/5")[0].command)
+    enter = order_steps(subject, "2027/5")[0].command
+    COURT.deliver(enter, clerk.path(clerk.home))
+    code, output = clerk.run(enter)
     print(output, end="")
     require(code == 0 and "no-data" in output and re.search("^may be lost in .*FR", output, re.M), "the clerk is not warned")
     code, output = clerk.run(f"bailiwick record list --subject {subject[0]} --jurisdiction FR --case routine")
@@ -427,9 +436,10 @@ def check_lost_record(clerk, subject):
 
 
 def order_steps(subject, reference):
-    """Returns the installation guide's steps from a request to its opened record, for another account."""
-    steps = [step for step in read_guide("install.md") if step.section == "Check the whole path"][2:]
-    for old, new in [*zip(["alice", "+33199001234"], subject), ("2027/1", reference), ("first.ndjson", "restored.ndjson")]:
+    """Returns the installation guide's steps from an order to its opened record, for another account."""
+    steps = [step for step in read_guide("install.md") if step.section == "Check the whole path"][4:]
+    names = [("2027/1", reference), ("2027-1", reference.replace("/", "-")), ("first.ndjson", "restored.ndjson")]
+    for old, new in [*zip(["alice", "+33199001234"], subject), *names]:
         steps = [
             step._replace(command=step.command.replace(old, new), output=[line.replace(old, new) for line in step.output])
             for step in steps

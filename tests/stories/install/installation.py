@@ -14,6 +14,7 @@ import time
 from pathlib import Path
 
 import follow
+from court import REGISTER
 from follow import REPOSITORY, UNITS, WORK, Host, Reader, ip, read_guide, require
 
 HOUR, DAY = 3600, 86400
@@ -23,22 +24,6 @@ QUORUM = 3
 # Every host sees this folder. It has the clock, the program and the disk for the backups.
 SHARED = Path("/mnt")
 BACKUPS = SHARED / "backups/bailiwick"
-REGISTER = """[[authorities]]
-name = "tribunal-paris"
-forum = "FR"
-kind = "court"
-competences = ["subscriber"]
-status = "active"
-keys = ["{keys[0]}"]
-callback_contact = "+33 1 99 00 12 34"
-
-[[authorities.officers]]
-name = "officer-1"
-key = "{keys[1]}"
-status = "active"
-valid_from = "{start}"
-valid_until = "{end}"
-"""
 
 
 def prepare_machine():
@@ -123,14 +108,14 @@ class Installation:
         }
 
     def install(self):
-        """Follows the guide, with a policy that keeps numbers in use, a folder for the backups, publishing, and no consoles."""
+        """Follows the guide, with a folder for the backups and publishing, but without consoles and the register."""
         self.move_clock(0)
         BACKUPS.mkdir(parents=True)
         os.chown(BACKUPS, follow.USERS["bailiwick"], follow.USERS["bailiwick"])
         self.hosts.update({name: Machine(name) for name in [*COMMITTEES, *self.members("provider"), *self.members("counsel")]})
         reader = Reader(self.hosts)
         changes = {
-            "minimal.toml": "FR.toml", r" --console \S+": "", r"(?m)^bucket = .*": f'folder = "{BACKUPS}"\nevery_seconds = 2',
+            r" --(console|register) \S+": "", r"(?m)^bucket = .*": f'folder = "{BACKUPS}"\nevery_seconds = 2',
         }
         changes[r"(?m)^\[metrics\]"] = '[publishing]\nconfirm_within = "3d"\n[metrics]'
         for step in (step for step in read_guide("install.md") if step.section == "Set up"):

@@ -131,8 +131,8 @@ def check_restore(cluster: Incidents, traffic: Traffic) -> None:
         batches = (range(first, first + BATCH) for first in range(0, traffic.loaded, BATCH))
         statuses = set().union(*pool.map(lambda batch: traffic.send("bulk", batch), batches))
     require(statuses == {"duplicate"}, f"the records are {statuses} when they are sent again")
-    names = {"--kind phone": "--kind ip", "1 hour ago": "12 hours ago"}
-    cluster.follow_steps(renamed(order_steps(("bulk-0", ALICE[1]), "2027/4")[:-1], names))
+    follow.COURT.kind, follow.COURT.purpose, follow.COURT.hours = "ip", "history", 12
+    cluster.follow_steps(order_steps(("bulk-0", ALICE[1]), "2027/4")[:-1])
     lines = cluster.hosts["answers"].path("/home/answers/restored.ndjson").read_text().splitlines()
     opened = sorted((record["value"], record["port"]) for record in map(json.loads, lines))
     require(opened == [("9.9.9.9", 1024 + n) for n in range(100)], f"the answer has {opened}")

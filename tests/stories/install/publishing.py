@@ -6,8 +6,8 @@ PUBLISHED = "/var/lib/bailiwick/bundle/published-legal-review"
 
 
 def check_publishing(hosts, reader, steps, require, wait_for):
-    """`steps` lead from a request to its opened record. Counsel's approvers are unconfirmed meanwhile."""
-    request, approval, opening, reading = steps
+    """`steps` lead from an order to its opened record. Counsel's approvers are unconfirmed meanwhile."""
+    entry, assessment, approval, opening, reading = steps
     counsel, vault, unit = hosts["counsel"], hosts["vault-3"], "bailiwick-vault.service"
 
     def run(host, command):
@@ -26,6 +26,9 @@ def check_publishing(hosts, reader, steps, require, wait_for):
     def set_limit(limit):
         run(counsel, f"""sed -i 's/^confirm_within = .*/confirm_within = "{limit}"/' settings.toml""")
 
+    reader.follow(entry)
+    reader.follow(assessment)
+
     # A vault that has missed a publication copies the bundle from the others, and cannot read it.
     vault.services[unit].terminate()
     vault.services[unit].wait()
@@ -41,7 +44,6 @@ def check_publishing(hosts, reader, steps, require, wait_for):
     wait_for(lambda: any("legal-1: it cannot confirm" in line for line in status()["problems"]), "status does not name the cause")
     wait_for(lambda: "bailiwick_degraded 1" in hosts["legal-1"].run("curl --silent http://127.0.0.1:7431/metrics")[1], "no alert")
     run(hosts["backend-1"], "bailiwick record put --account meanwhile --residence FR --phone +33199009998 --at $(date -u +%FT%TZ)")
-    reader.follow(request)
     reader.follow(approval)
     wait_for(lambda: behind() == {"finn"}, "the reviewers' commands have not fetched the bundle")
     require(hosts["answers"].run(f"timeout 8 {opening.command}")[0] == 124, "unconfirmed approvers have released a record")
