@@ -164,7 +164,11 @@ fn may_be_doubted(
         && world.proof_of_move(account, holding).is_none();
     let mut holdings = account.holdings.iter();
     match cause {
-        Doubt::Unconfirmed => is_in(&account.endings_over_budget) && (is_end || is_after_move),
+        // An ending of a replaced number can seem to concern a concealed one, also while it waits.
+        Doubt::Unconfirmed => {
+            is_in(&account.endings_over_budget)
+                && (is_end || is_after_move || is_in(&account.unmatched_reports))
+        }
         Doubt::MayBeForged => {
             is_after_move && holdings.any(|other| other.forged_end.map(minute) == Some(at))
         }

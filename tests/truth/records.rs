@@ -404,7 +404,11 @@ impl Judge<'_> {
         // The mark excuses no late start, and applies only across the new pseudonym key.
         if record.may_start_earlier {
             let new_key = world.during(Stage::History).to;
-            let has_earlier = own.iter().any(|holding| holding.start() < new_key);
+            // The vaults cannot tell whether a concealed number repeats the one under the earlier key.
+            let has_earlier = holdings.iter().any(|holding| {
+                (holding.place == record.place && holding.start() < new_key)
+                    && (holding.number == *number || world.conceals_numbers)
+            });
             self.check(has_earlier && new_key <= *from, Class::Start, names, text);
         }
         if let Some(back) = record.unbroken_from {
