@@ -293,10 +293,7 @@ async fn entered_where_the_records_are(cluster: &Running) -> anyhow::Result<()> 
         .json("POST", "/v1/requests/FR", &body)
         .await?;
     let places = &told["records"]["found"];
-    ensure!(
-        told["state"] == "no-data" && *places == json!(["DE"]),
-        "{told}"
-    );
+    ensure!(told["count"] == 0 && *places == json!(["DE"]), "{told}");
 
     order["scope"]["subjects"] = json!(["442079460223"]);
     let why = enter_signed(cluster, &order, vec![home()])

@@ -156,7 +156,7 @@ const RESERVATIONS: &[(&str, Claim)] = &[
     ("The id of a deleted account can be used again. Before and after {}. ", Claim::DifferentPeople),
     ("For some IPv4 addresses the source port is not known. Other people {}. ", Claim::Remark),
     ("Records in more than one jurisdiction have {}. They do not show {}. ", Claim::TwoPlaces),
-    ("We could not ask our own systems in {} for this account's last address. A later use {}. ", Claim::LastUseNotAsked),
+    ("A later use of this account may be on record in {}. We looked for its last address {}. ", Claim::LastUseNotAsked),
     ("Our search in another jurisdiction {}. An account there {}. ", Claim::MissingSearch),
     ("We could not {}. ", Claim::Failure),
     ("Our search may not have examined {}. ", Claim::Failure),

@@ -45,7 +45,13 @@ impl Unasked {
     pub fn reservation(&self, is_found: bool, language: Language) -> Option<String> {
         let places = if is_found { &self.found } else { &self.named };
         let places: Vec<&str> = places.iter().map(Jurisdiction::as_str).collect();
-        (!places.is_empty()).then(|| text::unasked(language, &places.join(", ")))
+        // The same row can have the result of those jurisdictions' own searches, so they were not silent.
+        let sentence = if is_found {
+            text::only_where_found
+        } else {
+            text::unasked
+        };
+        (!places.is_empty()).then(|| sentence(language, &places.join(", ")))
     }
 }
 

@@ -37,17 +37,22 @@ impl Reply {
         };
         match view.state {
             RequestState::Refused if is_wrongly_entered(view) => None,
+            // A refused request may have records, whichever code its reviewers chose.
+            RequestState::Refused if view.refusal == Some(RefusalCode::DataNotHeld) => {
+                Some(because(RefusalCode::DeFactoImpossibility))
+            }
             RequestState::Refused => view.refusal.map(because),
             RequestState::Lapsed => Some(because(RefusalCode::Expired)),
+            // Otherwise only orders about people with records would be refused, and a refusal would show that.
+            RequestState::NoData if view.rosters.is_empty() && refusal_by_rule(view).is_some() => {
+                refusal_by_rule(view).map(because)
+            }
             // Do not tell the authority that the provider has no data, because records may exist
             // that a search cannot find.
             RequestState::NoData if view.request.purpose == Purpose::Search => {
                 Some(because(RefusalCode::InsufficientInformation))
             }
-            // Otherwise only orders about people with records would be refused, and a refusal would show that.
-            RequestState::NoData => Some(because(
-                refusal_by_rule(view).unwrap_or(RefusalCode::DataNotHeld),
-            )),
+            RequestState::NoData => Some(because(RefusalCode::DataNotHeld)),
             RequestState::Incomplete => {
                 let questions = open_questions(view, language);
                 let code = RefusalCode::Incomplete;
@@ -82,12 +87,28 @@ impl Reply {
     }
 }
 
-/// Returns whether a request is a search that was refused on entry, because it could examine none of
-/// the stored records.
+/// Returns whether a request is a search that the vaults have refused because it could examine none
+/// of the stored records. If anybody has refused its order, it must read as it would with records.
 pub fn is_unsearchable(view: &RequestView) -> bool {
+    let code = RefusalCode::InsufficientInformation;
+    let by_rule = (view.case.iter().flat_map(|case| &case.assessments)).any(|said| {
+        matches!(said.disposition, AssessedDisposition::Refuse { code: given, .. } if given == code)
+    });
+    let by_people = decisions(view).any(|decision| decision == Decision::Refuse(code));
+    // A request without a roster has ended at its entry.
+    let is_by_vaults =
+        view.rosters.is_empty() || (view.refusal == Some(code) && !by_rule && !by_people);
     view.state == RequestState::Refused
         && view.request.purpose == Purpose::Search
         && view.selection.count == 0
+        && is_by_vaults
+}
+
+/// Iterates over the decisions of a request's reviewers and of its rights panel.
+fn decisions(view: &RequestView) -> impl Iterator<Item = Decision> {
+    let reviews = view.decisions.iter().map(|it| it.statement.decision);
+    let votes = view.case.iter().flat_map(|case| &case.panel);
+    reviews.chain(votes.map(|vote| vote.decision))
 }
 
 /// Returns whether approvers refused a request only because of how it was entered. The order itself
@@ -96,18 +117,7 @@ pub fn is_unsearchable(view: &RequestView) -> bool {
 /// Returns `false` if a reviewer or panel member refused, because they read the order and may have
 /// objected to the order itself.
 pub fn is_wrongly_entered(view: &RequestView) -> bool {
-    let refuses = |decision: Decision| matches!(decision, Decision::Refuse(_));
-    let by_people = view
-        .decisions
-        .iter()
-        .map(|approval| approval.statement.decision)
-        .chain(
-            view.case
-                .iter()
-                .flat_map(|case| &case.panel)
-                .map(|vote| vote.decision),
-        )
-        .any(refuses);
+    let by_people = decisions(view).any(|decision| matches!(decision, Decision::Refuse(_)));
     let rules: BTreeSet<u8> = view
         .case
         .iter()

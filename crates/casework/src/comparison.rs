@@ -17,14 +17,18 @@ pub const NOT_COMPARED: &str = "no records were found, and no second person has 
 /// Returns whether a second person has seen the targets of a request. `targets` are the order's subjects, as far as the
 /// caller knows them.
 ///
-/// That person is a reviewer who decided on the request, a colleague who stated the transcription after it had ended,
-/// or the officer who signed the order. A request without an order has no original to compare.
+/// That person is a reviewer who decided on the request, a colleague who stated the transcription or made the
+/// call-back, or the officer who signed the order. A request without an order has no original to compare.
 pub fn is_compared(view: &RequestView, targets: &[String]) -> bool {
     let Some(case) = &view.case else {
         return true;
     };
     let is_stated = case.statements.iter().any(|statement| {
-        statement.what == Stated::Transcribed && statement.by != view.request.entered_by
+        let has_seen = match statement.what {
+            Stated::CalledBack { confirmed, .. } => confirmed,
+            ref what => *what == Stated::Transcribed,
+        };
+        has_seen && statement.by != view.request.entered_by
     });
     // An officer cannot tell that `0171 3920077` is taken for an account id. Ids that are only digits are common.
     let is_misread = |target: &String| {
@@ -97,6 +101,18 @@ mod tests {
                 .statements
                 .push(statement);
             assert_eq!(awaits_comparison(&view, &[]), waits);
+        }
+    }
+
+    #[test]
+    fn only_a_confirmed_call_back_counts_as_the_comparison() {
+        for confirmed in [false, true] {
+            let mut view = without_records(false);
+            let contact = Digest([1; 32]);
+            let call = Stated::CalledBack { contact, confirmed };
+            let statement = CaseStatement::unsigned(view.id, call, name("colleague"), Timestamp(1));
+            view.case.as_mut().expect("an order").statements = vec![statement];
+            assert_eq!(is_compared(&view, &[]), confirmed);
         }
     }
 

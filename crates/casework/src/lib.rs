@@ -18,6 +18,7 @@
 //! lookup          the desk's reply on which accounts have records
 //! letter_case     records under a UUID in another letter case
 //! review          requests under review, as reviewers and clerks see them
+//! standing        what may be said: the missing requests, a final answer, a denial
 //! tasks           what remains to be done in a case, by whom and by when
 //! holds           preserving records from deletion
 //! erasure         erasing a user's records at their request
@@ -27,7 +28,7 @@
 //! cover_note      what intake tells the recipient, who writes the answer
 //! call_back       the requests that one call to an authority can cover
 //! comparison      the second person whom a "no data" letter needs
-//! reading         the approvers' assessments that a "no data" letter needs
+//! reading         the wait for the approvers' assessments of a request without records
 //! losses          what a restore may have lost, as far as it affects a result
 //! last_address    where and when an account last used an IP address
 //! answer_limits   the retention and the gaps of a search, as far as they affect a result
@@ -79,6 +80,7 @@ pub mod report;
 pub mod review;
 pub mod same_case;
 pub mod search;
+pub mod standing;
 pub mod submission;
 mod summary;
 pub mod target_line;

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bailiwick_api::request::RequestSummary;
 use bailiwick_client::Cluster;
 use bailiwick_client::intake::{find_requests, read_request};
+use bailiwick_client::search::search_gaps;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_policy::vocabulary::Priority;
 use bailiwick_policy::{Order, is_same_reference};
@@ -126,14 +127,24 @@ async fn latest_search(
         search.authority == order.authority
             && is_same_reference(&search.reference, &order.reference)
     })?;
-    if latest.state != RequestState::NoData {
+    let is_empty = latest.state.is_open() && latest.count == 0;
+    if latest.state != RequestState::NoData && !is_empty {
         return Some(latest);
     }
     let view = tokio::time::timeout(READ_TIMEOUT, read_request(cluster, place, latest.id))
         .await
         .ok()?
         .ok()?;
-    covers(&view.request.scope, view.logged_at.minute(), order, key).then_some(latest)
+    if is_empty {
+        // The vaults will refuse a search that has skipped stored records.
+        let gaps = tokio::time::timeout(READ_TIMEOUT, search_gaps(cluster, &view)).await;
+        gaps.ok()?.ok().filter(Vec::is_empty)?;
+    }
+    // An empty search can give no better match, so nothing waits for its checks.
+    covers(&view.request.scope, view.logged_at.minute(), order, key).then_some(RequestSummary {
+        state: RequestState::NoData,
+        ..latest
+    })
 }
 
 /// Returns whether a search that was `entered` with these `lines` has looked for all of the order's numbers

@@ -1,7 +1,8 @@
-//! Keeps a request without records unanswered until the approvers have read its order.
+//! Waits for the approvers to read the order of a request without records.
 //!
-//! Such a request ends at once, but a rule may still refuse the order. An early "no data" letter would differ from the
-//! refusal that the same order gets if there are records, and so show whether there are any.
+//! Such a request stays open until its order has passed the checks. Before command version 20 it ended
+//! at its entry, and has no roster. An early "no data" letter about it would differ from the refusal that
+//! the same order gets if there are records, and so show whether there are any.
 
 use std::time::Duration;
 
@@ -11,6 +12,8 @@ use bailiwick_client::{Cluster, now};
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::ticket::TicketPriority;
+use bailiwick_policy::RuleId;
 use bailiwick_types::{RequestState, Role, Timestamp};
 use futures::future::BoxFuture;
 
@@ -27,8 +30,8 @@ const PAUSE: Duration = Duration::from_millis(250);
 /// The number of pauses for which a caller waits at most, counted from the request's entry. They make 20 seconds.
 const PAUSES: u32 = 80;
 
-/// Returns whether a request found no records, and a committee has yet to say whether a rule refuses its order. The wait
-/// ends when the request would have lapsed.
+/// Returns whether a request ended at its entry, and a committee has yet to say whether a rule refuses its order. The
+/// wait ends when the request would have lapsed.
 pub(crate) fn awaits_reading(view: &RequestView, now: Timestamp) -> bool {
     let Some(case) = &view.case else {
         return false;
@@ -42,7 +45,7 @@ pub(crate) fn awaits_reading(view: &RequestView, now: Timestamp) -> bool {
     };
     let has_read =
         |role: Role| (case.assessments.iter()).any(|said| said.role == role && counts(said));
-    view.state == RequestState::NoData
+    has_ended_at_entry(view)
         && view.request.purpose != Purpose::Search
         && now < view.request.not_after
         && refusal_by_rule(view).is_none()
@@ -50,27 +53,66 @@ pub(crate) fn awaits_reading(view: &RequestView, now: Timestamp) -> bool {
         && !Role::ALL.into_iter().all(has_read)
 }
 
-/// Gives the approvers a moment to read the order of a request that has just ended without records. Returns its latest
-/// view, and whether they have yet to read it. It returns at once if the vaults are too old to ask the approvers.
+fn has_ended_at_entry(view: &RequestView) -> bool {
+    view.state == RequestState::NoData && view.rosters.is_empty()
+}
+
+/// Returns whether a request ended at its entry, although its order would have needed more than a
+/// transcription and a call-back.
+pub fn has_skipped_checks(view: &RequestView) -> bool {
+    let by_call_back = [RuleId::R02, RuleId::R21].map(|rule| rule as u8);
+    let is_obstacle = |said: &Assessment| match said.disposition {
+        AssessedDisposition::Incomplete { rule } => !by_call_back.contains(&rule),
+        AssessedDisposition::Escalate { .. } | AssessedDisposition::HoldForAuthority => true,
+        AssessedDisposition::Review | AssessedDisposition::Refuse { .. } => false,
+    };
+    has_ended_at_entry(view)
+        && refusal_by_rule(view).is_none()
+        && (view.case.iter().flat_map(|case| &case.assessments)).any(is_obstacle)
+}
+
+/// Gives the approvers a moment to check a request without records, so that an ordinary signed order
+/// is `no-data` by the time its entry returns. An emergency needs a call-back first, and does not wait.
+pub fn wait_for_checks(cluster: &Cluster, view: RequestView) -> BoxFuture<'_, RequestView> {
+    let is_checked_now = |view: &RequestView| {
+        view.state == RequestState::Triage
+            && view.selection.count == 0
+            && (view.case.iter()).any(|case| case.ticket.priority != TicketPriority::Emergency)
+    };
+    Box::pin(wait_while(cluster, view, is_checked_now))
+}
+
+/// Works like [`wait_for_checks`], and also waits for a request that has ended at its entry. Returns its latest
+/// view, and whether the approvers have yet to read it. It returns at once if the vaults are too old to ask them.
 pub fn wait_for_reading(
     cluster: &Cluster,
-    mut view: RequestView,
+    view: RequestView,
 ) -> BoxFuture<'_, (RequestView, bool)> {
     Box::pin(async move {
+        let view = wait_for_checks(cluster, view).await;
         if !awaits_reading(&view, now()) || !reads_ended_orders(cluster).await {
             return (view, false);
         }
-        for _ in 0..PAUSES {
-            if !awaits_reading(&view, now()) || view.logged_at.plus(PAUSE * PAUSES) <= now() {
-                break;
-            }
-            tokio::time::sleep(PAUSE).await;
-            match read_request(cluster, view.request.jurisdiction, view.id).await {
-                Ok(latest) => view = latest,
-                Err(_) => break,
-            }
-        }
+        let view = wait_while(cluster, view, |view| awaits_reading(view, now())).await;
         let is_unread = awaits_reading(&view, now());
         (view, is_unread)
     })
+}
+
+async fn wait_while(
+    cluster: &Cluster,
+    mut view: RequestView,
+    waits: fn(&RequestView) -> bool,
+) -> RequestView {
+    for _ in 0..PAUSES {
+        if !waits(&view) || view.logged_at.plus(PAUSE * PAUSES) <= now() {
+            break;
+        }
+        tokio::time::sleep(PAUSE).await;
+        match read_request(cluster, view.request.jurisdiction, view.id).await {
+            Ok(latest) => view = latest,
+            Err(_) => break,
+        }
+    }
+    view
 }

@@ -59,6 +59,16 @@ pub async fn others_of_case(
     Ok(RequestList { requests, more })
 }
 
+/// Returns whether two requests of one case may be for the same order. A court can use one file number
+/// for several orders, and only a signed order has the same digest everywhere.
+pub fn may_share_order(first: &RequestView, second: &RequestView) -> bool {
+    let signed = |view: &RequestView| {
+        let ticket = &view.case.as_ref()?.ticket;
+        ticket.signature.as_ref().map(|_| ticket.order)
+    };
+    signed(first) == signed(second)
+}
+
 /// Returns the jurisdictions that do not accept `view`'s order.
 pub fn refusing_places<'a>(
     policies: impl IntoIterator<Item = &'a Policy>,

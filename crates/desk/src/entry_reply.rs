@@ -3,6 +3,7 @@
 use axum::http::StatusCode;
 use bailiwick_api::desk::RequestDetail;
 use bailiwick_api::schema::{Described, Object, Schemas};
+use bailiwick_casework::standing::{Cause, MissingPart};
 use bailiwick_casework::submission::{MissingFilesCause, SubmissionError, Warning};
 use bailiwick_daemon::failure::FailureKind;
 use bailiwick_service::http::Problem;
@@ -60,6 +61,23 @@ impl WarningLine {
                  was already answered: if it is for a separate order, enter that from an arrival of its own"
             ),
         }
+    }
+
+    /// Returns the warning that the order needs a further request, unless the caller has announced that.
+    pub(super) fn part_missing(part: &MissingPart) -> Option<Self> {
+        let why = match part.cause {
+            Cause::Records => "has records of the order's accounts",
+            Cause::FailedLookup(_) => "has not answered the look-up of the order's accounts",
+            Cause::Search => "allows this search too",
+            Cause::Announced => return None,
+        };
+        Some(Self {
+            code: "part_missing",
+            message: format!(
+                "{} {why}: the answer is partial until the order is entered there, or that part is left out",
+                part.jurisdiction
+            ),
+        })
     }
 
     /// Returns the warning that several orders were entered from one arrival.

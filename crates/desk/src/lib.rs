@@ -44,6 +44,7 @@ mod inbox;
 mod inbox_keys;
 mod last_views;
 mod mail;
+mod missing_parts;
 mod objections;
 mod office;
 mod order_book;

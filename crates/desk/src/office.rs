@@ -4,7 +4,7 @@
 //! Statements about a case are signed by the person who makes them, and are handled in `requests`
 //! and `signers`.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use axum::http::StatusCode;
 use bailiwick_answer::impossibility::Certificate;
@@ -15,7 +15,6 @@ use bailiwick_api::desk::{
 };
 use bailiwick_api::moment::Moment;
 use bailiwick_api::schema::{Described, Object, Schemas};
-use bailiwick_casework::comparison::{NOT_COMPARED, awaits_comparison};
 use bailiwick_casework::confirmations::ConfirmationLookup;
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::correspondence::coverage::Coverage;
@@ -27,22 +26,24 @@ use bailiwick_casework::letter::Draft;
 use bailiwick_casework::lookup::{LookupReply, Spellings};
 use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::mail::is_mail;
-use bailiwick_casework::reading::{NOT_READ, wait_for_reading};
+use bailiwick_casework::reading::wait_for_reading;
 use bailiwick_casework::review::views;
 use bailiwick_casework::same_case::{refusing_places, silent_places};
+use bailiwick_casework::standing::is_denial;
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::holds::read_holds;
 use bailiwick_client::intake::{Intake, read_request, scope_line};
 use bailiwick_client::search::search_gaps;
 use bailiwick_daemon::access::Post;
 use bailiwick_daemon::clock;
+use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_policy::{ErrorCause, Policy, Register};
 use bailiwick_service::http::{Call, Problem};
-use bailiwick_threshold::named_pseudonym;
+use bailiwick_threshold::{PseudonymKey, named_pseudonym};
 use bailiwick_types::limits::{SCOPE_LINES, TEXT_BYTES};
-use bailiwick_types::{Category, Jurisdiction, Name, Timestamp};
+use bailiwick_types::{Category, Identity, Jurisdiction, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -157,7 +158,8 @@ pub(super) async fn letter(
     write_letter(&desk, asked, &part, Reply::about).await
 }
 
-/// Only the recipient sees a search's result, so the desk takes the clerk's word that it is empty.
+/// Only the recipient sees a search's result, so the desk takes the clerk's word that it is empty,
+/// unless the case has that result.
 pub(super) async fn nobody_found(
     desk: Call<Desk>,
     asked: OfRequest,
@@ -175,24 +177,7 @@ async fn write_letter(
     desk.home_shard(asked.jurisdiction).await?;
     let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
     let order = desk.order_said(asked).await?;
-    if awaits_comparison(&view, &order.targets) {
-        let reason = format!("{NOT_COMPARED}: a colleague states that on the request's page");
-        return Err(Problem::new(
-            StatusCode::CONFLICT,
-            "request",
-            "not_compared",
-            &reason,
-        ));
-    }
     let (view, is_unread) = wait_for_reading(&desk.cluster, view).await;
-    if is_unread {
-        return Err(Problem::new(
-            StatusCode::CONFLICT,
-            "request",
-            "no_letter",
-            NOT_READ,
-        ));
-    }
     let language = desk.letter_language(part.language.as_deref(), &order, &view)?;
     let reply = reply(&view, language).ok_or_else(|| {
         let reason = if is_wrongly_entered(&view) {
@@ -207,12 +192,21 @@ async fn write_letter(
     let mut places: Vec<Jurisdiction> = desk.custodies.keys().copied().collect();
     let mut dispensable = refusing_places(policies.iter().copied(), &view);
     dispensable.extend(&unasked.named);
+    let case = desk.inbox.of_request(asked.jurisdiction, asked.request);
+    let left_out = case
+        .iter()
+        .flat_map(|(_, case, _)| &case.mail.versions.whereabouts.left_out);
+    dispensable.extend(left_out);
     dispensable.retain(|place| places.contains(place));
     let silent = silent_places(&desk.cluster, &view, dispensable).await;
     places.retain(|place| !silent.contains(place));
     let custody = desk.custodies.get(&asked.jurisdiction);
     let key = custody.map(|custody| &custody.pseudonyms);
-    let mut coverage = Coverage::find(&desk.cluster, &view, &order, key, &places).await?;
+    let (mut coverage, others) =
+        Coverage::find_with_others(&desk.cluster, &view, &order, key, &places).await?;
+    if is_denial(&view) || reply.code == RefusalCode::DataNotHeld {
+        desk.check_denial((&view, is_unread), &order, &others)?;
+    }
     coverage.unasked = unasked;
     let gaps = search_gaps(&desk.cluster, &view).await?;
     let draft = Draft {
@@ -297,11 +291,11 @@ pub(super) async fn mark_sent(
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct HoldingsIn {
-    jurisdiction: Jurisdiction,
-    last_address_before: Option<Moment>,
-    forum: Option<Jurisdiction>,
-    authority: Option<Name>,
-    instrument: Option<Name>,
+    pub(super) jurisdiction: Jurisdiction,
+    pub(super) last_address_before: Option<Moment>,
+    pub(super) forum: Option<Jurisdiction>,
+    pub(super) authority: Option<Name>,
+    pub(super) instrument: Option<Name>,
 }
 
 impl Described for HoldingsIn {
@@ -327,6 +321,17 @@ pub(super) async fn holdings(
     asked: HoldingsIn,
     ask: AskedHoldings,
 ) -> Result<LookupReply, Problem> {
+    look_up(&desk, &desk.caller, &desk.pseudonym_keys(), asked, ask).await
+}
+
+/// Looks accounts up in one jurisdiction. Only those in `keys` are asked for newer numbers and addresses.
+pub(super) async fn look_up(
+    desk: &Desk,
+    caller: &Identity,
+    keys: &BTreeMap<Jurisdiction, &PseudonymKey>,
+    asked: HoldingsIn,
+    ask: AskedHoldings,
+) -> Result<LookupReply, Problem> {
     let jurisdiction = asked.jurisdiction;
     desk.home_shard(jurisdiction).await?;
     let spellings = Spellings::new(&ask.accounts).map_err(|error| {
@@ -334,11 +339,11 @@ pub(super) async fn holdings(
             .because(ErrorCause::from(error))
     })?;
     let mut lines = desk.lines(jurisdiction, &ask, &spellings)?;
-    let case = attributed(&ask.reference, &desk.caller.id);
+    let case = attributed(&ask.reference, &caller.id);
     let lookup = ConfirmationLookup {
         cluster: &desk.cluster,
         trust: &desk.trust,
-        keys: &desk.pseudonym_keys(),
+        keys,
         case: &case,
     };
     let ids: Vec<String> = spellings.ids().map(str::to_owned).collect();
@@ -355,7 +360,7 @@ pub(super) async fn holdings(
         });
         is_refused = refusing.contains(&jurisdiction);
         if !is_refused {
-            let mut keys = desk.pseudonym_keys();
+            let mut keys = keys.clone();
             keys.retain(|place, _| !refusing.contains(place));
             let accepting = ConfirmationLookup {
                 keys: &keys,

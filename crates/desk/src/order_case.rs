@@ -179,8 +179,8 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfOrderCase) -> Result<OrderCa
     };
     let mut outline = whole.outline();
     outline.add_unasked(|part| desk.inbox.part((part.jurisdiction, part.request)).unasked);
-    for (jurisdiction, is_search) in &arrival.mail.versions.missing {
-        outline.add_missing(*jurisdiction, *is_search);
+    for part in arrival.missing_parts() {
+        outline.add_missing(part.jurisdiction, part.is_search);
     }
     case.outline = serde_json::to_string(&outline).expect("an outline's keys are numbers");
     Ok(case)

@@ -14,6 +14,7 @@ use bailiwick_casework::entry::{Entered, Entry, read_package};
 use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::mail::messages::OrderChange;
 use bailiwick_casework::order_summary;
+use bailiwick_casework::reading::wait_for_checks;
 use bailiwick_casework::review::views;
 use bailiwick_casework::search::{check_recipient, needs_search};
 use bailiwick_casework::submission::{
@@ -27,7 +28,7 @@ use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::{IntakeFindings, Order, OrderRefusal, Policy};
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::{PseudonymKey, named_pseudonym};
-use bailiwick_types::{Digest, Identity, Jurisdiction, Name, RequestState};
+use bailiwick_types::{Digest, Identity, Jurisdiction, Name};
 use hmac::{Hmac, KeyInit, Mac};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -36,6 +37,7 @@ use sha2::Sha256;
 use super::access::{PERSON, attributed};
 use super::case::EnteredOrder;
 use super::entry_reply::{EntryReply, WarningLine, submission_problem, warning_lines};
+use super::missing_parts::EntryPlaces;
 use super::{Custody, Desk};
 
 /// How long to wait for other jurisdictions' related requests. It is short because the request has
@@ -398,7 +400,10 @@ impl Desk {
         let submission = submitted.map_err(submission_problem)?;
         let mut warnings = warning_lines(&submission.warnings)?;
         let view = submission.view;
-        if view.state == RequestState::NoData {
+        let is_empty = view.selection.count == 0;
+        let places =
+            EntryPlaces::new(self, &asked_order, ask, &view, &submission.unasked.named).await;
+        if is_empty {
             let (request, unasked) = ((jurisdiction, view.id), submission.unasked.clone());
             self.in_inbox(move |inbox| inbox.update_part(request, |part| part.unasked = unasked))
                 .await?;
@@ -440,6 +445,7 @@ impl Desk {
             let clerk = (caller.role == PERSON).then(|| caller.id.clone());
             let entered_as = view.id;
             let has_console = self.config.console.is_some();
+            let places = places.clone();
             self.in_inbox(move |inbox| {
                 inbox.update(id, |arrival| {
                     if arrival.entries.is_empty() && arrival.assignee.is_none() {
@@ -455,6 +461,9 @@ impl Desk {
                     }
                     arrival.mail.versions.note_entry(corrections, request);
                     arrival.note_entry(entry, clock::now());
+                    if arrival.mail.versions.count() == corrections && !arrival.notes.preservation {
+                        places.add_to(&mut arrival.mail.versions.whereabouts);
+                    }
                     // The letter knows nothing of a request that was entered outside the case.
                     if arrival.request_keys().contains(&(jurisdiction, entered_as)) {
                         arrival.mail.versions.missing.remove(&meant);
@@ -473,19 +482,27 @@ impl Desk {
             arrival.map_or(Ok(()), |id| mailroom.link_later_mail(id, clock::now()))
         })
         .await?;
-        let elsewhere = self.elsewhere(jurisdiction, &accounts, digest).await;
-        let records = match view.state {
-            RequestState::NoData if names_accounts => {
-                self.record_places(caller, &accounts, &view, &submission.unasked.named)
-                    .await
+        let records = async {
+            let mut records = None;
+            if is_empty && names_accounts {
+                let unasked = &submission.unasked.named;
+                records = self.record_places(caller, &accounts, &view, unasked).await;
             }
-            _ => None,
+            let looking = self.look_for_parts(caller, arrival, &view, &places, records.as_ref());
+            Box::pin(looking).await.map(|missing| (records, missing))
         };
+        let (found, elsewhere, latest) = tokio::join!(
+            Box::pin(records),
+            self.elsewhere(jurisdiction, &accounts, digest),
+            wait_for_checks(&self.cluster, view.clone()),
+        );
+        let (records, missing) = found?;
+        warnings.extend(missing.iter().filter_map(WarningLine::part_missing));
         let detail = RequestDetail {
             elsewhere: Some(elsewhere),
             records,
             entered_before: Some(submission.was_entered_before),
-            ..views::detail(&view)
+            ..views::detail(&latest)
         };
         Ok(EntryReply {
             detail: Some(detail),

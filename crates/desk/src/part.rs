@@ -29,6 +29,9 @@ pub(super) struct Part {
     /// The jurisdictions that could not be asked for the last address, if the request has found no records.
     #[serde(default, skip_serializing_if = "Unasked::is_empty")]
     pub(super) unasked: Unasked,
+    /// The other jurisdictions that its order needs, if it was entered without an arrival.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) needs: BTreeSet<Jurisdiction>,
 }
 
 impl Part {
@@ -41,6 +44,7 @@ impl Part {
             reminders: BTreeSet::new(),
             facts: None,
             unasked: Unasked::default(),
+            needs: BTreeSet::new(),
         }
     }
 
@@ -83,6 +87,7 @@ impl Part {
         if self.unasked.is_empty() {
             self.unasked.clone_from(&other.unasked);
         }
+        self.needs.extend(&other.needs);
         // Facts without a type of case came from the vaults, which can supply them again.
         let worth = |part: &Self| part.facts.as_ref().map(|facts| facts.case_type.is_some());
         if worth(other) > worth(self) {
@@ -99,6 +104,7 @@ impl Part {
         if self.facts.take_if(is_old).is_some() {
             self.reminders.clear();
             self.unasked = Unasked::default();
+            self.needs.clear();
         }
     }
 }

@@ -111,6 +111,12 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "Keep whom one of an order's searches has found, for the letter that answers the order.",
             order_case::note_search,
         ),
+        post(
+            "/v1/arrivals/{arrival}/missing",
+            "settleMissingParts",
+            "Leave jurisdictions out of an order's answer on purpose, and repeat the failed look-ups in the others.",
+            super::missing_parts::settle,
+        ),
         get(
             "/v1/arrivals/{arrival}/notice",
             "readNotice",

@@ -2,6 +2,7 @@
 //! but say so only when they next assess one.
 
 use bailiwick_api::desk::RequestDetail;
+use bailiwick_casework::reading::has_skipped_checks;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::case::RequestView;
@@ -27,11 +28,12 @@ fn is_voided(view: &RequestView, current: impl Fn(Jurisdiction) -> Option<Digest
 }
 
 impl Desk {
-    /// Marks a voided request as one to enter again, unless it has expired, or its order was withdrawn or corrected.
+    /// Marks a voided request, or one that has skipped its checks, as one to enter again, unless it has expired, or its
+    /// order was withdrawn or corrected.
     pub(crate) fn mark_voided(&self, view: &RequestView, detail: &mut RequestDetail) {
-        if is_voided(view, |place| {
-            Some(self.policies.get(&place)?.policy.digest())
-        }) && detail.unsent == Some(true)
+        let current = |place| Some(self.policies.get(&place)?.policy.digest());
+        if (is_voided(view, current) || has_skipped_checks(view))
+            && detail.unsent == Some(true)
             && clock::now() < view.request.not_after
             && let Some((_, case, _)) = self.inbox.of_request(detail.jurisdiction, view.id)
             && !case.mail.versions.is_withdrawn()

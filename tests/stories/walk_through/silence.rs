@@ -1,12 +1,12 @@
-//! Tests orders for the last address that the desk enters while a jurisdiction does not answer.
+//! Tests orders that the desk enters while another jurisdiction does not answer, or has records.
 
 use anyhow::{Context, ensure};
 use bailiwick_answer::order::{Outline, print};
 use bailiwick_answer::pdf::text_of;
-use bailiwick_devcluster::layout::{BACKEND, RECIPIENT};
+use bailiwick_devcluster::layout::{BACKEND, INTAKE, RECIPIENT};
 use bailiwick_tests::desk::start_desk;
 use bailiwick_tests::https::HttpsClient;
-use bailiwick_tests::{Running, eventually, ip};
+use bailiwick_tests::{Running, eventually, ip, phone};
 use bailiwick_transport::ExpectedPeer;
 use bailiwick_types::PeerRole;
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -19,7 +19,7 @@ use super::team::{Case, PATIENCE};
 
 const UNASKED: &str = "We could not ask our own systems in US";
 
-/// A signed order for an account's last address, which has arrived at the desk.
+/// A signed order about one account, which has arrived at the desk.
 struct DeskCase<'a> {
     case: Case<'a>,
     desk: HttpsClient,
@@ -27,6 +27,7 @@ struct DeskCase<'a> {
 }
 
 impl<'a> DeskCase<'a> {
+    /// Brings an order for the account's last address.
     async fn open(
         cluster: &'a Running,
         number: &'static str,
@@ -36,7 +37,15 @@ impl<'a> DeskCase<'a> {
         order["scope"] = json!({
             "subjects": [account], "kinds": ["ip"], "purpose": "identify", "last_address": true,
         });
-        let case = Case::open(cluster, number, &[("order.json", order.to_string())])?;
+        Self::of_order(cluster, number, order.to_string()).await
+    }
+
+    async fn of_order(
+        cluster: &'a Running,
+        number: &'static str,
+        order: String,
+    ) -> anyhow::Result<Self> {
+        let case = Case::open(cluster, number, &[("order.json", order)])?;
         case.signs(COURT_OFFICER, "order").await?;
         let port = cluster.stage.layout.ports().desk();
         let expected = ExpectedPeer::role(PeerRole::Intake);
@@ -61,6 +70,32 @@ impl<'a> DeskCase<'a> {
         Ok(self.desk.json("POST", &path, &body).await?.1)
     }
 
+    /// Leaves these jurisdictions out, and has the desk repeat the failed look-ups in the others.
+    async fn settle(&mut self, leave_out: &[&str]) -> anyhow::Result<()> {
+        let path = format!("/v1/arrivals/{}/missing", self.arrival);
+        let (_, reply) = self
+            .desk
+            .json("POST", &path, &json!({"leave_out": leave_out}))
+            .await?;
+        ensure!(reply == json!({}), "{reply}");
+        Ok(())
+    }
+
+    /// Returns whether the answer is final, and checks that the desk writes the denial of `entered` only then.
+    async fn is_final(&mut self, entered: &Value) -> anyhow::Result<bool> {
+        let is_final = self.outline().await?.missing().count() == 0;
+        let path = format!(
+            "/v1/letters/DE/{}",
+            entered["id"].as_str().context("an id")?
+        );
+        let (_, letter) = self
+            .desk
+            .json("POST", &path, &json!({"kind": "letter"}))
+            .await?;
+        ensure!(letter["text"].is_string() == is_final, "{letter}");
+        Ok(is_final)
+    }
+
     async fn outline(&mut self) -> anyhow::Result<Outline> {
         let path = format!("/v1/arrivals/{}/case?language=en", self.arrival);
         let (_, case) = self.desk.json("GET", &path, &Value::Null).await?;
@@ -80,7 +115,16 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
         ip(account, place, "192.0.2.130", 40001, &at)
     };
     cluster
-        .put(vec![login("sven", "DE", 4), login("tess", "US", 4)])
+        .put(vec![
+            login("sven", "DE", 4),
+            login("tess", "US", 4),
+            phone(
+                "uwe",
+                "US",
+                "+12025550190",
+                &day(bailiwick_client::now(), 4).to_string(),
+            ),
+        ])
         .await?;
     // Only the US has vaults of its own to pause, so the desk is told that it accepts German orders.
     let path = cluster.root().join("policies/US.toml");
@@ -90,13 +134,23 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
     let _desk = start_desk(cluster, binary).await?;
     let mut found = DeskCase::open(cluster, "2026/190", "sven").await?;
     let mut empty = DeskCase::open(cluster, "2026/191", "tess").await?;
+    let mut unknown = DeskCase::of_order(cluster, "2026/192", order("2026/192", "vera")?).await?;
 
     let paused = [
         cluster.pause("vault-4")?,
         cluster.pause("vault-5")?,
         cluster.pause("vault-6")?,
     ];
-    let (first, second) = tokio::try_join!(found.enter("DE", ""), empty.enter("DE", ""))?;
+    let (first, second, third) = tokio::try_join!(
+        found.enter("DE", ""),
+        empty.enter("DE", ""),
+        unknown.enter("DE", "")
+    )?;
+    ensure!(
+        third["warnings"].to_string().contains("part_missing"),
+        "{third}"
+    );
+    ensure!(unknown.outline().await?.missing().count() == 1);
     ensure!(first["count"] == 1, "{first}");
     ensure!(second["state"] == "no-data", "{second}");
 
@@ -128,5 +182,39 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
     let entered = found.enter("FR", "").await?;
     ensure!(entered["count"] == 1, "{entered}");
     ensure!(found.outline().await?.missing().count() == 0);
+
+    // The look-up of a number has no such note, so its answer is partial until the US has answered.
+    ensure!(!unknown.is_final(&third).await?);
+    unknown.settle(&[]).await?;
+    ensure!(unknown.is_final(&third).await?);
+    with_records_abroad(cluster).await
+}
+
+/// Neither the desk nor a command denies a number that the US has, unless that part is left out on purpose.
+async fn with_records_abroad(cluster: &Running) -> anyhow::Result<()> {
+    let mut abroad = DeskCase::of_order(cluster, "2026/193", order("2026/193", "uwe")?).await?;
+    let deny = "request letter --order order-signed.json --code data_not_held";
+    let said = abroad.case.tries(INTAKE, deny).await?;
+    ensure!(
+        said.as_ref()
+            .is_err_and(|why| why.contains("records in US")),
+        "{said:?}"
+    );
+    let entered = abroad.enter("DE", "").await?;
+    ensure!(entered["state"] == "no-data", "{entered}");
+    let deny = format!("{deny} 2026/193");
+    let said = abroad.case.tries(INTAKE, &deny).await?;
+    ensure!(
+        said.as_ref()
+            .is_err_and(|why| why.contains("records in US")),
+        "{said:?}"
+    );
+    abroad
+        .case
+        .types(INTAKE, &format!("{deny} --jurisdiction DE"))
+        .await?;
+    ensure!(!abroad.is_final(&entered).await?);
+    abroad.settle(&["US"]).await?;
+    ensure!(abroad.is_final(&entered).await?);
     Ok(())
 }

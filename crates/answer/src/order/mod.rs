@@ -120,7 +120,7 @@ pub struct Part {
 }
 
 impl Part {
-    /// Returns whether it has ended without a review, because the vaults had no records for it. A search
+    /// Returns whether it has ended without a release, because the vaults had no records for it. A search
     /// without a result has [`Self::searched_at`] only in that case.
     pub fn has_no_records(&self) -> bool {
         match &self.status {
@@ -138,7 +138,7 @@ pub enum Status {
     Open,
     /// It is not carried out, for the reasons in these paragraphs.
     Refused(Vec<String>),
-    /// It selected no records of these kinds and this period, so nobody had to decide on it.
+    /// It selected no records of these kinds and this period, so nothing was released.
     NoData {
         /// The kinds of record that it asked for.
         kinds: Vec<Category>,
@@ -273,6 +273,23 @@ impl Outline {
         self.parts
             .iter()
             .filter(|part| part.request == NO_REQUEST && part.status == Status::Open)
+    }
+
+    /// Returns whether a part is open, or is a search that has found people whom a request has yet to follow.
+    pub fn is_unfinished(&self, part: &Part) -> bool {
+        let has_request = |position: &usize| {
+            self.parts.iter().any(|other| {
+                !other.is_search
+                    && other.jurisdiction == part.jurisdiction
+                    && other.targets.contains(position)
+            })
+        };
+        match &part.status {
+            Status::Open => true,
+            Status::Searched(report) if !report.is_closed => (report.matches.iter())
+                .any(|(position, matches)| matches.names_somebody() && !has_request(position)),
+            _ => false,
+        }
     }
 
     /// Returns whether the letter's table accounts for every record of an enclosure.

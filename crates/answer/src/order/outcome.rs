@@ -166,7 +166,7 @@ impl TargetInOrder<'_> {
         }
         if outcomes.is_empty() {
             // The clerk enters an order's accounts only after its search.
-            let is_early = parts.iter().any(|part| self.is_unfinished(part));
+            let is_early = parts.iter().any(|part| self.outline.is_unfinished(part));
             outcomes.insert(if is_early {
                 Outcome::Open
             } else {
@@ -228,25 +228,6 @@ impl TargetInOrder<'_> {
         parts.filter(move |(_, part)| part.jurisdiction == place)
     }
 
-    /// Returns whether a jurisdiction has a request for the records of the target at `position`.
-    fn has_request(&self, place: Jurisdiction, position: usize) -> bool {
-        self.parts_in(place)
-            .any(|(_, part)| !part.is_search && part.targets.contains(&position))
-    }
-
-    /// Returns whether a part is open, or is a search that has found people whom a request has yet to follow.
-    fn is_unfinished(&self, part: &Part) -> bool {
-        match &part.status {
-            Status::Open => true,
-            Status::Searched(report) if !report.is_closed => {
-                report.matches.iter().any(|(position, matches)| {
-                    matches.names_somebody() && !self.has_request(part.jurisdiction, *position)
-                })
-            }
-            _ => false,
-        }
-    }
-
     fn in_jurisdiction(&self, place: Jurisdiction) -> Vec<Outcome> {
         let parts = self.parts_in(place);
         let own = parts.clone().filter(|(_, part)| self.is_in(part));
@@ -260,7 +241,7 @@ impl TargetInOrder<'_> {
             .filter(|(_, part)| stands_for(part))
             .filter_map(|(_, part)| match part.status {
                 Status::Refused(_) => Some(Outcome::Refused),
-                _ => self.is_unfinished(part).then_some(Outcome::Open),
+                _ => self.outline.is_unfinished(part).then_some(Outcome::Open),
             })
             .collect();
         if !is_opened && !outcomes.is_empty() {

@@ -410,6 +410,21 @@ fn a_denial_of_the_last_address_names_a_silent_jurisdiction_until_that_has_answe
     }
 }
 
+/// The searches in both jurisdictions have answered, and each has its result in the number's row.
+#[test]
+fn a_jurisdiction_is_not_called_silent_about_an_account_that_a_search_found_elsewhere() {
+    let unasked = Unasked {
+        named: Vec::new(),
+        found: vec!["US".parse().unwrap()],
+    };
+    assert_eq!(unasked.reservation(false, Language::English), None);
+    let note = unasked.reservation(true, Language::English).unwrap();
+    assert!(
+        note.contains("may be on record in US") && !note.contains("could not"),
+        "{note}"
+    );
+}
+
 /// The account has no records in DE, which the letter must not show beside the refusal in FR.
 #[test]
 fn the_retention_does_not_show_a_request_whose_result_is_hidden() {

@@ -9,7 +9,6 @@ use bailiwick_answer::last_address::Unasked;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::related::was_answered;
 use bailiwick_client::{CallFailure, Cluster, SendError};
-use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
@@ -25,7 +24,7 @@ use super::accounts::subjects;
 use crate::connections::address_span;
 use crate::declared_thefts::may_lack_records;
 use crate::losses::{Inquiry, has_result};
-use crate::same_case::others_of_case;
+use crate::same_case::{may_share_order, others_of_case};
 
 /// The part of an order that a request covers. The default stands for an order that was never entered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -77,6 +76,22 @@ impl Coverage {
         key: Option<&PseudonymKey>,
         places: &[Jurisdiction],
     ) -> Result<Self, CallFailure> {
+        let found = Self::find_with_others(cluster, view, order, key, places).await?;
+        Ok(found.0)
+    }
+
+    /// Works like [`Self::find`], and also returns the other requests that may be for the same order.
+    ///
+    /// # Errors
+    /// As [`Self::find`].
+    pub async fn find_with_others(
+        cluster: &Cluster,
+        view: &RequestView,
+        order: &OrderSaid,
+        key: Option<&PseudonymKey>,
+        places: &[Jurisdiction],
+    ) -> Result<(Self, Vec<RequestView>), CallFailure> {
+        let mut others = Vec::new();
         let mut coverage = Self::within_order(view, order, key);
         coverage.may_lack_records = may_lack_records(cluster, view).await?;
         let request = &view.request;
@@ -89,9 +104,6 @@ impl Coverage {
                 .with_targets(&order.targets, ordered_from)
                 .losses(cluster, request.jurisdiction)
                 .await?;
-        } else if view.refusal == Some(RefusalCode::DataNotHeld) {
-            let inquiry = Inquiry::of_order(order);
-            coverage.losses = inquiry.losses_anywhere(cluster, places).await?;
         }
         let jurisdictions = cluster.describe().await?.jurisdictions();
         for jurisdiction in jurisdictions {
@@ -111,9 +123,10 @@ impl Coverage {
             for summary in list.requests {
                 let other = read_request(cluster, jurisdiction, summary.id).await?;
                 coverage.other_parts = coverage.other_parts.max(classify(view, &other));
+                others.extend(may_share_order(view, &other).then_some(other));
             }
         }
-        Ok(coverage)
+        Ok((coverage, others))
     }
 
     /// Compares a request with its order alone.

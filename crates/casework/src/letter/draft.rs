@@ -141,9 +141,11 @@ impl Draft<'_> {
                     .map(|limit| limit.describe(place, self.language)),
             );
             if request.last_address_lines().next().is_some() {
-                let unasked = |is_found| self.coverage.unasked.reservation(is_found, self.language);
-                reservations.extend([false, true].into_iter().filter_map(unasked));
-                reservations.dedup();
+                let unasked = &self.coverage.unasked;
+                reservations.extend(unasked.reservation(false, self.language));
+                if unasked.found != unasked.named {
+                    reservations.extend(unasked.reservation(true, self.language));
+                }
             }
             let start = ordered.and_then(|scope| scope.unsearched_before());
             reservations.extend(start.map(|start| unsearched::before(start, self.language)));

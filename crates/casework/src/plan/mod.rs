@@ -12,6 +12,8 @@ use bailiwick_policy::Policy;
 use bailiwick_types::Jurisdiction;
 use bailiwick_types::account::number_or_address;
 
+use crate::standing::{Cause, Finding, Whereabouts, standing};
+
 pub use bailiwick_client::holdings::Holdings;
 
 /// The part of an order that is to be entered. It has no `Debug`, because it names people.
@@ -325,7 +327,7 @@ impl Planner<'_> {
     /// Describes what the clerk would miss if the order were entered only in `places`.
     fn gaps(&self, places: &[Jurisdiction]) -> Vec<Warning> {
         let mut warnings = Vec::new();
-        let mut concerned = self.places_with_people();
+        let mut whereabouts = Whereabouts::default();
         if let Some(holdings) = &self.lookups.holdings {
             // If nothing at all was found, the request's own result says so.
             let is_plain = holdings.found().is_empty() && self.lookups.searches.is_empty();
@@ -335,15 +337,23 @@ impl Planner<'_> {
                     warnings.push(Warning::NoRecords(account.clone()));
                 }
             }
-            for (place, why) in &holdings.unknown {
-                if !places.contains(place) {
-                    warnings.push(Warning::Unchecked(*place, why.clone()));
-                }
-            }
-            concerned.extend(holdings.found());
+            whereabouts.note_holdings(holdings, &self.demand.accounts);
         }
-        concerned.retain(|place| !places.contains(place));
-        warnings.extend(concerned.into_iter().map(Warning::LeftOut));
+        for place in self.places_with_people() {
+            for subject in self.listed(place, |finding| &finding.matched) {
+                whereabouts.note(place, &subject, Finding::Records);
+            }
+        }
+        let standing = standing(&whereabouts, &[], false);
+        for part in standing.missing() {
+            match &part.cause {
+                _ if places.contains(&part.jurisdiction) => {}
+                Cause::FailedLookup(why) => {
+                    warnings.push(Warning::Unchecked(part.jurisdiction, why.clone()));
+                }
+                _ => warnings.push(Warning::LeftOut(part.jurisdiction)),
+            }
+        }
         warnings
     }
 

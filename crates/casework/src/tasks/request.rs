@@ -111,7 +111,9 @@ impl RequestStanding {
             _ if !is_unsent => None,
             RequestState::Delivered | RequestState::Closed if is_search => Some(Duty::Find),
             RequestState::Delivered | RequestState::Closed => Some(Duty::Send),
-            RequestState::Refused if self.is_wrongly_entered => Some(Duty::EnterAgain),
+            RequestState::Refused | RequestState::NoData if self.is_wrongly_entered => {
+                Some(Duty::EnterAgain)
+            }
             RequestState::Refused | RequestState::NoData | RequestState::Lapsed => {
                 Some(Duty::Letter)
             }

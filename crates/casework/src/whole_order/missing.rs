@@ -1,28 +1,29 @@
-//! Finds the jurisdictions in which an order has yet to be entered.
+//! Makes the look-ups from which [`standing`] decides where an order has yet to be entered.
 //!
 //! The commands enter an order in one jurisdiction after another, and can fail in between. Unlike the desk, they keep no
-//! list of what remains, so the letter's writer repeats their choice of jurisdictions.
+//! list of what remains, so the letter's writer repeats their look-ups.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bailiwick_client::Cluster;
 use bailiwick_client::holdings::{AskedAccounts, Holdings, look_for_records};
+use bailiwick_client::intake::scope_line;
+use bailiwick_client::{Cluster, now};
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::case::RequestView;
-use bailiwick_envelope::request::{Purpose, ScopeLine};
-use bailiwick_policy::Policy;
+use bailiwick_envelope::request::ScopeLine;
+use bailiwick_policy::{Order, Policy};
 use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::account::{named, number_or_address};
-use bailiwick_types::{Category, Jurisdiction, Minute, SubjectPseudonym};
+use bailiwick_types::{Category, Jurisdiction, Minute, SubjectPseudonym, Timestamp};
 
-use super::is_void;
 use crate::correspondence::OrderSaid;
 use crate::correspondence::coverage::pseudonyms;
 use crate::custody::{add_last_addresses_for, own_keys, remove_replaced};
 use crate::entry::whole_window;
 use crate::last_address::Origin;
 use crate::profile::{Profile, policies, pseudonym_key};
+use crate::standing::{Cause, PartStanding, Whereabouts, standing};
 
 const NOT_CHECKED: &str = "could not find out whether the order concerns other jurisdictions";
 
@@ -48,65 +49,140 @@ impl MissingRequests {
         order: &OrderSaid,
         requests: &[RequestView],
     ) -> Result<Self, Failure> {
+        let whereabouts = find_whereabouts(profile, cluster, order, requests).await?;
+        let parts = PartStanding::of_others(requests, &order.targets, now());
         let mut missing = Self::default();
-        let Some(request) = requests.last().map(|view| &view.request) else {
-            return Ok(missing);
-        };
-        let ticket = requests
-            .last()
-            .and_then(|view| Some(&view.case.as_ref()?.ticket));
-        let description = cluster.describe().await.or_fail(NOT_CHECKED)?;
-        let served = description.jurisdictions();
-        let mut policies = policies(profile);
-        policies.retain(|policy| served.contains(&policy.jurisdiction()));
-
-        let mut searched = Vec::new();
-        let mut parts = Vec::new();
-        for view in requests.iter().filter(|view| !is_void(view)) {
-            let place = view.request.jurisdiction;
-            if view.request.purpose == Purpose::Search {
-                searched.push(place);
-            } else if let Some(part) = OrderPart::new(order, view, &pseudonym_key(profile, place)?)
-            {
-                parts.push((place, part));
+        for part in standing(&whereabouts, &parts, false).missing() {
+            let place = part.jurisdiction;
+            match &part.cause {
+                Cause::Search => missing.searches.push(place),
+                Cause::FailedLookup(why) => missing.unchecked.extend([(place, why.clone())]),
+                Cause::Records | Cause::Announced => missing.disclosures.extend([place]),
             }
-        }
-        if !searched.is_empty() {
-            let remaining = remaining(&policies, request.forum, &searched);
-            missing.searches = allowing_search(remaining, &order.targets);
-        }
-        let distinct: BTreeSet<&OrderPart> = parts.iter().map(|(_, part)| part).collect();
-        for part in distinct {
-            let entered: Vec<Jurisdiction> = parts
-                .iter()
-                .filter(|(_, other)| other.shares_account_with(part))
-                .map(|(place, _)| *place)
-                .collect();
-            let places: Vec<Jurisdiction> = remaining(&policies, request.forum, &entered)
-                .map(Policy::jurisdiction)
-                .collect();
-            let asked = AskedAccounts {
-                accounts: &part.accounts,
-                line: &part.line,
-                case: &request.reference,
-            };
-            let mut holdings = look_up(profile, cluster, asked, &places).await?;
-            if let Some(end) = part.last_address_end.filter(|_| !places.is_empty()) {
-                holdings.looked.retain(|place, _| places.contains(place));
-                add_last_addresses_for(
-                    profile,
-                    cluster,
-                    Some(Origin::new(request, ticket)),
-                    (asked, end),
-                    &mut holdings,
-                )
-                .await?;
-            }
-            missing.disclosures.extend(holdings.found());
-            missing.unchecked.extend(holdings.unknown);
         }
         Ok(missing)
     }
+}
+
+/// Looks up the accounts of an order's `requests` in the other jurisdictions that admit orders from its
+/// state. Each of them logs the look-up.
+///
+/// # Errors
+/// Returns [`Failure`] if the cluster does not answer, or a file of the profile cannot be read.
+pub async fn find_whereabouts(
+    profile: &Profile,
+    cluster: &Cluster,
+    order: &OrderSaid,
+    requests: &[RequestView],
+) -> Result<Whereabouts, Failure> {
+    let mut whereabouts = Whereabouts::default();
+    let Some(latest) = requests.last() else {
+        return Ok(whereabouts);
+    };
+    let request = &latest.request;
+    let origin = Origin::new(request, latest.case.as_ref().map(|case| &case.ticket));
+    let description = cluster.describe().await.or_fail(NOT_CHECKED)?;
+    let served = description.jurisdictions();
+    let mut policies = policies(profile);
+    whereabouts.refusing = origin.refusing(&policies, false);
+    policies.retain(|policy| served.contains(&policy.jurisdiction()));
+
+    let mut parts = Vec::new();
+    for view in requests {
+        let place = view.request.jurisdiction;
+        let Some(entered) = PartStanding::of(view, &order.targets, false, now()) else {
+            continue;
+        };
+        if entered.is_search {
+            let admitting = remaining(&policies, request.forum, &[]);
+            (whereabouts.searchable).extend(allowing_search(admitting, &order.targets));
+        } else if let Some(part) = OrderPart::new(order, view, &pseudonym_key(profile, place)?) {
+            parts.push((place, part));
+        }
+    }
+    // Without its numbers and addresses, nobody can tell where the search is allowed.
+    if order.targets.is_empty() {
+        whereabouts.searchable.clear();
+    }
+    let distinct: BTreeSet<&OrderPart> = parts.iter().map(|(_, part)| part).collect();
+    for part in distinct {
+        let entered: Vec<Jurisdiction> = parts
+            .iter()
+            .filter(|(_, other)| other.shares_account_with(part))
+            .map(|(place, _)| *place)
+            .collect();
+        let places: Vec<Jurisdiction> = remaining(&policies, request.forum, &entered)
+            .map(Policy::jurisdiction)
+            .collect();
+        let asked = AskedAccounts {
+            accounts: &part.accounts,
+            line: &part.line,
+            case: &request.reference,
+        };
+        let mut holdings = look_up(profile, cluster, asked, &places).await?;
+        if let Some(end) = part.last_address_end.filter(|_| !places.is_empty()) {
+            holdings.looked.retain(|place, _| places.contains(place));
+            add_last_addresses_for(profile, cluster, Some(origin), (asked, end), &mut holdings)
+                .await?;
+        }
+        whereabouts.note_holdings(&holdings, &part.accounts);
+    }
+    Ok(whereabouts)
+}
+
+/// Looks up the accounts of an order that was never entered, wherever `order enter` would. `own` is the
+/// order in Bailiwick's format, if it has that. Without it, records of any kind and time count.
+///
+/// # Errors
+/// As [`find_whereabouts`].
+pub async fn look_up_order(
+    profile: &Profile,
+    cluster: &Cluster,
+    order: &OrderSaid,
+    own: Option<&Order>,
+) -> Result<Whereabouts, Failure> {
+    let mut whereabouts = Whereabouts::default();
+    let accounts = accounts_of(order);
+    if accounts.is_empty() {
+        return Ok(whereabouts);
+    }
+    let mut line = any_time(Category::ALL.to_vec());
+    if let Some(own) = own {
+        let origin = Origin {
+            forum: own.forum,
+            authority: Some(&own.authority),
+            instrument: Some(&own.instrument),
+        };
+        whereabouts.refusing = origin.refusing(&policies(profile), false);
+        let kinds = Vec::from_iter(own.scope.kinds.iter().copied());
+        let (from, to) = own.scope.window_at(now());
+        line = match own.scope.last_address {
+            Some(_) => any_time(kinds),
+            None => scope_line(line.subject, kinds, from, to),
+        };
+    }
+    let asked = AskedAccounts {
+        accounts: &accounts,
+        line: &line,
+        case: order.reference.as_deref().unwrap_or_default(),
+    };
+    let places: Vec<Jurisdiction> = profile.keyed_jurisdictions().collect();
+    let holdings = look_up(profile, cluster, asked, &places).await?;
+    whereabouts.note_holdings(&holdings, &accounts);
+    Ok(whereabouts)
+}
+
+fn any_time(kinds: Vec<Category>) -> ScopeLine {
+    let blank = SubjectPseudonym([0; 16]);
+    scope_line(blank, kinds, Timestamp(0), Timestamp(u64::MAX))
+}
+
+/// Returns each spelling of the accounts that an order names.
+fn accounts_of(order: &OrderSaid) -> Vec<String> {
+    (order.targets.iter())
+        .filter(|target| number_or_address(target).is_none())
+        .flat_map(|target| named(target).unwrap_or_default())
+        .collect()
 }
 
 /// The accounts of an order that one request names, with the kinds of record and the period.
@@ -130,11 +206,8 @@ impl OrderPart {
                     .all(|kind| scope.kinds.contains(kind))
             })
         };
-        let (accounts, lines): (Vec<String>, Vec<&ScopeLine>) = order
-            .targets
-            .iter()
-            .filter(|target| number_or_address(target).is_none())
-            .flat_map(|target| named(target).unwrap_or_default())
+        let (accounts, lines): (Vec<String>, Vec<&ScopeLine>) = accounts_of(order)
+            .into_iter()
             .filter_map(|account| {
                 let names = pseudonyms(key, &account);
                 let is_its = |line: &&ScopeLine| names.contains(&line.subject) && is_ordered(line);
@@ -195,7 +268,10 @@ fn allowing_search<'a>(
 }
 
 /// Looks the accounts up as `order enter` does, but only in `places`.
-async fn look_up(
+///
+/// # Errors
+/// As [`find_whereabouts`].
+pub async fn look_up(
     profile: &Profile,
     cluster: &Cluster,
     asked: AskedAccounts<'_>,

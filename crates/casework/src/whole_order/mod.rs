@@ -18,9 +18,8 @@ use bailiwick_answer::link_doubts::LinkDoubts;
 use bailiwick_answer::order::{
     Matches, Outline, Part, SearchReport, Status, Target, refusal_reasons, stopped_reasons,
 };
-use bailiwick_answer::reply::{is_unsearchable, is_wrongly_entered, refusal_by_rule};
+use bailiwick_answer::reply::is_wrongly_entered;
 use bailiwick_answer::{Heading, Language, Reply};
-use bailiwick_client::related::was_answered;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::origin::RecordOrigin;
@@ -40,9 +39,10 @@ use crate::correspondence::coverage::{Coverage, is_covered_by, pseudonyms};
 use crate::found::{FoundError, FoundFile};
 use crate::letter::Draft;
 use crate::letter_case::one_spelling;
+use crate::standing::{Stage, refusal_of};
 
 pub use doubts::DoubtfulEvents;
-pub use missing::MissingRequests;
+pub use missing::{MissingRequests, find_whereabouts, look_up, look_up_order};
 
 /// The people whom a search found for an order, without the proofs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -131,6 +131,12 @@ impl SearchSummary {
     /// Returns whether the search has found nobody whom the order can mean.
     pub fn is_empty(&self) -> bool {
         self.people.values().all(|(people, _)| people.is_empty())
+    }
+
+    /// Returns whether a letter that says that the search has found nobody would be false.
+    pub fn fits_somebody(&self) -> bool {
+        (self.people.values())
+            .any(|(people, found)| !people.is_empty() && found.unfitting_users == 0)
     }
 
     /// Returns a paragraph for each address that was used only with other ports or at other times than
@@ -324,9 +330,7 @@ impl WholeOrder<'_> {
         let may_deny = match &status {
             Status::NoData { .. } => true,
             // The vaults refuse a search that selects nothing because it had to skip records.
-            Status::Searched(_) if view.state == RequestState::NoData => {
-                refusal_by_rule(view).is_none()
-            }
+            Status::Searched(_) if view.state == RequestState::NoData => true,
             Status::Searched(report) => report.matches.values().any(|found| found.accounts == 0),
             _ => false,
         };
@@ -354,23 +358,21 @@ impl WholeOrder<'_> {
     fn status(&self, request: &OrderRequest<'_>, targets: &[Target]) -> Option<Status> {
         let view = &request.view;
         let is_search = view.request.purpose == Purpose::Search;
-        let has_lapsed = view.request.not_after <= self.heading.written_at;
+        let now = self.heading.written_at;
         let summary = self.searches.iter().find(|it| it.request == view.id);
-        if is_search && (view.state == RequestState::NoData || is_unsearchable(view)) {
-            return Some(self.report(request, None, targets));
-        }
-        Some(match view.state {
-            state if state.is_disclosed() && summary.is_some() => {
+        let stage = Stage::of(view, &self.order.targets, request.is_unread, now)?;
+        Some(match stage {
+            _ if view.state.is_disclosed() && summary.is_some() => {
                 self.report(request, summary, targets)
             }
-            RequestState::Disclosed if has_lapsed => self.refusal(view, RefusalCode::Expired),
-            RequestState::Delivered | RequestState::Closed if !is_search => Status::Opened,
-            RequestState::NoData if request.is_unread => Status::Open,
-            RequestState::NoData => {
-                // Otherwise only orders about people with records would be refused, and a refusal would show that.
-                if let Some(code) = refusal_by_rule(view) {
-                    return Some(self.refusal(view, code));
-                }
+            Stage::Released if !is_search => Status::Opened,
+            Stage::Refusal => match refusal_of(view, now) {
+                Some(code) => self.refusal(view, code),
+                None => Status::Refused(stopped_reasons(self.language)),
+            },
+            // The letter shows an uncompared denial only if another part has its targets compared.
+            Stage::Denial | Stage::Uncompared if is_search => self.report(request, None, targets),
+            Stage::Denial | Stage::Uncompared => {
                 // An order for numbers also has a line for each person's matched logins, which says nothing about the others.
                 let lines = &view.request.scope;
                 let is_for_numbers = |line: &&ScopeLine| line.categories.contains(&Category::Phone);
@@ -383,12 +385,9 @@ impl WholeOrder<'_> {
                     },
                 }
             }
-            RequestState::Refused if is_wrongly_entered(view) => Status::Open,
-            RequestState::Refused => self.refusal(view, view.refusal?),
-            RequestState::Lapsed => self.refusal(view, RefusalCode::Expired),
-            _ if is_void(view) => return None,
-            RequestState::Recalled => Status::Refused(stopped_reasons(self.language)),
-            _ => Status::Open,
+            // The result of a search that has been run is not at hand.
+            Stage::Released => Status::Open,
+            Stage::Missing | Stage::Waiting | Stage::Unread | Stage::Unchecked => Status::Open,
         })
     }
 
@@ -488,12 +487,6 @@ impl WholeOrder<'_> {
         };
         Status::Refused(refusal_reasons(&draft.grounds(), code, self.language))
     }
-}
-
-/// Returns whether a request was taken back before it was answered, so that the letter says nothing about it.
-fn is_void(view: &RequestView) -> bool {
-    view.state == RequestState::Withdrawn
-        || (view.state == RequestState::Recalled && !was_answered(view))
 }
 
 fn target(subject: &str, order: &OrderSaid) -> Target {

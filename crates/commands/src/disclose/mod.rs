@@ -8,7 +8,7 @@ mod access;
 pub mod search;
 pub mod serve;
 mod served_search;
-mod unread_mail;
+pub(crate) mod unread_mail;
 mod whole_order;
 
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! Asks the profile's desk whether an e-mail holds a request's records back.
+//! Asks the profile's desk whether an e-mail holds a request's records or its denial back.
 
 use std::time::Duration;
 
@@ -7,6 +7,7 @@ use axum::body::Bytes;
 use axum::http::Request;
 use bailiwick_casework::mail::UnreadMail;
 use bailiwick_casework::profile::Profile;
+use bailiwick_casework::standing::Obstacle;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_service::http::ApiErrorBody;
@@ -19,14 +20,37 @@ use crate::{connect, output};
 const TIMEOUT: Duration = Duration::from_secs(10);
 const REPLY_BYTES: usize = 64 << 10;
 
-/// Refuses a request whose records the profile's desk holds back. It only warns if the desk cannot be
-/// asked, because the command line is the way to answer an order while the desk is down.
+/// Refuses a request whose records the profile's desk holds back.
 ///
 /// # Errors
-/// Returns the refusal, or a usage [`Failure`] if the desk's address is invalid.
+/// Returns the refusal, or the errors of [`has_unread_mail`].
 pub(super) async fn check(profile: &Profile, view: &RequestView) -> Result<(), Failure> {
+    if has_unread_mail(profile, view).await? {
+        return Err(held_back("the records are held back"));
+    }
+    Ok(())
+}
+
+/// Returns the refusal of something that an e-mail holds back.
+pub(crate) fn held_back(what: &str) -> Failure {
+    Failure::refused(
+        what,
+        Obstacle::UnreadMail.to_string(),
+        "ask a clerk to read it on the case's page, and run the command again",
+    )
+}
+
+/// Returns whether the profile's desk has unread mail about a request. It only warns if the desk cannot
+/// be asked, because the command line is the way to answer an order while the desk is down.
+///
+/// # Errors
+/// Returns a usage [`Failure`] if the desk's address is invalid.
+pub(crate) async fn has_unread_mail(
+    profile: &Profile,
+    view: &RequestView,
+) -> Result<bool, Failure> {
     let Some(url) = &profile.desk else {
-        return Ok(());
+        return Ok(false);
     };
     let address = connect::https_address(url).ok_or_else(|| {
         Failure::usage(
@@ -38,18 +62,13 @@ pub(super) async fn check(profile: &Profile, view: &RequestView) -> Result<(), F
     let tls = connect::identity(profile)?;
     let reply = tokio::time::timeout(TIMEOUT, Box::pin(ask(address, &tls, view))).await;
     match reply.context("it does not answer").and_then(|reply| reply) {
-        Ok(reply) if reply.has_unread_mail => Err(Failure::refused(
-            "the records are held back",
-            "the desk has an unread e-mail, which may correct or withdraw the order",
-            "ask a clerk to read it on the case's page, and run the command again",
-        )),
-        Ok(_) => Ok(()),
+        Ok(reply) => Ok(reply.has_unread_mail),
         Err(error) => {
             output::note(&format!(
                 "warning: could not ask the desk at {url} about unread mail: {error:#}. Look in the \
                  mailbox for a correction or a withdrawal before you send an answer"
             ));
-            Ok(())
+            Ok(false)
         }
     }
 }

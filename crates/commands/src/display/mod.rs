@@ -72,6 +72,10 @@ pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
         format!("{} (limit {cap})", found_records(phones, ips))
     };
     fields.push(("found", found));
+    if count == 0 && view.state.is_open() {
+        let effect = "nothing will be released; once the request has passed, the authority is told that nothing was found";
+        fields.push(("no data", effect.to_owned()));
+    }
     if ips > 0 && !is_search {
         // Whether an IP address was stored with its source port shows only after the records are
         // opened, so this is a neutral remark and not a warning.
@@ -311,7 +315,7 @@ pub(crate) async fn show_entered(
     let mut shown = details(view, None);
     let looked = match &custodies.holdings {
         Some(holdings) => Some(Ok(holdings.clone())),
-        None if view.state == RequestState::NoData => {
+        None if view.selection.count == 0 => {
             Some(custody::look(&caller.profile, &caller.cluster, asked).await)
         }
         None => None,
@@ -321,7 +325,7 @@ pub(crate) async fn show_entered(
         _ => vec![view.request.jurisdiction],
     };
     match looked {
-        Some(Ok(holdings)) if view.state == RequestState::NoData => {
+        Some(Ok(holdings)) if view.selection.count == 0 => {
             shown.extend(custody::fields(
                 &holdings.without(view.request.jurisdiction),
             ));

@@ -1,6 +1,6 @@
 //! Finds all requests of one order.
 
-use bailiwick_casework::same_case::others_of_case;
+use bailiwick_casework::same_case::{may_share_order, others_of_case};
 use bailiwick_client::CallFailure;
 use bailiwick_client::intake::read_request;
 use bailiwick_daemon::failure::Failure;
@@ -19,11 +19,6 @@ pub(crate) async fn requests_of(
     view: &RequestView,
     skipped: &[Jurisdiction],
 ) -> Result<Vec<RequestView>, Failure> {
-    // A court can use one file number for several orders. Only a signed order has the same digest everywhere.
-    let signed = |view: &RequestView| {
-        let ticket = &view.case.as_ref()?.ticket;
-        ticket.signature.as_ref().map(|_| ticket.order)
-    };
     let mut views = vec![view.clone()];
     for jurisdiction in caller.profile.keyed_jurisdictions() {
         if skipped.contains(&jurisdiction) {
@@ -45,7 +40,7 @@ pub(crate) async fn requests_of(
             views.push(other.or_fail(NOT_FOUND)?);
         }
     }
-    views.retain(|other| signed(other) == signed(view));
+    views.retain(|other| may_share_order(view, other));
     views.sort_by_key(|view| view.logged_at);
     Ok(views)
 }

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use bailiwick_casework::custody::own_keys;
 use bailiwick_casework::entry::Entered;
 use bailiwick_casework::profile::{policies, pseudonym_key};
+use bailiwick_casework::reading::wait_for_checks;
 use bailiwick_casework::submission::{
     Duplicates, NamesakeCheck, Options, SubmissionError, Warning, submit,
 };
@@ -12,7 +13,7 @@ use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
-use bailiwick_types::{RejectionCode, RequestState};
+use bailiwick_types::RejectionCode;
 
 use crate::caller::Caller;
 
@@ -76,7 +77,7 @@ pub(crate) async fn submit_request(
     })
     .map_err(|error| failure_of(error, purpose))?;
     print_warnings(&submission.warnings);
-    if submission.view.state == RequestState::NoData {
+    if submission.view.selection.count == 0 {
         for place in &submission.unasked.named {
             note(&format!(
                 "could not ask {place} for the last address: add `--unasked {place}` to `bailiwick request letter`, so that the letter says so"
@@ -86,7 +87,7 @@ pub(crate) async fn submit_request(
     if submission.was_entered_before {
         print_entered_before(&submission.view);
     }
-    Ok(submission.view)
+    Ok(wait_for_checks(&caller.cluster, submission.view).await)
 }
 
 /// Converts the error, and names the option that raises the limit if too many records match. A search has no such option.

@@ -2,19 +2,24 @@
 //! questions, or fills in the form of Annex III of Regulation (EU) 2023/1543. The result is a
 //! draft, which the signer may edit.
 
-use std::path::PathBuf;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
 use bailiwick_answer::last_address::Unasked;
 use bailiwick_answer::{Language, pdf};
-use bailiwick_casework::comparison::{NOT_COMPARED, awaits_comparison};
 use bailiwick_casework::correspondence::OrderSaid;
-use bailiwick_casework::correspondence::coverage::Coverage;
+use bailiwick_casework::correspondence::coverage::{Coverage, OtherParts};
+use bailiwick_casework::correspondence::found::not_entered;
 use bailiwick_casework::files::write_new;
+use bailiwick_casework::found::FoundFile;
 use bailiwick_casework::letter::{Letter, LetterRequest, write};
-use bailiwick_casework::losses::{Inquiry, READ_TIMEOUT, has_result};
-use bailiwick_casework::profile::{policies, pseudonym_key};
-use bailiwick_casework::reading::{NOT_READ, wait_for_reading};
+use bailiwick_casework::losses::{Inquiry, READ_TIMEOUT};
+use bailiwick_casework::order_file::read_order;
+use bailiwick_casework::profile::{Profile, policies, pseudonym_key};
+use bailiwick_casework::reading::wait_for_reading;
 use bailiwick_casework::same_case::{refusing_places, silent_places};
+use bailiwick_casework::standing::is_denial;
+use bailiwick_casework::whole_order::SearchSummary;
 use bailiwick_client::named::RequestName;
 use bailiwick_client::search::search_gaps;
 use bailiwick_daemon::failure::Failure;
@@ -24,9 +29,11 @@ use bailiwick_types::Jurisdiction;
 use clap::Args;
 use serde_json::json;
 
+use super::denial;
 use crate::caller::Caller;
 use crate::lookup::read_named;
 use crate::options::instant;
+use crate::order::found::load_compared;
 use crate::output;
 
 /// `bailiwick request letter`.
@@ -93,6 +100,39 @@ impl LetterOptions {
         }
     }
 
+    /// Returns the jurisdictions that the letter need not speak for. `--jurisdiction` leaves out all others.
+    pub(super) async fn left_out(
+        &self,
+        caller: &Caller,
+    ) -> Result<BTreeSet<Jurisdiction>, Failure> {
+        let Some(chosen) = self.jurisdiction else {
+            return Ok(BTreeSet::new());
+        };
+        let cluster = caller.cluster.describe().await;
+        let all = cluster
+            .or_fail("could not list the jurisdictions")?
+            .jurisdictions();
+        Ok(all.into_iter().filter(|place| *place != chosen).collect())
+    }
+
+    /// Summarises the results of `--found` for the order in `file`.
+    pub(super) fn searches(
+        &self,
+        profile: &Profile,
+        file: &Path,
+    ) -> Result<Vec<SearchSummary>, Failure> {
+        if self.found.is_empty() {
+            return Ok(Vec::new());
+        }
+        let order = read_order(file)?;
+        let results = load_compared(profile, &self.found, &order)?;
+        let summarise = |(path, result): (&PathBuf, FoundFile)| {
+            let key = pseudonym_key(profile, result.jurisdiction)?;
+            SearchSummary::new(&result, &order, &key).map_err(|error| not_entered(path, error))
+        };
+        self.found.iter().zip(results).map(summarise).collect()
+    }
+
     /// Converts the command line options into a description of the letter's content.
     fn request(&self) -> Result<LetterRequest, Failure> {
         let received = self.received.as_deref();
@@ -139,42 +179,42 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
         .await;
     }
     let mut places: Vec<Jurisdiction> = caller.profile.keyed_jurisdictions().collect();
-    let mut coverage = match &view {
+    let (mut coverage, others) = match &view {
         Some(view) => {
             let mut dispensable = refusing_places(&policies(&caller.profile), view);
             dispensable.extend(&options.unasked);
             let silent = silent_places(&caller.cluster, view, dispensable).await;
             places.retain(|place| !silent.contains(place));
             let key = pseudonym_key(&caller.profile, view.request.jurisdiction).ok();
-            Coverage::find(&caller.cluster, view, &order, key.as_ref(), &places)
+            Coverage::find_with_others(&caller.cluster, view, &order, key.as_ref(), &places)
                 .await
                 .or_fail("could not find out whether the letter is about the whole order")?
         }
-        None => Coverage::default(),
+        None => Default::default(),
     };
     coverage.unasked = options.unasked();
     let mut request = options.request()?;
     // A question, or a refusal for another reason, does not say that no data are held.
     let denies_records = match &request.code {
         Some(code) => code == RefusalCode::DataNotHeld.as_str(),
-        None => request.questions.is_empty(),
+        None => request.questions.is_empty() && view.as_ref().is_some_and(is_denial),
     };
-    if denies_records
-        && let Some(view) = &view
-        && awaits_comparison(view, &order.targets)
+    if denies_records {
+        let own = view.as_ref().map(|view| (view, is_unread));
+        Box::pin(denial::check(caller, options, &order, own, &others)).await?;
+    }
+    if let Some(view) = view
+        .as_ref()
+        .filter(|_| denies_records && order.targets.is_empty())
+        && options.jurisdiction.is_none()
+        && let Some(place) = denial::unchecked_place(&caller.profile, view, &others)
     {
-        let remedy = format!(
-            "have a colleague compare them, and run `bailiwick request state {} transcribed`",
-            &view.id.to_string()[..8]
-        );
-        return Err(Failure::refused(
-            "the letter cannot be written yet",
-            NOT_COMPARED,
-            remedy,
+        coverage.other_parts = coverage.other_parts.max(OtherParts::Ended);
+        output::note(&format!(
+            "{place} may have records too, so the letter speaks only of a part of the order. Add --order to have that checked"
         ));
     }
-    if denies_records && request.code.is_some() && !view.as_ref().is_some_and(has_result) {
-        // A letter about an order that was never entered can be written while the vaults are down.
+    if denies_records && view.is_none() {
         let inquiry = Inquiry::of_order(&order);
         let reading = inquiry.losses_anywhere(&caller.cluster, &places);
         match tokio::time::timeout(READ_TIMEOUT, reading).await {
@@ -185,11 +225,6 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
             ),
         }
     }
-    if denies_records && is_unread {
-        output::note(&format!(
-            "{NOT_READ}: write the letter again once they have, and do not send this one"
-        ));
-    }
     if let Some(view) = &view {
         request.gaps = search_gaps(&caller.cluster, view)
             .await
@@ -198,7 +233,7 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
     for (found, order) in options.found.iter().zip(options.order.iter().cycle()) {
         let found = bailiwick_casework::correspondence::found::load(found)?;
         let key = pseudonym_key(&caller.profile, found.jurisdiction)?;
-        let order = bailiwick_casework::order_file::read_order(order)?;
+        let order = read_order(order)?;
         let counts = bailiwick_casework::found::count_accounts(&[found], &order, &key);
         request.later_users.extend(
             counts

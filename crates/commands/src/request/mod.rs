@@ -5,6 +5,7 @@
 //! rounded outwards to whole minutes, and are always displayed in their rounded form.
 
 pub mod accounts;
+mod denial;
 pub mod letter;
 mod narrow;
 pub mod new;

@@ -21,7 +21,7 @@ use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_threshold::named_pseudonym;
 use bailiwick_types::account::{has_mark, marked, named, unmarked};
 use bailiwick_types::limits::ACCOUNT_BYTES;
-use bailiwick_types::{Category, Jurisdiction, Name, RequestState, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Jurisdiction, Name, SubjectPseudonym, Timestamp};
 use clap::{Args, ValueEnum};
 use futures::future::LocalBoxFuture;
 
@@ -267,7 +267,7 @@ pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<
         let duplicates = Duplicates::from_again(options.again);
         let view = make_and_submit(caller, options, *jurisdiction, duplicates).await?;
         show_entered(caller, &custodies, asked, &view).await;
-        if is_doubtful && as_written && view.state == RequestState::NoData {
+        if is_doubtful && as_written && view.selection.count == 0 {
             bailiwick_daemon::terminal::note(
                 "the subject looks like a phone number, but was entered as an account id. Before you \
                  answer that there is no data, find the account that has this number",

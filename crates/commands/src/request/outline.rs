@@ -4,18 +4,17 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use bailiwick_answer::order::{Outline, print};
-use bailiwick_casework::correspondence::{OrderSaid, found};
+use bailiwick_answer::order::print;
+use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::disclose::thefts::may_lack_records;
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::losses;
-use bailiwick_casework::order_file::read_order;
 use bailiwick_casework::profile::{policies, pseudonym_key};
 use bailiwick_casework::reading::wait_for_reading;
 use bailiwick_casework::same_case::{refusing_places, silent_places};
-use bailiwick_casework::whole_order::{
-    DoubtfulEvents, MissingRequests, OrderRequest, SearchSummary, WholeOrder,
-};
+use bailiwick_casework::standing::{Cause, PartStanding, Standing, standing};
+use bailiwick_casework::whole_order::{DoubtfulEvents, OrderRequest, WholeOrder, find_whereabouts};
+use bailiwick_client::now;
 use bailiwick_client::search::search_gaps;
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::terminal::note;
@@ -23,43 +22,35 @@ use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::Policy;
 use bailiwick_service::failure::OrFail;
-use bailiwick_types::Jurisdiction;
 
 use super::letter::LetterOptions;
 use crate::caller::Caller;
+use crate::disclose::unread_mail::{has_unread_mail, held_back};
 use crate::options::instant;
-use crate::order::found::load_compared;
 use crate::order::requests::{NOT_FOUND, requests_of};
 
-/// Tells the clerk where the order has yet to be entered. The letter leaves those parts open, unless the clerk has
-/// `chosen` the jurisdiction.
-fn report_missing(missing: &MissingRequests, chosen: bool, outline: &mut Outline) {
-    let mut report = |place: Jurisdiction, is_search: bool, problem: String| {
-        let effect = if chosen {
-            "With --jurisdiction, the letter does not say so"
-        } else {
-            outline.add_missing(place, is_search);
-            "The letter is therefore a partial answer, unless you add --jurisdiction"
-        };
-        note(&format!("{problem}. {effect}"));
-    };
-    for place in &missing.searches {
-        let problem = format!(
-            "{place} allows this search too, but `bailiwick request search` has not entered it there"
-        );
-        report(*place, true, problem);
-    }
-    for place in &missing.disclosures {
-        let problem = format!(
-            "the order also concerns records in {place}, but `bailiwick order enter` has not entered it there"
-        );
-        report(*place, false, problem);
-    }
-    for (place, why) in &missing.unchecked {
-        let problem = format!(
-            "the order may also concern records in {place}, where the look-up has failed: {why}"
-        );
-        report(*place, false, problem);
+/// Tells the clerk where the order has yet to be entered.
+fn report_missing(standing: &Standing) {
+    let partial = "The letter is therefore a partial answer, unless you add --jurisdiction";
+    let silent = "With --jurisdiction, the letter does not say so";
+    for (parts, effect) in [(standing.missing(), partial), (standing.left_out(), silent)] {
+        for part in parts {
+            let place = part.jurisdiction;
+            note(&match &part.cause {
+                Cause::Search => format!(
+                    "{place} allows this search too, but `bailiwick request search` has not entered it there. {effect}"
+                ),
+                Cause::Records => format!(
+                    "the order also concerns records in {place}, but `bailiwick order enter` has not entered it there. {effect}"
+                ),
+                Cause::FailedLookup(why) => format!(
+                    "the order may also concern records in {place}, where the look-up has failed: {why}. {effect}"
+                ),
+                Cause::Announced => {
+                    format!("{place} does not answer, so the letter is a partial answer")
+                }
+            });
+        }
     }
 }
 
@@ -74,27 +65,14 @@ pub(super) async fn run(
     let said = OrderSaid::read(file)?;
     said.check_is_of(view)?;
     let refusing = refusing_places(&policies(profile), view);
-    let dispensable = if view.request.asks_for_last_address() {
-        profile.keyed_jurisdictions().collect()
-    } else {
-        refusing.clone()
-    };
-    let silent = silent_places(&caller.cluster, view, dispensable).await;
+    let places = profile.keyed_jurisdictions().collect();
+    let silent = silent_places(&caller.cluster, view, places).await;
     let views = requests_of(caller, view, &silent).await?;
     let mut keys = BTreeMap::new();
     for jurisdiction in views.iter().map(|it| it.request.jurisdiction) {
         keys.insert(jurisdiction, pseudonym_key(profile, jurisdiction)?);
     }
-    let mut searches = Vec::new();
-    if !options.found.is_empty() {
-        let order = read_order(file)?;
-        let results = load_compared(profile, &options.found, &order)?;
-        for (path, result) in options.found.iter().zip(results) {
-            let key = pseudonym_key(profile, result.jurisdiction)?;
-            let summary = SearchSummary::new(&result, &order, &key);
-            searches.push(summary.map_err(|error| found::not_entered(path, error))?);
-        }
-    }
+    let searches = options.searches(profile, file)?;
     let mut requests = Vec::new();
     for view in &views {
         let jurisdiction = view.request.jurisdiction;
@@ -140,13 +118,12 @@ pub(super) async fn run(
     };
     let mut outline = whole.outline();
     outline.add_unasked(|_| options.unasked());
-    let mut missing = Box::pin(MissingRequests::find(
-        profile,
-        &caller.cluster,
-        &said,
-        &views,
-    ))
-    .await?;
+    let mut whereabouts =
+        Box::pin(find_whereabouts(profile, &caller.cluster, &said, &views)).await?;
+    whereabouts.left_out = options.left_out(caller).await?;
+    let mut parts: Vec<PartStanding> = (requests.iter())
+        .filter_map(|it| PartStanding::of(&it.view, &said.targets, it.is_unread, now()))
+        .collect();
     for place in silent {
         if refusing.contains(&place) {
             note(&format!(
@@ -154,22 +131,24 @@ pub(super) async fn run(
             ));
         } else {
             // The order may have a request there, so not even --jurisdiction makes the letter final.
-            missing.unchecked.remove(&place);
-            outline.add_missing(place, false);
-            note(&format!(
-                "{place} does not answer, so the letter is a partial answer"
-            ));
+            parts.push(PartStanding::missing(place, false));
         }
     }
-    report_missing(&missing, options.jurisdiction.is_some(), &mut outline);
-    let (name, bytes) = match out.extension() {
-        Some(ending) if ending.eq_ignore_ascii_case("pdf") => {
-            ("letter", print(&outline, &[]).bytes)
-        }
-        _ => (
-            "outline",
-            serde_json::to_vec_pretty(&outline).for_file(out)?,
-        ),
+    let is_pdf = (out.extension()).is_some_and(|ending| ending.eq_ignore_ascii_case("pdf"));
+    // The recipient asks the desk itself before it adds records to an outline.
+    let has_mail =
+        (is_pdf || outline.opened().next().is_none()) && has_unread_mail(profile, view).await?;
+    let standing = standing(&whereabouts, &parts, has_mail);
+    if standing.is_held_back() {
+        return Err(held_back("the answer is held back"));
+    }
+    report_missing(&standing);
+    standing.complete(&mut outline);
+    let (name, bytes) = if is_pdf {
+        ("letter", print(&outline, &[]).bytes)
+    } else {
+        let json = serde_json::to_vec_pretty(&outline).for_file(out)?;
+        ("outline", json)
     };
     write_new(out, &bytes)?;
     caller.output.fields(&[(name, out.display().to_string())]);

@@ -13,7 +13,7 @@ use bailiwick_casework::search::{DAYS, search_places};
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_service::failure::OrFail;
-use bailiwick_types::{Jurisdiction, RequestState};
+use bailiwick_types::Jurisdiction;
 use clap::Args;
 
 use crate::caller::Caller;
@@ -167,15 +167,16 @@ fn describe_steps_after_approval(
     let id = &view.id.to_string()[..8];
     let order = options.order.display();
     let given = repeat_options(&options.enter());
-    match view.state {
-        RequestState::NoData | RequestState::Refused if view.selection.count == 0 => format!(
+    if view.selection.count == 0 {
+        format!(
             "no records of that time can be searched: there are none, they were stored without search tokens, or \
              their keys are destroyed too soon (try fewer --days). If nobody is found elsewhere, \
-             write to the authority: bailiwick request letter {id}"
-        ),
-        _ => format!(
+             write to the authority once the search has ended: bailiwick request letter {id}"
+        )
+    } else {
+        format!(
             "{recipient} searches: bailiwick disclose search {id} --out {found}; then enter the \
              order with that file: bailiwick order enter {order} --found {found} {given}"
-        ),
+        )
     }
 }

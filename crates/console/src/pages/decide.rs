@@ -153,6 +153,12 @@ pub(super) fn describe_decision(
 fn consequences(language: Language, file: &CaseFile, decision: Decision) -> Vec<String> {
     let now = &file.now;
     let mut lines = vec![language.of(decide::IS_FINAL).to_owned()];
+    if decision == Decision::Approve && file.request.count == 0 {
+        lines.insert(
+            0,
+            language.of(crate::words::case::LEADS_TO_DENIAL).to_owned(),
+        );
+    }
     if decision != Decision::Approve {
         if now.panel {
             lines.push(language.of(decide::TO_PANEL).to_owned());

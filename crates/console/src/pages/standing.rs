@@ -6,6 +6,7 @@ use bailiwick_api::desk::RequestDetail;
 use bailiwick_api::queue::QueueEntry;
 use bailiwick_casework::tasks::{Actor, CaseTask, Duty, RequestStanding, request_tasks};
 use bailiwick_daemon::clock;
+use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::case::{Awaited, PendingStep};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Name, RequestState, Slot, Timestamp};
@@ -285,11 +286,26 @@ impl RequestStatus {
     }
 }
 
+/// Returns whether a request was refused although no approver, reviewer or panel member has refused its order.
+fn is_refused_by_vaults(detail: &RequestDetail) -> bool {
+    let code = Some(RefusalCode::InsufficientInformation.as_str());
+    let reviews = detail.decisions.iter().map(|said| Some(&*said.decision));
+    let mut decisions = reviews.chain(detail.case.iter().flat_map(|case| {
+        let rules = case.assessments.iter().map(|said| said.code.as_deref());
+        rules.chain(case.panel.iter().map(|vote| Some(&*vote.decision)))
+    }));
+    detail.refusal.as_deref() == code && decisions.all(|decision| decision != code)
+}
+
 /// Returns the state whose name is displayed. The vaults refuse a search that can examine no
 /// records, but that is not a refusal of the order.
 fn shown_state(detail: &RequestFacts<'_>) -> RequestState {
     match (detail.standing.purpose, detail.standing.state) {
-        (Purpose::Search, RequestState::Refused) if detail.count == 0 => RequestState::NoData,
+        (Purpose::Search, RequestState::Refused)
+            if detail.count == 0 && detail.whole.is_none_or(is_refused_by_vaults) =>
+        {
+            RequestState::NoData
+        }
         // The case is not closed for the desk until its answer has been sent.
         (_, RequestState::Closed) if detail.standing.unsent == Some(true) => {
             RequestState::Delivered

@@ -47,6 +47,7 @@ impl Office {
         [
             "/v1/pending",
             "/v1/arrivals/{arrival}/notice",
+            "/v1/arrivals/{arrival}/missing",
             "/v1/arrivals/{arrival}/case",
             "/v1/arrivals/{arrival}/tasks",
             "/v1/preservations",

@@ -75,6 +75,9 @@ pub(crate) struct Dispatch {
     pub(crate) receipt: Option<Digest>,
     /// The requests whose tasks the e-mail completes, and whether it is each one's reply.
     pub(crate) completes: Vec<(RequestKey, bool)>,
+    /// Whether the e-mail is a letter which says that nothing was found.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_denial: bool,
     /// Whether a clerk has taken note that the e-mail has failed.
     pub(crate) is_noted: bool,
 }

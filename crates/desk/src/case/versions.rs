@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use bailiwick_casework::form_times::FIRST_ENTRY;
 use bailiwick_casework::mail::messages::OrderChange;
+use bailiwick_casework::standing::{MissingPart, PartStanding, Stage, Whereabouts, standing};
 use bailiwick_envelope::order::ATTACHMENTS;
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -50,6 +51,9 @@ pub(crate) struct Versions {
     /// be entered. The flag says whether that request is a search.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) missing: BTreeSet<(Jurisdiction, bool)>,
+    /// The results of the present version's look-ups. They are kept because look-ups have a daily budget.
+    #[serde(skip_serializing_if = "Whereabouts::is_empty")]
+    pub(crate) whereabouts: Whereabouts,
 }
 
 /// A later version of an order. Its files stay with its message.
@@ -136,10 +140,25 @@ impl Versions {
 impl Case {
     /// Returns whether the order has been entered in only some of the jurisdictions that it is meant for.
     pub(crate) fn is_partly_entered(&self) -> bool {
-        let versions = &self.mail.versions;
-        !versions.missing.is_empty()
-            && !versions.is_withdrawn()
+        !self.mail.versions.is_withdrawn()
             && self.current_entries().next().is_some()
+            && !self.missing_parts().is_empty()
+    }
+
+    /// Returns the requests that the present version lacks. A request that a clerk has withdrawn is not missing.
+    pub(crate) fn missing_parts(&self) -> Vec<MissingPart> {
+        let versions = &self.mail.versions;
+        let entered = self.current_entries().map(|entry| PartStanding {
+            jurisdiction: entry.jurisdiction,
+            is_search: entry.is_search,
+            stage: Stage::Waiting,
+        });
+        let announced = (versions.missing.iter())
+            .map(|(place, is_search)| PartStanding::missing(*place, *is_search));
+        let parts: Vec<PartStanding> = entered.chain(announced).collect();
+        standing(&versions.whereabouts, &parts, false)
+            .missing()
+            .to_vec()
     }
 
     /// Iterates over the entries of the order's present version.
@@ -263,5 +282,6 @@ impl Case {
             .collect();
         self.mail.versions.to_stop.extend(requests);
         self.mail.versions.missing.clear();
+        self.mail.versions.whereabouts = Whereabouts::default();
     }
 }

@@ -9,6 +9,7 @@
 use std::time::Instant;
 
 use axum::http::StatusCode;
+use bailiwick_answer::Reply;
 use bailiwick_api::cases::CaseSearch;
 use bailiwick_api::desk::{Nothing, OfArrival, OfRequest};
 use bailiwick_casework::correspondence::language::mail_language;
@@ -16,6 +17,7 @@ use bailiwick_casework::mail::messages::OrderChange;
 use bailiwick_casework::mail::{
     CaseMail, Delivery, MAILED_FILE_BYTES, MailKind, Mailbox, NewMail, SentMail, Sorting, addresses,
 };
+use bailiwick_casework::standing::is_denial;
 use bailiwick_client::intake::read_request;
 use bailiwick_daemon::access::Post;
 use bailiwick_daemon::clock;
@@ -240,6 +242,7 @@ pub(crate) async fn send(
         in_reply_to: None,
         receipt: new.receipt,
         completes,
+        is_denial: is_denial(&view) || Reply::nobody_found(&view, language).is_some(),
         is_noted: false,
     };
     let mailroom = desk.mailroom.clone();

@@ -356,6 +356,7 @@ fn acknowledgement(
         in_reply_to: mail.message_id.clone(),
         receipt: None,
         completes: Vec::new(),
+        is_denial: false,
         is_noted: false,
     }
 }

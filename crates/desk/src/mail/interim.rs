@@ -137,6 +137,7 @@ pub(crate) async fn send(
         in_reply_to: None,
         receipt: None,
         completes: Vec::new(),
+        is_denial: false,
         is_noted: false,
     };
     let mailroom = desk.mailroom.clone();

@@ -30,7 +30,7 @@ pub(super) const RETRY_AFTER: Duration = Duration::from_secs(30);
 pub(super) enum NotPosted {
     /// The desk has an e-mail with the same id.
     Repeated,
-    /// The e-mail has records, and no clerk has read a reply about its case.
+    /// The e-mail gives or denies records, and no clerk has read a reply about its case.
     UnreadReply,
     /// The authority has corrected or withdrawn the order that the e-mail answers.
     OrderChanged,
@@ -142,7 +142,7 @@ impl Mailroom {
         }
         let versions = &case.mail.versions;
         let mut answered = dispatch.completes.iter();
-        if (dispatch.has_records() && (versions.is_withdrawn() || versions.awaits_entry()))
+        if (dispatch.has_result() && (versions.is_withdrawn() || versions.awaits_entry()))
             || answered.any(|((_, request), _)| versions.is_replaced(*request))
         {
             return Ok(Err(NotPosted::OrderChanged));

@@ -112,6 +112,7 @@ impl Mailroom {
                     continue;
                 }
                 versions.retyped.insert(request);
+                versions.whereabouts = Default::default();
                 versions.to_stop.push((*key, change.clone()));
                 case.searches.retain(|search| search.request != request);
                 match only_in {

@@ -86,7 +86,12 @@ fn request() -> RequestKey {
 
 /// Posts an answer to [`request`] whose id and receipt code derive from `number`.
 fn post_answer(room: &Mailroom, arrival: Digest, number: u8) -> io::Result<bool> {
-    let dispatch = Dispatch {
+    room.post(arrival, answer_mail(number), b"PK")
+        .map(|posted| posted.is_ok())
+}
+
+fn answer_mail(number: u8) -> Dispatch {
+    Dispatch {
         mail: SentMail {
             id: Digest([number; 32]),
             kind: MailKind::AnswerWithPassphrase,
@@ -101,10 +106,9 @@ fn post_answer(room: &Mailroom, arrival: Digest, number: u8) -> io::Result<bool>
         in_reply_to: None,
         receipt: Some(sha256(&[number])),
         completes: vec![(request(), true)],
+        is_denial: false,
         is_noted: false,
-    };
-    room.post(arrival, dispatch, b"PK")
-        .map(|posted| posted.is_ok())
+    }
 }
 
 /// Returns the arrival of an order that has been acknowledged, and whose answer is due.
@@ -329,6 +333,29 @@ fn no_answer_leaves_while_a_follow_up_is_unread() -> io::Result<()> {
         panic!("only the stranger is acknowledged");
     };
     assert!(to_stranger.to != COURT && !to_stranger.text.contains(arrival.short().as_str()));
+    Ok(())
+}
+
+#[test]
+fn a_follow_up_holds_back_a_denial_but_no_other_letter() -> io::Result<()> {
+    for is_denial in [false, true] {
+        let data = tempfile::tempdir()?;
+        let room = open(&data);
+        let arrival = case(&room);
+        let post = |number| {
+            let mut letter = answer_mail(number);
+            (letter.mail.kind, letter.is_denial) = (MailKind::Letter, is_denial);
+            room.post(arrival, letter, b"%PDF")
+        };
+        assert_eq!(post(1)?, Ok(()));
+        let follow_up = Incoming {
+            case_numbers: vec![arrival.short()],
+            ..from(COURT)
+        };
+        deliver(&room, &follow_up);
+        assert_eq!(delivery(&room, 1) == Delivery::Failed, is_denial);
+        assert_eq!(post(2)?.is_err(), is_denial);
+    }
     Ok(())
 }
 

@@ -12,11 +12,13 @@ use super::Mailroom;
 use crate::case::correspondence::Dispatch;
 
 impl Dispatch {
-    pub(super) fn has_records(&self) -> bool {
-        matches!(
-            self.mail.kind,
-            MailKind::AnswerForCertificate | MailKind::AnswerWithPassphrase
-        )
+    /// Returns whether the e-mail gives records or denies them.
+    pub(super) fn has_result(&self) -> bool {
+        self.is_denial
+            || matches!(
+                self.mail.kind,
+                MailKind::AnswerForCertificate | MailKind::AnswerWithPassphrase
+            )
     }
 }
 
@@ -111,7 +113,7 @@ impl Mailroom {
         for answer in dispatches
             .iter()
             .flatten()
-            .filter(|dispatch| dispatch.has_records())
+            .filter(|dispatch| dispatch.has_result())
         {
             self.advance(case, answer.mail.id, Delivery::Failed, now)?;
         }
@@ -126,7 +128,7 @@ impl Mailroom {
         let (unread, _) = self.inbox.measure(|reply| {
             reply.is_unread_reply(case) && !(is_copy && reply.mail.confirms_receipt)
         });
-        dispatch.has_records()
+        dispatch.has_result()
             && (unread > 0
                 || self.inbox.has_damaged_message(case)
                 || (self.inbox.waits_for_later_mail(case)

@@ -12,7 +12,7 @@ use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::{Order, Policy};
 use bailiwick_service::http::Problem;
 use bailiwick_types::account::number_or_address;
-use bailiwick_types::{Digest, Identity, Jurisdiction, Name, RequestId, Timestamp};
+use bailiwick_types::{Digest, Identity, Jurisdiction, Name, RequestId, RequestState, Timestamp};
 use serde::Deserialize;
 
 use super::OpenRequest;
@@ -147,8 +147,12 @@ impl Listing<'_> {
             }
             standing.is_unchecked |= is_held;
             let mut listed = self.listed(&standing, parts, case.received_at);
-            // Later mail becomes the case's task only when its records are about to be used.
-            let uses_records = |duty| matches!(duty, Duty::Find | Duty::Open | Duty::Send);
+            // Later mail becomes the case's task only when its records are about to be used or denied.
+            let denies = (parts.iter()).any(|part| part.standing.state == RequestState::NoData);
+            let uses_records = |duty| {
+                matches!(duty, Duty::Find | Duty::Open | Duty::Send)
+                    || (denies && duty == Duty::Letter)
+            };
             if listed.tasks.iter().any(|task| uses_records(task.duty))
                 && let Some(later) = later.get(&id)
             {

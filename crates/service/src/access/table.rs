@@ -75,6 +75,7 @@ table! {
     "POST /v1/arrivals/{arrival}/closed", Program | Clerk, Always, "close-arrival";
     "GET /v1/arrivals/{arrival}/case", Program | Clerk, Jurisdiction, "read-case";
     "POST /v1/arrivals/{arrival}/searches", Program | Clerk, Jurisdiction, "note-search";
+    "POST /v1/arrivals/{arrival}/missing", Program | Clerk, Jurisdiction, "settle-missing";
     "GET /v1/arrivals/{arrival}/notice", Program | Clerk, Jurisdiction, "read-notice";
     "POST /v1/arrivals/{arrival}/notice", Clerk, Jurisdiction, "confirm-notice";
     "POST /v1/arrivals/{arrival}/secrecy", Program | Clerk, Jurisdiction, "extend-secrecy";
@@ -220,6 +221,7 @@ table! {
     "GET /orders/{order}/case", Clerk, Jurisdiction;
     "GET /orders/{order}/answer", Clerk, NotStopped;
     "POST /orders/{order}/sent", Clerk, Jurisdiction;
+    "POST /orders/{order}/missing", Clerk, Jurisdiction;
     "GET /orders/{order}/notice", Clerk, Jurisdiction;
     "POST /orders/{order}/notice", Clerk, Jurisdiction;
     "POST /orders/{order}/secrecy", Clerk, Jurisdiction;

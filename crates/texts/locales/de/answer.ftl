@@ -600,5 +600,6 @@ last_address-last-used = Zuletzt benutzt: { $login }.
 last_address-searched = { $search } galt der im Rechtsraum { $place } zuletzt erfassten Adresse, bis einschließlich der Minute { $cutoff } UTC. Keine dieser beiden Zeiten ist eine Nutzungszeit.
 last_address-none = { $search } hat im Rechtsraum { $place } keine letzte Adresse dieses Kontos ergeben.
 last_address-unasked = In unseren Systemen in { $places } konnten wir die letzte Adresse dieses Kontos nicht abfragen. Dort kann eine spätere Nutzung gespeichert sein.
+last_address-only-where-found = Eine spätere Nutzung dieses Kontos kann in { $places } gespeichert sein. Wir haben seine letzte Adresse nur dort gesucht, wo unsere Suche es gefunden hat.
 last_address-kind = Letzte IP-Adresse
 last_address-up-to = bis { $cutoff }

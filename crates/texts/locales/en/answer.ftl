@@ -861,6 +861,9 @@ last_address-none = { $search } found no last address of this account in { $plac
 
 # Values: $places
 last_address-unasked = We could not ask our own systems in { $places } for this account's last address. A later use may be on record there.
+
+# Values: $places
+last_address-only-where-found = A later use of this account may be on record in { $places }. We looked for its last address only where our search found it.
 last_address-kind = Last IP address
 
 # Values: $cutoff

@@ -127,7 +127,7 @@ arrival-lower-case-has-records = { $lower } has records in { $places }, but the 
 # Values: $target, $places
 arrival-may-have-records = { $target } may have records in { $places }, where it could not be checked.
 
-arrival-look-again = Reload this page to ask again. Otherwise the answer may lack records.
+arrival-look-again = Reload this page to ask again. Otherwise the answer stays partial if that jurisdiction accepts the order.
 
 # Values: $target
 arrival-needs-search = { $target } needs a search.
@@ -394,6 +394,7 @@ case-counts-from = Your approval counts from
 
 case-counts-sooner = In an emergency, confirm it with your key file (“bailiwick review confirm”): it then counts at once. Without a key file, you cannot shorten the wait.
 case-look-again = Look again on another device that has your key file: its Bailiwick icon, or “bailiwick review look”, opens a page with what was signed in your name. If you did not decide something, take it back there. If you have no such device, ask whoever runs your organisation's server to look for you.
+case-leads-to-denial = Nothing will be released. If the request passes, the authority is told that nothing was found.
 case-take-back = Take my decision back
 case-answers = Your answers
 case-keep-answers = The log has only a salted digest of them. If you wrote a note or a reason, download them now: this console then keeps no copy for an audit.
@@ -519,7 +520,7 @@ case_mail-discard = Discard
 case_mail-of-strangers-title = Without a case
 case_mail-of-strangers-meaning = These e-mails come from addresses that the register does not have, or were taken out of a case. An authority's first order arrives here, and its deadline is running.
 case_mail-item-unknown = In no case
-case_mail-unread = A message about this case is unread, and may correct or withdraw the order. No records are opened or sent until a clerk has read it.
+case_mail-unread = A message about this case is unread, and may correct or withdraw the order. No records are opened, sent or denied until a clerk has read it.
 case_mail-suggested = An unread e-mail may be about this case. Read it, and accept or dismiss it. No records are opened or sent until then.
 case_mail-later = The authority has sent later e-mails
 case_mail-later-holds = An attachment may correct or withdraw this order. Open each e-mail, and mark the cases that it changes. No records are opened or sent until then.
@@ -1090,6 +1091,11 @@ desk-partly-entered = Only a part of the order has been entered
 
 # Values: $places
 desk-enter-in = Enter the order in { $places }
+desk-missing-hint = There may be records there, so the answer is partial until then. If you leave a jurisdiction out, the answer says nothing about it.
+desk-look-up-again = Repeat the failed look-ups
+
+# Values: $place
+desk-leave-out = Leave { $place } out of the answer
 desk-not-applied = A request for this order is already open, so your changes were not applied. To correct it, replace it on the case's page.
 desk-entered-yourself = You have already entered it: this is the same request.
 desk-see-request = See the request
@@ -2378,6 +2384,7 @@ service_error-code-hold-replayed = This has already been entered.
 service_error-code-change-expired = The proposal has expired. Make it again.
 service_error-code-change-callback = Call the authority back before you confirm this change.
 service_error-code-no-letter = There is nothing to write to the authority about this request at the moment.
+service_error-code-part-open = Another part of this order is missing, unfinished or refused, so no letter can say “no data” for this part alone. Send the answer to the whole order from the case's page.
 service_error-code-no-form = Annex III is only for European orders. Write a letter instead.
 service_error-code-frozen = The request has been stopped, or the jurisdiction is frozen. Nothing can be released.
 service_error-code-not-opened = This could not be opened. Try again in a minute, and tell the console's operator if it fails again.

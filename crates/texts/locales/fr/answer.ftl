@@ -604,5 +604,6 @@ last_address-last-used = Dernière utilisation : { $login }.
 last_address-searched = { $search } a porté sur la dernière adresse enregistrée dans le ressort { $place }, jusqu'à la minute { $cutoff } UTC incluse. Aucune de ces deux heures n'est une heure d'utilisation.
 last_address-none = { $search } n'a pas trouvé de dernière adresse de ce compte dans le ressort { $place }.
 last_address-unasked = Nous n'avons pas pu rechercher la dernière adresse de ce compte dans nos systèmes du ressort { $places }. Une utilisation plus récente peut y être enregistrée.
+last_address-only-where-found = Une utilisation plus récente de ce compte peut être enregistrée dans nos systèmes du ressort { $places }. Nous n'avons cherché sa dernière adresse que là où notre recherche l'a trouvé.
 last_address-kind = Dernière adresse IP
 last_address-up-to = jusqu'au { $cutoff }

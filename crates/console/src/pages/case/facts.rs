@@ -313,6 +313,11 @@ fn record_facts(language: Language, file: &CaseFile, order: Option<&Order>) -> V
         ),
         fact(language.of(case::RECIPIENT), request.recipient.as_str()),
     ];
+    if request.count == 0 && request.state.is_open() {
+        facts[0]
+            .values
+            .push(language.of(case::LEADS_TO_DENIAL).into());
+    }
     facts.extend(order.into_iter().flat_map(|order| period(language, order)));
     facts
 }

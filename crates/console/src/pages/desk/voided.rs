@@ -8,7 +8,7 @@ use bailiwick_api::desk::{Nothing, OfRequest, RequestDetail, Withdrawal};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::IntakeFindings;
-use bailiwick_types::Digest;
+use bailiwick_types::{Digest, RequestState};
 
 use super::arrival;
 use super::draft::{OrderDraft, ReplacedRequest};
@@ -21,13 +21,14 @@ use crate::visit::{CasePath, Visit};
 /// The rule under which approvers refuse a request that names other policies than theirs.
 const POLICY_RULE: &str = "R28";
 
-/// Returns whether only a change of policy has stopped a request, and its authority still waits.
+/// Returns whether only a change of policy or an upgrade has stopped a request, and its authority still waits.
 pub(super) fn is_voided(detail: &RequestDetail) -> bool {
     let mut assessments = detail.case.iter().flat_map(|case| &case.assessments);
     detail.wrongly_entered == Some(true)
         && detail.unsent == Some(true)
         && clock::now() < detail.lapses.0
         && (!detail.state.is_end()
+            || detail.state == RequestState::NoData
             || assessments.any(|said| said.rule.as_deref() == Some(POLICY_RULE)))
 }
 

@@ -383,9 +383,7 @@ fn later_mail_holds_a_copy_of_an_answer_only_until_its_receipt_is_confirmed() ->
     assert!(post_answer(&room, case, 1)?);
     send_all(&room);
     deliver(&room, &from(COURT));
-    let (_, mut copy) = room
-        .find_dispatch(Dispatch::has_records)
-        .expect("an answer");
+    let (_, mut copy) = room.find_dispatch(Dispatch::has_result).expect("an answer");
     copy.mail.id = Digest([2; 32]);
     copy.mail.delivery = Delivery::Waiting;
     copy.completes.clear();

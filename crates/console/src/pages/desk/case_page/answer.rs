@@ -5,6 +5,7 @@ use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_answer::order::{Outcome, Status, outcomes};
 use bailiwick_api::desk::{OfRequest, RequestDetail};
 use bailiwick_api::packages::{PackageLine, ToOpen};
+use bailiwick_casework::standing::Standing;
 use bailiwick_types::RequestId;
 
 use super::order_case::{self, PART};
@@ -206,7 +207,7 @@ pub(in crate::pages::desk) async fn open_and_send(
     };
     let (_, outline) = order_case::read(&visit, id, None).await?;
     let is_complete = outline.opened().any(|part| part.request == of.request)
-        && !has_outcome(&outline, &Outcome::Open)
+        && Standing::of_outline(&outline, false).is_final()
         && !has_outcome(&outline, &Outcome::NotSearched);
     let needs_look =
         (opened.iter()).any(|line| line.request == of.request && line.has_escapes == Some(true));

@@ -47,7 +47,7 @@ use answer::Answer;
 use head::CaseHead;
 use history::Entry;
 use part::{PartView, ShownRequest};
-use parts::{PartRow, WholeCase};
+use parts::{MissingStep, PartRow, WholeCase};
 
 /// How long the page after entering an order waits for the approvers' automatic check, which
 /// decides the clerk's next step.
@@ -68,8 +68,8 @@ struct CasePage {
     /// The order's form. It is the next step if there is no `part`, and is folded away otherwise.
     order: Option<OrderSection>,
     part: Option<PartView>,
-    /// The link that enters the missing requests, if that is the next step.
-    missing: Option<Link>,
+    /// The step that enters the missing requests, if that is the next one.
+    missing: Option<MissingStep>,
     /// Whether the case is held back or lacks a request, so that its next step is above the part's.
     is_held_back: bool,
     /// The tasks that are done elsewhere.
@@ -299,7 +299,7 @@ async fn at_part(
     let mut missing = None;
     if let Some(whole) = whole.as_ref().filter(|_| !is_held_back) {
         if !part.lead_to_order(visit, whole) {
-            missing = whole.entry_link(visit);
+            missing = whole.missing_step(visit);
         }
         part.offer_sending(visit, &of, whole);
     }

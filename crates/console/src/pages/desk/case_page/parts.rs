@@ -5,6 +5,7 @@ use bailiwick_answer::order::{Outcome, Outline, Status, outcomes};
 use bailiwick_api::cases::OrderCase;
 use bailiwick_api::desk::{OfRequest, RequestDetail};
 use bailiwick_casework::mail::CaseMail;
+use bailiwick_casework::standing::{PartStanding, Stage, Standing};
 use bailiwick_casework::tasks::Duty;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Digest, RequestId, RequestState};
@@ -13,7 +14,6 @@ use super::order_case;
 use crate::page_error::PageError;
 use crate::pages::desk::assignment;
 use crate::pages::desk::office::case_mail;
-use crate::pages::desk::sheet::Link;
 use crate::pages::desk::voided::is_voided;
 use crate::pages::standing::{Deadline, Reader, RequestStatus};
 use crate::visit::Visit;
@@ -45,6 +45,17 @@ pub(super) struct PartRow {
     /// Whether the visitor can do something other than send the letter.
     pub(super) has_work: bool,
     due: Option<Deadline>,
+}
+
+/// The step of a case that lacks requests.
+pub(super) struct MissingStep {
+    /// The URL of the form that enters them.
+    pub(super) url: String,
+    pub(super) text: String,
+    /// The URL at which a clerk repeats the look-ups, or leaves a jurisdiction out.
+    pub(super) action: String,
+    /// Each jurisdiction, with the text of the button that leaves it out.
+    pub(super) leave_out: Vec<(String, String)>,
 }
 
 /// Returns the name by which a case's page calls one of its requests.
@@ -118,8 +129,8 @@ impl WholeCase {
         self.outline.missing().next().is_some()
     }
 
-    /// Returns the link to the form that enters the missing requests, if there are any.
-    pub(super) fn entry_link(&self, visit: &Visit) -> Option<Link> {
+    /// Returns the step that enters the missing requests, if there are any.
+    pub(super) fn missing_step(&self, visit: &Visit) -> Option<MissingStep> {
         let missing = || self.outline.missing();
         let mut places: Vec<&str> = missing().map(|part| part.jurisdiction.as_str()).collect();
         places.dedup();
@@ -129,16 +140,19 @@ impl WholeCase {
         } else {
             "?only=accounts"
         };
-        self.lacks_request().then(|| Link {
-            url: visit
-                .console
-                .address(&format!("/orders/{}{query}", self.id)),
+        let order = visit.console.address(&format!("/orders/{}", self.id));
+        let leave_out =
+            |place: &&str| ((*place).to_owned(), desk::leave_out(visit.language, place));
+        self.lacks_request().then(|| MissingStep {
+            url: format!("{order}{query}"),
             text: desk::enter_in(visit.language, &places.join(", ")),
+            action: format!("{order}/missing"),
+            leave_out: places.iter().map(leave_out).collect(),
         })
     }
 
     pub(super) fn is_partial(&self) -> bool {
-        has_outcome(&self.outline, &Outcome::Open)
+        !Standing::of_outline(&self.outline, false).is_final()
     }
 
     /// Returns whether any part has been answered.
@@ -190,8 +204,11 @@ fn row(
     detail: &RequestDetail,
     status: &RequestStatus,
 ) -> PartRow {
-    let is_uncompared = awaits_comparison(outline, detail) && has_outcome(outline, &Outcome::Open);
-    let is_ready = !is_uncompared && awaits_letter(outline, detail, status);
+    let stage = PartStanding::in_outline(outline, detail.id).map(|part| part.stage);
+    let is_uncompared = stage == Some(Stage::Uncompared);
+    let is_ready = status.asks(Duty::Send)
+        || (status.asks(Duty::Letter) && stage.is_none_or(Stage::is_finished))
+        || (status.asks(Duty::Find) && names_nobody(outline, detail) && !awaits_entry(outline));
     let comparison = status.steps.iter().find(|step| step.duty == Duty::Compare);
     let own = status.steps.iter().find(|step| step.can_take);
     let step = comparison.or(own).or(status.steps.first());
@@ -217,19 +234,12 @@ fn row(
     }
 }
 
-/// Returns whether all that remains to be done for a request is to send the letter.
-fn awaits_letter(outline: &Outline, detail: &RequestDetail, status: &RequestStatus) -> bool {
-    let names_nobody = outline.parts.iter().any(|part| {
+/// Returns whether a request is a search that has been run, and leads to no request.
+fn names_nobody(outline: &Outline, detail: &RequestDetail) -> bool {
+    outline.parts.iter().any(|part| {
         part.request == detail.id
             && matches!(&part.status, Status::Searched(report) if !report.matches.values().any(|found| found.names_somebody()))
-    });
-    // A request without records has ended, but the letter calls it open until the approvers have read the order.
-    let is_unread = detail.state == RequestState::NoData
-        && (outline.parts.iter())
-            .any(|part| part.request == detail.id && part.status == Status::Open);
-    status.asks(Duty::Send)
-        || (status.asks(Duty::Letter) && !is_unread)
-        || (status.asks(Duty::Find) && names_nobody && !awaits_entry(outline))
+    })
 }
 
 /// Returns whether the clerk must go on from a search to the order, whomever the search found.
@@ -255,12 +265,4 @@ pub(super) fn has_followed_searches(case: &OrderCase, outline: &Outline) -> bool
     following().next().is_some()
         && following().all(|detail| stands(detail.state))
         && !outline.parts.iter().any(|part| has_people(&part.status))
-}
-
-/// Returns whether a request found no records, and no second person has seen its targets.
-fn awaits_comparison(outline: &Outline, detail: &RequestDetail) -> bool {
-    outline
-        .parts
-        .iter()
-        .any(|part| part.request == detail.id && part.has_no_records() && !part.is_compared)
 }

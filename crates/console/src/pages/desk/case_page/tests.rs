@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_answer::Language;
+use bailiwick_answer::cover::Period;
 use bailiwick_answer::order::{Matches, Outline, SearchReport, Status};
 use bailiwick_api::cases::OrderCase;
 use bailiwick_api::desk::{KeptOrder, RequestDetail, SignerDetail};
@@ -12,7 +13,7 @@ use bailiwick_casework::mail::{CaseMail, NewMail};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::case::{Correction, PendingStep};
 use bailiwick_envelope::statement::Stated;
-use bailiwick_types::{Digest, HoldId, RequestId, RequestState};
+use bailiwick_types::{Category, Digest, HoldId, RequestId, RequestState};
 use serde_json::json;
 
 use crate::pages::desk::tests::{assert_says, dropped, signed};
@@ -353,6 +354,52 @@ async fn a_missing_request_is_the_next_step() {
             .text
             .contains(Language::English.of(case_page::OPEN_AND_SEND))
     );
+}
+
+#[tokio::test]
+async fn a_clerk_leaves_a_missing_part_out_on_purpose() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let add = |outline: &mut Outline| outline.add_missing("FR".parse().expect("a state"), false);
+    let id = changed_parts(&world, &ada, Status::Refused(Vec::new()), add).await;
+    let (form, upstream) = (
+        format!("/orders/{id}/missing"),
+        format!("/v1/arrivals/{id}/missing"),
+    );
+    assert_says(
+        &world.get(&path(APPROVED), &ada).await,
+        &[&form, "Leave FR out of the answer"],
+    );
+    world.office.answer(&upstream, &json!({}));
+    world.post(&form, &[], &ada).await;
+    world.post(&form, &[("leave_out", "FR")], &ada).await;
+    assert_eq!(
+        world.office.posted::<serde_json::Value>(&upstream),
+        [json!({"leave_out": []}), json!({"leave_out": ["FR"]})]
+    );
+}
+
+#[tokio::test]
+async fn unread_mail_holds_back_the_download_of_a_denial() {
+    for has_mail in [false, true] {
+        let world = World::at(&Arc::default());
+        let ada = world.cookie();
+        let empty = Status::NoData {
+            kinds: vec![Category::Ip],
+            period: Period {
+                from: clock::now(),
+                to: clock::now(),
+            },
+        };
+        let id = changed_parts(&world, &ada, empty, |outline| drop(outline.parts.remove(0))).await;
+        let mut kept = KeptOrder::new(ORDER.to_owned(), id);
+        kept.has_unread_mail = Some(has_mail);
+        world
+            .office
+            .answer(&format!("/v1{}/order", path(APPROVED)), &kept);
+        let download = world.get(&format!("/orders/{id}/answer"), &ada).await;
+        assert_eq!(download.status, if has_mail { 409 } else { 200 });
+    }
 }
 
 #[tokio::test]

@@ -90,6 +90,7 @@ pub(super) fn routes() -> Router<Arc<Console>> {
         .route("/erasure/decide", post(signing::decide))
         .route("/orders/{order}/answer", get(order_case::download))
         .route("/orders/{order}/sent", post(order_case::mark_sent))
+        .route("/orders/{order}/missing", post(order_case::settle_missing))
         .route(
             "/orders/{order}/notice",
             get(user_notice::show)

@@ -8,6 +8,7 @@ use bailiwick_answer::order::{Outline, Status, print};
 use bailiwick_api::cases::OrderCase;
 use bailiwick_api::desk::{Nothing, RequestDetail};
 use bailiwick_api::packages::{AskedAnswer, OrderAnswer};
+use bailiwick_casework::standing::{MissingChoice, Standing};
 use bailiwick_policy::is_same_reference;
 use bailiwick_types::{Digest, RequestState};
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -80,7 +81,8 @@ pub(super) async fn download(
     if mixes_orders(&case, &outline) {
         return Err(PageError::NotFound);
     }
-    if outline.opened().next().is_some()
+    // The desk is asked about mail only if mail could hold this letter back.
+    if Standing::of_outline(&outline, true).is_held_back()
         && let Some(refusal) =
             mailbox::refuse_while_held_back(&visit, &case_mail::first_request(&case)?).await?
     {
@@ -132,6 +134,22 @@ pub(super) async fn mark_sent(
             }
         }
     }
+    let next = visit.console.address(&format!("/orders/{id}/case"));
+    Ok(Redirect::to(&next).into_response())
+}
+
+/// `POST /orders/{order}/missing`: leaves a jurisdiction out of the answer, or repeats the failed look-ups.
+pub(super) async fn settle_missing(
+    visit: Visit,
+    PathParameters(id): PathParameters<Digest>,
+    Fields(form): Fields<Vec<(String, String)>>,
+) -> Result<Response, PageError> {
+    let places = form.iter().filter(|(name, _)| name == "leave_out");
+    let leave_out = places
+        .map(|(_, place)| parse_field(place))
+        .collect::<Result<_, _>>()?;
+    let path = format!("/v1/arrivals/{id}/missing");
+    let _: Nothing = visit.post(&path, &MissingChoice { leave_out }).await?;
     let next = visit.console.address(&format!("/orders/{id}/case"));
     Ok(Redirect::to(&next).into_response())
 }

@@ -1,0 +1,162 @@
+//! Decides what may be said about an order: which jurisdictions it still needs, whether its answer is
+//! final or held back, and whether a denial may be written. The console, the desk and the commands
+//! gather the facts, and all obey [`standing`]. Nothing here uses a clock, a disk or the network.
+//!
+//! ```text
+//! part         how far one request has come
+//! whereabouts  what look-ups have shown about the jurisdictions without a request
+//! ```
+//!
+//! # Security
+//! "No data" tells an authority something about a user. No decision here reads how many records an
+//! unfinished or refused request has selected.
+
+mod part;
+#[cfg(test)]
+mod tests;
+mod whereabouts;
+
+use bailiwick_answer::order::Outline;
+use bailiwick_types::Jurisdiction;
+
+use crate::comparison::NOT_COMPARED;
+use crate::reading::NOT_READ;
+
+pub(crate) use part::refusal_of;
+pub use part::{PartStanding, Stage, is_denial};
+pub use whereabouts::{Cause, Finding, MissingChoice, MissingPart, Whereabouts};
+
+/// What may be said about an order at present.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Standing {
+    parts: Vec<PartStanding>,
+    missing: Vec<MissingPart>,
+    left_out: Vec<MissingPart>,
+    has_unread_mail: bool,
+}
+
+/// The reason why an authority cannot be told that no data are held.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Obstacle {
+    /// The request has not passed its checks, whether or not it has records.
+    #[error("the request has not been decided yet")]
+    Undecided,
+    /// The request was refused or stopped, whether or not it has records.
+    #[error("the request was not carried out, so nothing may be said about its records")]
+    Refused,
+    /// See [`Stage::Unread`].
+    #[error("{NOT_READ}")]
+    Unread,
+    /// See [`Stage::Unchecked`].
+    #[error("the request ended before its order had passed all checks")]
+    Unchecked,
+    /// See [`Stage::Uncompared`].
+    #[error("{NOT_COMPARED}")]
+    Uncompared,
+    /// The order needs a request in this jurisdiction.
+    #[error("the order may concern records in {0}, and has not been entered there")]
+    Missing(Jurisdiction),
+    /// The order's part in this jurisdiction is unfinished or refused. A denial for the others would
+    /// show where the records are.
+    #[error("the order's request in {0} is unfinished or refused")]
+    OtherPart(Jurisdiction),
+    /// An e-mail may correct or withdraw the order.
+    #[error("the desk has an unread e-mail, which may correct or withdraw the order")]
+    UnreadMail,
+}
+
+/// Decides what may be said about an order that has these `parts`.
+pub fn standing(
+    whereabouts: &Whereabouts,
+    parts: &[PartStanding],
+    has_unread_mail: bool,
+) -> Standing {
+    let (announced, entered): (Vec<PartStanding>, Vec<PartStanding>) =
+        parts.iter().partition(|part| part.stage == Stage::Missing);
+    let (left_out, needed): (Vec<MissingPart>, Vec<MissingPart>) = whereabouts
+        .needs(&entered)
+        .partition(|need| whereabouts.left_out.contains(&need.jurisdiction));
+    let announced = announced.iter().map(|part| MissingPart {
+        jurisdiction: part.jurisdiction,
+        is_search: part.is_search,
+        cause: Cause::Announced,
+    });
+    let mut missing: Vec<MissingPart> = announced.chain(needed).collect();
+    missing.sort_by_key(|part| (part.jurisdiction, part.is_search));
+    missing.dedup_by_key(|part| (part.jurisdiction, part.is_search));
+    Standing {
+        parts: entered,
+        missing,
+        left_out,
+        has_unread_mail,
+    }
+}
+
+impl Standing {
+    /// Works like [`standing`] for a caller who has only the outline, with its missing parts.
+    pub fn of_outline(outline: &Outline, has_unread_mail: bool) -> Self {
+        let parts = PartStanding::all_of(outline);
+        standing(&Whereabouts::default(), &parts, has_unread_mail)
+    }
+
+    /// Returns the requests that have yet to be entered.
+    pub fn missing(&self) -> &[MissingPart] {
+        &self.missing
+    }
+
+    /// Returns the requests that would be missing, had a clerk not left them out on purpose.
+    pub fn left_out(&self) -> &[MissingPart] {
+        &self.left_out
+    }
+
+    /// Adds the missing requests to the outline of the letter, which makes it a partial answer.
+    pub fn complete(&self, outline: &mut Outline) {
+        for part in &self.missing {
+            outline.add_missing(part.jurisdiction, part.is_search);
+        }
+    }
+
+    /// Returns whether no part is missing or unfinished.
+    pub fn is_final(&self) -> bool {
+        self.missing.is_empty() && self.parts.iter().all(|part| part.stage.is_finished())
+    }
+
+    /// Returns whether the answer gives or denies records, and must wait until a clerk has read an e-mail.
+    pub fn is_held_back(&self) -> bool {
+        self.has_unread_mail && self.parts.iter().any(|part| part.stage.has_result())
+    }
+
+    /// Checks that a letter about the part `own` may say that no data are held. Without a part, the
+    /// letter is about an order that was never entered.
+    ///
+    /// # Errors
+    /// Returns the first [`Obstacle`].
+    pub fn check_denial(&self, own: Option<PartStanding>) -> Result<(), Obstacle> {
+        let is_released = match own.map(|own| own.stage) {
+            Some(Stage::Missing | Stage::Waiting) => return Err(Obstacle::Undecided),
+            Some(Stage::Refusal) => return Err(Obstacle::Refused),
+            Some(Stage::Unread) => return Err(Obstacle::Unread),
+            Some(Stage::Unchecked) => return Err(Obstacle::Unchecked),
+            Some(Stage::Uncompared) => return Err(Obstacle::Uncompared),
+            Some(Stage::Released) => true,
+            Some(Stage::Denial) | None => false,
+        };
+        // A letter about a request whose records were opened always says that it concerns only a part.
+        let is_about_part = is_released && own.is_some_and(|own| !own.is_search);
+        if let Some(part) = self.missing.first().filter(|_| !is_about_part) {
+            return Err(Obstacle::Missing(part.jurisdiction));
+        }
+        let here = own.map(|own| own.jurisdiction);
+        // A part that lacks only its comparison has no records either.
+        let may_have_records = |part: &&PartStanding| {
+            Some(part.jurisdiction) != here
+                && !part.stage.has_result()
+                && part.stage != Stage::Uncompared
+        };
+        match self.parts.iter().find(may_have_records) {
+            Some(part) if !is_released => Err(Obstacle::OtherPart(part.jurisdiction)),
+            _ if self.has_unread_mail => Err(Obstacle::UnreadMail),
+            _ => Ok(()),
+        }
+    }
+}

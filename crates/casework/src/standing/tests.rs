@@ -1,0 +1,462 @@
+//! Tests of what may be said about an order. The seeded ones compare the letters with the truth, and
+//! with those of a second world that has other records.
+
+#![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+
+use bailiwick_answer::impossibility::Certificate;
+use bailiwick_answer::order::{Outcome, outcomes};
+use bailiwick_answer::{Heading, Language, Reply};
+use bailiwick_client::holdings::Holdings;
+use bailiwick_envelope::approval::{
+    Approval, ApprovalStatement, Decision, RefusalCode, RosterReference,
+};
+use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
+use bailiwick_envelope::case::{CaseView, RequestView};
+use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::statement::{CaseStatement, Stated};
+use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
+use bailiwick_envelope::{Signature, SigningKey};
+use bailiwick_testkit::parties::name;
+use bailiwick_testkit::views::view_about;
+use bailiwick_threshold::PseudonymKey;
+use bailiwick_types::{CertificateId, Digest, RequestId, RequestState, Role, Slot, Timestamp};
+
+use super::*;
+use crate::correspondence::OrderSaid;
+use crate::correspondence::coverage::{Coverage, pseudonyms};
+use crate::letter::Draft;
+use crate::whole_order::{DoubtfulEvents, OrderRequest, WholeOrder};
+
+const NOW: Timestamp = Timestamp(0);
+const SEEDS: u64 = 3000;
+
+fn places() -> [Jurisdiction; 3] {
+    ["DE", "FR", "US"].map(|code| code.parse().unwrap())
+}
+
+fn key() -> PseudonymKey {
+    PseudonymKey::new(1, [1; 32])
+}
+
+/// A seeded source of choices.
+struct Dice(u64);
+
+impl Dice {
+    fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
+        self.0 = (self.0.wrapping_mul(6_364_136_223_846_793_005))
+            .wrapping_add(1_442_695_040_888_963_407);
+        choices[(self.0 >> 33) as usize % choices.len()]
+    }
+
+    fn toss(&mut self) -> bool {
+        self.pick(&[false, true])
+    }
+}
+
+/// Returns a typed order's request that has entered the checks, and whose call-back is confirmed.
+fn request(place: Jurisdiction, target: &str, state: RequestState) -> RequestView {
+    let mut view = view_about(&pseudonyms(&key(), target));
+    view.id = RequestId([place.as_str().as_bytes()[0]; 32]);
+    view.request.jurisdiction = place;
+    view.request.not_after = Timestamp(u64::MAX);
+    view.state = state;
+    view.rosters = vec![RosterReference {
+        certificate: CertificateId([1; 32]),
+        roster: 0,
+    }];
+    let call = Stated::CalledBack {
+        contact: Digest([1; 32]),
+        confirmed: true,
+    };
+    view.case = Some(CaseView {
+        ticket: OrderTicket {
+            forum: view.request.forum,
+            instrument: name("order"),
+            authority: name("court"),
+            officer: name("officer"),
+            order: Digest([5; 32]),
+            priority: TicketPriority::Routine,
+            signature: None,
+        },
+        terms: None,
+        assessments: Vec::new(),
+        statements: vec![CaseStatement::unsigned(
+            view.id,
+            call,
+            name("colleague"),
+            NOW,
+        )],
+        panel: Vec::new(),
+        decide_by: None,
+    });
+    view
+}
+
+fn assess(view: &mut RequestView, disposition: AssessedDisposition) {
+    let said = Role::ALL.map(|role| Assessment {
+        request: view.id,
+        role,
+        slot: Slot::new(1).unwrap(),
+        disposition,
+        findings: Digest([0; 32]),
+        terms: Default::default(),
+        quorum: Default::default(),
+        notice: Default::default(),
+        at: NOW,
+        signature: Signature([0; 64]),
+    });
+    view.case.as_mut().unwrap().assessments = said.into();
+}
+
+fn order(target: &str) -> OrderSaid {
+    OrderSaid {
+        targets: vec![target.to_owned()],
+        ..OrderSaid::default()
+    }
+}
+
+fn heading() -> Heading {
+    Heading {
+        sender: Vec::new(),
+        signatory: Vec::new(),
+        authority: "Amtsgericht".to_owned(),
+        reference: "2026/4711".to_owned(),
+        case: "01010101".to_owned(),
+        received_at: NOW,
+        written_at: NOW,
+    }
+}
+
+/// Returns an order's standing, and the outline of its answer.
+fn answer(order: &OrderSaid, views: &[RequestView], known: &Whereabouts) -> (Standing, Outline) {
+    let key = key();
+    let requests: Vec<OrderRequest<'_>> = (views.iter().cloned())
+        .map(|view| OrderRequest {
+            view,
+            key: &key,
+            gaps: Vec::new(),
+            is_closed: false,
+            may_lack_records: false,
+            losses: Vec::new(),
+            events: DoubtfulEvents::default(),
+            is_unread: false,
+        })
+        .collect();
+    let whole = WholeOrder {
+        heading: heading(),
+        language: Language::English,
+        order,
+        requests: &requests,
+        searches: &[],
+        policies: &[],
+    };
+    let parts = PartStanding::of_others(views, &order.targets, NOW);
+    let (standing, mut outline) = (standing(known, &parts, false), whole.outline());
+    standing.complete(&mut outline);
+    (standing, outline)
+}
+
+fn part(place: Jurisdiction, stage: Stage) -> PartStanding {
+    PartStanding {
+        stage,
+        ..PartStanding::missing(place, false)
+    }
+}
+
+fn causes(known: &Whereabouts) -> Vec<Cause> {
+    let standing = standing(known, &[], false);
+    standing
+        .missing()
+        .iter()
+        .map(|it| it.cause.clone())
+        .collect()
+}
+
+#[test]
+fn a_failed_lookup_leaves_a_missing_part_until_it_is_settled() {
+    let [_, fr, _] = places();
+    let accounts = ["ada".to_owned()];
+    let mut failed = Whereabouts::default();
+    failed.expect(fr, &accounts);
+    assert_eq!(causes(&failed), [Cause::FailedLookup(String::new())]);
+    let after = |change: fn(&mut Whereabouts, Jurisdiction)| {
+        let mut known = failed.clone();
+        change(&mut known, fr);
+        // A further entry asks for the same look-up.
+        known.expect(fr, &accounts);
+        (causes(&known), known.unresolved().len())
+    };
+    let settled = (Vec::new(), 0);
+    assert_eq!(
+        after(|it, fr| it.resolve(fr, "ada", Finding::Empty)),
+        settled
+    );
+    assert_eq!(
+        after(|it, fr| it.note(fr, "ada", Finding::Requested)),
+        settled
+    );
+    assert_eq!(after(|it, fr| it.left_out.extend([fr])), settled);
+    assert_eq!(after(|it, fr| it.refusing.extend([fr])).0, []);
+    assert_eq!(
+        after(|it, fr| it.resolve(fr, "ada", Finding::Records)),
+        (vec![Cause::Records], 0)
+    );
+    assert_eq!(after(|it, fr| it.note(fr, "bob", Finding::Requested)).1, 1);
+}
+
+#[test]
+fn a_search_is_needed_wherever_it_is_allowed_and_accepted() {
+    let [de, fr, us] = places();
+    let mut known = Whereabouts::default();
+    known.searchable = [de, fr, us].into();
+    known.refusing = [us].into();
+    let search = PartStanding {
+        is_search: true,
+        ..part(de, Stage::Released)
+    };
+    let standing = standing(&known, &[search, part(fr, Stage::Denial)], false);
+    let needed = MissingPart {
+        jurisdiction: fr,
+        is_search: true,
+        cause: Cause::Search,
+    };
+    assert_eq!(standing.missing(), [needed]);
+    assert_eq!(
+        standing.check_denial(Some(search)),
+        Err(Obstacle::Missing(fr))
+    );
+}
+
+#[test]
+fn a_denial_needs_its_own_checks_and_those_of_the_other_parts() {
+    use Stage::{Denial, Missing, Refusal, Released, Unchecked, Uncompared, Unread, Waiting};
+
+    let [de, fr, _] = places();
+    for (own, other, has_mail, expected) in [
+        (Denial, Denial, false, Ok(())),
+        (Denial, Released, false, Ok(())),
+        (Denial, Denial, true, Err(Obstacle::UnreadMail)),
+        (Denial, Missing, false, Err(Obstacle::Missing(fr))),
+        (Denial, Waiting, false, Err(Obstacle::OtherPart(fr))),
+        (Denial, Refusal, false, Err(Obstacle::OtherPart(fr))),
+        (Released, Refusal, false, Ok(())),
+        (Released, Missing, true, Err(Obstacle::UnreadMail)),
+        (Waiting, Denial, false, Err(Obstacle::Undecided)),
+        (Refusal, Denial, false, Err(Obstacle::Refused)),
+        (Unread, Denial, false, Err(Obstacle::Unread)),
+        (Unchecked, Denial, false, Err(Obstacle::Unchecked)),
+        (Uncompared, Denial, false, Err(Obstacle::Uncompared)),
+    ] {
+        let parts = [part(de, own), part(fr, other)];
+        let standing = standing(&Whereabouts::default(), &parts, has_mail);
+        assert_eq!(standing.check_denial(Some(parts[0])), expected, "{parts:?}");
+    }
+}
+
+#[test]
+fn mail_holds_back_records_and_denials_but_no_refusal() {
+    for (stage, is_held_back) in [
+        (Stage::Released, true),
+        (Stage::Denial, true),
+        (Stage::Refusal, false),
+        (Stage::Waiting, false),
+    ] {
+        let parts = [part(places()[0], stage)];
+        let held = |has_mail| standing(&Whereabouts::default(), &parts, has_mail).is_held_back();
+        assert_eq!(
+            (held(true), held(false)),
+            (is_held_back, false),
+            "{stage:?}"
+        );
+    }
+}
+
+#[test]
+fn a_request_that_ended_at_its_entry_is_entered_again_if_it_met_an_obstacle() {
+    use AssessedDisposition::{Escalate, HoldForAuthority, Incomplete, Review};
+
+    for (disposition, expected) in [
+        (Review, Stage::Denial),
+        (Incomplete { rule: 2 }, Stage::Denial),
+        (Incomplete { rule: 9 }, Stage::Unchecked),
+        (Escalate { rule: 25 }, Stage::Unchecked),
+        (HoldForAuthority, Stage::Unchecked),
+    ] {
+        let mut view = request(places()[0], "ada", RequestState::NoData);
+        assess(&mut view, disposition);
+        assert_eq!(Stage::of(&view, &[], false, NOW), Some(Stage::Denial));
+        view.rosters.clear();
+        assert_eq!(Stage::of(&view, &[], false, NOW), Some(expected));
+    }
+}
+
+#[test]
+fn a_refusal_by_reviewers_denies_no_records() {
+    let mut view = request(places()[0], "ada", RequestState::Refused);
+    view.refusal = Some(RefusalCode::DataNotHeld);
+    let reply = Reply::about(&view, Language::English).unwrap();
+    assert_eq!(reply.code, RefusalCode::DeFactoImpossibility);
+}
+
+#[test]
+fn no_letter_is_final_or_denies_while_a_jurisdiction_may_have_more() {
+    use RequestState::{Delivered, InReview, Incomplete, NoData, Refused};
+
+    let (order, accounts) = (order("ada"), ["ada".to_owned()]);
+    let (mut finals, mut denials) = (0, 0);
+    for seed in 0..SEEDS {
+        let mut dice = Dice(seed);
+        let (mut known, mut holdings) = (Whereabouts::default(), Holdings::default());
+        let mut views = Vec::new();
+        let (mut is_over, mut has_refusal) = (true, false);
+        for (index, place) in places().into_iter().enumerate() {
+            let (has_records, accepts) = (dice.toss(), dice.toss());
+            known.refusing.extend((!accepts).then_some(place));
+            if index == 0 || dice.toss() {
+                let result = if has_records { Delivered } else { NoData };
+                let state = dice.pick(&[result, result, result, InReview, Incomplete, Refused]);
+                let mut view = request(place, "ada", state);
+                view.refusal = (state == Refused).then_some(RefusalCode::Overbroad);
+                views.push(view);
+                known.note(place, "ada", Finding::Requested);
+                is_over &= !state.is_open();
+                has_refusal |= state == Refused;
+                continue;
+            }
+            let (is_silent, is_left_out) = (dice.toss(), dice.pick(&[false, false, true]));
+            if is_silent {
+                holdings.unknown.insert(place, "no answer".to_owned());
+            } else {
+                holdings
+                    .looked
+                    .insert(place, has_records.then_some(0).into_iter().collect());
+            }
+            known.left_out.extend(is_left_out.then_some(place));
+            is_over &= is_left_out || !(if is_silent { accepts } else { has_records });
+        }
+        known.note_holdings(&holdings, &accounts);
+        let (standing, outline) = answer(&order, &views, &known);
+        let said = outcomes(&outline, &[]).remove(0);
+        assert_eq!(standing.is_final(), is_over, "seed {seed}");
+        assert_eq!(
+            Standing::of_outline(&outline, false).is_final(),
+            is_over,
+            "seed {seed}"
+        );
+        assert_eq!(!said.contains(&Outcome::Open), is_over, "seed {seed}");
+        let may_deny = views[0].state == NoData && is_over && !has_refusal;
+        assert_eq!(
+            said.contains(&Outcome::NotHeld { part: 0 }),
+            may_deny,
+            "seed {seed}"
+        );
+        if views[0].state != Delivered {
+            let own = PartStanding::of(&views[0], &[], false, NOW);
+            assert_eq!(standing.check_denial(own).is_ok(), may_deny, "seed {seed}");
+        }
+        finals += u32::from(is_over);
+        denials += u32::from(may_deny);
+    }
+    assert!(finals > 300 && denials > 100, "{finals} {denials}");
+}
+
+/// Returns a request whose order has not been cleared.
+fn uncleared(dice: &mut Dice, place: Jurisdiction, target: &str) -> RequestView {
+    use RequestState::{
+        Escalated, HeldForAuthority, InReview, Incomplete, Lapsed, Refused, Triage, Withdrawn,
+    };
+
+    let states = [
+        Triage,
+        Incomplete,
+        Escalated,
+        HeldForAuthority,
+        InReview,
+        Refused,
+        Refused,
+        Lapsed,
+        Withdrawn,
+    ];
+    let mut view = request(place, target, dice.pick(&states));
+    if target != "ada" {
+        view.request.purpose = Purpose::Search;
+    }
+    let code = dice.pick(&[
+        RefusalCode::InsufficientInformation,
+        RefusalCode::PressOrExpression,
+        RefusalCode::DataNotHeld,
+    ]);
+    let rule = dice.pick(&[2, 9, 12, 28]);
+    match view.state {
+        Refused if dice.toss() => assess(&mut view, AssessedDisposition::Refuse { rule, code }),
+        Refused => {
+            let statement = ApprovalStatement {
+                request: view.id,
+                selection: view.selection.id(),
+                role: Role::LegalReview,
+                slot: Slot::new(1).unwrap(),
+                rosters: Vec::new(),
+                decision: Decision::Refuse(code),
+                checklist: Digest([0; 32]),
+                decided_at: NOW,
+            };
+            view.decisions = vec![Approval::sign(statement, &SigningKey::from_bytes(&[1; 32]))];
+        }
+        Incomplete | Lapsed => assess(&mut view, AssessedDisposition::Incomplete { rule }),
+        _ => assess(&mut view, AssessedDisposition::Escalate { rule }),
+    }
+    view.refusal = (view.state == Refused).then_some(code);
+    view
+}
+
+/// Returns everything that a clerk could write to the authority about these requests.
+fn obtainable(order: &OrderSaid, views: &[RequestView]) -> (Outline, Vec<String>) {
+    let (standing, outline) = answer(order, views, &Whereabouts::default());
+    let mut texts = Vec::new();
+    for view in views {
+        assert!(!is_denial(view), "{view:?}");
+        if let Some(own) = PartStanding::of(view, &order.targets, false, NOW) {
+            texts.push(standing.check_denial(Some(own)).unwrap_err().to_string());
+        }
+        let Some(reply) = Reply::about(view, Language::English) else {
+            continue;
+        };
+        let coverage = Coverage::within_order(view, order, Some(&key()));
+        let draft = || Draft {
+            heading: heading(),
+            language: Language::English,
+            reply: reply.clone(),
+            order,
+            view: Some(view),
+            coverage: &coverage,
+            gaps: &[],
+            policies: &[],
+        };
+        texts.push(draft().letter().text);
+        texts.push(draft().form(Certificate::Production, None, false).text);
+    }
+    (outline, texts)
+}
+
+#[test]
+fn an_uncleared_order_gets_the_same_letters_with_and_without_records() {
+    for seed in 0..SEEDS {
+        let mut dice = Dice(seed);
+        let target = dice.pick(&["ada", "203.0.113.7"]);
+        let count = dice.pick(&[1, 2, 3]);
+        let places = places().into_iter().take(count);
+        let empty: Vec<RequestView> = places
+            .map(|place| uncleared(&mut dice, place, target))
+            .collect();
+        let mut full = empty.clone();
+        for (index, view) in full.iter_mut().enumerate() {
+            view.selection.count = u32::from(index == 0 || dice.toss());
+        }
+        let order = order(target);
+        assert_eq!(
+            obtainable(&order, &empty),
+            obtainable(&order, &full),
+            "seed {seed}"
+        );
+    }
+}
