@@ -30,6 +30,7 @@ mod record;
 mod records;
 mod results;
 mod sentences;
+mod settings;
 mod tally;
 mod theft;
 mod time;
@@ -98,10 +99,14 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
     let _alone = CLUSTER.lock();
     let damage: Option<u8> = setting("DAMAGE")?;
     let growth: Option<u8> = setting("GROWTH")?;
+    let installation: Option<u8> = setting("INSTALLATION")?;
+    let later_country: Option<u8> = setting("LATER_COUNTRY")?;
     let mut total = Tally::default();
     for seed in first_seed.. {
         let run = Run {
             seed,
+            is_installation: installation.map_or(seed == first_seed + 1, |switch| switch > 0),
+            adds_country: later_country.map_or(seed == first_seed + 1, |switch| switch > 0),
             has_damage: damage.map_or(seed == first_seed, |switch| switch > 0),
             partitions: 1 + u16::from(growth.map_or(seed == first_seed + 1, |switch| switch > 0)),
         };
@@ -153,6 +158,10 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
 /// The test of one world, on a cluster of its own.
 struct Run {
     seed: u64,
+    /// Whether the cluster has the settings of a new installation.
+    is_installation: bool,
+    /// Whether DE keeps another country's users at first.
+    adds_country: bool,
     has_damage: bool,
     /// The number of partitions to which DE and FR grow.
     partitions: u16,
@@ -166,6 +175,15 @@ impl Run {
         let mut tally = Tally::default();
         let start = story.world.during(Stage::History).from;
         let mut cluster = Cluster::start(program, setting("PORT")?, start, searches_abroad)?;
+        if self.is_installation {
+            settings::use_those_of_an_installation(&cluster)?;
+        }
+        if self.adds_country {
+            settings::keep_later_country(&cluster, &mut story)?;
+        }
+        if self.is_installation || self.adds_country {
+            cluster.restart()?;
+        }
         // One jurisdiction exceeds its budget for endings on the first day, and the other today.
         let mut floods = [("FR", FLOOD), ("DE", FLOOD)];
         floods.rotate_left(usize::from(self.seed.is_multiple_of(4)));
@@ -195,6 +213,9 @@ impl Run {
             concealment::turn_on(&cluster, &mut story.world)?;
         }
         preservation::preserve(&cluster, &mut story, &mut tally)?;
+        if self.adds_country {
+            settings::add_later_country(&cluster, &mut story)?;
+        }
         operator::add_pseudonym_keys(&mut cluster, &mut random)?;
 
         let now = story.world.now;

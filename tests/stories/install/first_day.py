@@ -10,6 +10,7 @@ from pathlib import Path
 
 import follow
 import mail_server
+from bucket import Bucket
 from consoles import Consoles, court_order
 from follow import PROGRAM, WORK, Host, Reader, Step, require, wait_for
 from managed_hosts import PLAYBOOKS, Administrator, Systemd, prepare
@@ -31,13 +32,13 @@ def substitute(file: Path, pattern: str, new: str) -> None:
     file.write_text(text)
 
 
-def create_hosts(hosts: dict[str, Host]) -> None:
-    """Makes the machines and services that the README asks for."""
+def create_hosts(hosts: dict[str, Host], spares: list[str]) -> Bucket:
+    """Makes the machines and services that the README asks for, and further empty machines."""
     follow.SERVERS[:] = [name for name in follow.SERVERS if name not in ["legal-4", "workflow-4", "edge-2"]]
     people = [*CARD_OWNERS["provider"], *CARD_OWNERS["counsel"], "olga", "omar", "mila", "backend-1"]
-    follow.NAMES[:] = follow.ADMINS + follow.SERVERS + people
+    follow.NAMES[:] = follow.ADMINS + follow.SERVERS + people + spares
     subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/mnt"], check=True)
-    follow.create_hosts(hosts)
+    bucket = follow.create_hosts(hosts)
     Path("/mnt/backups/bailiwick-desk").mkdir(parents=True)
     follow.ip("link set lo up")
     follow.ip(f"address add {OWN_ADDRESS}/24 dev hub")
@@ -47,11 +48,12 @@ def create_hosts(hosts: dict[str, Host]) -> None:
     for site, name in SITES.items():
         hosts[name].issue_console_certificate(site)
     mail_server.start(hosts["desk-1"])
+    return bucket
 
 
 class FirstDay:
-    def __init__(self, hosts: dict[str, Host]) -> None:
-        create_hosts(hosts)
+    def __init__(self, hosts: dict[str, Host], spares: list[str]) -> None:
+        self.bucket = create_hosts(hosts, spares)
         self.hosts, self.reader, self.desk = hosts, Reader(hosts), hosts["desk-1"]
         self.systemd = Systemd([hosts[name] for name in follow.NAMES])
         self.systemd.start()
@@ -93,6 +95,9 @@ class FirstDay:
         for administrator in self.both:
             # This turns the commented example into an entry.
             substitute(administrator.folder / "register.toml", r"^# (?=\[\[|\w+ = )", "")
+            # The story does not wait ten minutes after each signature.
+            inventory = administrator.folder / f"{administrator.name}.yml"
+            substitute(inventory, r"bailiwick_settings: \|\n", r"\g<0>      second_look = { minutes = 0 }\n")
 
     def collect_cards(self) -> None:
         self.type("node init")
@@ -100,9 +105,6 @@ class FirstDay:
             for name in CARD_OWNERS[administrator.name]:
                 shutil.copy(self.hosts[name].path(f"/home/{name}/{name}.card"), administrator.exchange / "cards")
             require("Send " in administrator.run("install.yml"), f"{administrator.name} is not told to send its roster")
-            # The story does not wait ten minutes after each signature.
-            settings = self.hosts[administrator.name].path("/var/lib/bailiwick-org/settings.toml")
-            substitute(settings, "^second_look = .*", "second_look = { minutes = 0 }")
         self.type("console.pem")
 
     def swap_rosters(self) -> None:

@@ -108,6 +108,9 @@ class Administrator:
         (self.folder / "ssh").chmod(0o755)
         # By default, Ansible looks for results a thousand times a second, which takes processor time from the cluster.
         (self.folder / "ansible.cfg").write_text("[defaults]\ninternal_poll_interval = 0.02\n")
+        self.add_logins(hosts)
+
+    def add_logins(self, hosts: dict[str, Host]) -> None:
         members = self.run("--list-hosts", "install.yml", is_counted=False).split()
         for host in (host for host in hosts.values() if host.name in members):
             variables = " ".join(f"{key}='{value}'" for key, value in host.environment().items())

@@ -3,6 +3,7 @@ Run it as root in new network, mount and process namespaces, with ansible-playbo
 follow the installation, by default all of them.
 """
 
+import copy
 import json
 import re
 import subprocess
@@ -130,14 +131,66 @@ def upgrade(day: FirstDay) -> None:
     day.check("olga", "bailiwick status --check")
 
 
-PARTS = {"repeat": repeat, "setting": change_setting, "upgrade": upgrade, "restore": restore}
+def agree(day: FirstDay) -> None:
+    require("Send " in day.provider.run("install.yml"), "the provider is not told to send its roster")
+    day.provider.send(day.counsel)
+    day.counsel.run("install.yml")
+
+
+def add_region(day: FirstDay) -> None:
+    """Follows the README's section on a second region, for Brazil. France has kept a Brazilian number until then."""
+    folder, inventory = day.provider.folder, day.provider.folder / "provider.yml"
+    put = "bailiwick record put --account ana --residence BR --phone +5511961234567 --at $(date -u +%FT%TZ)"
+    day.check("backend-1", f"{put} | grep 'stored in FR'")
+
+    bucket = copy.copy(day.bucket)
+    bucket.name, bucket.policy = "bailiwick-sa", json.loads(json.dumps(bucket.policy).replace("-eu", "-sa"))
+    bucket.create(follow.PATIENCE)
+    (folder / "bucket-sa.credentials").write_text((folder / "bucket.credentials").read_text())
+    readme = (PLAYBOOKS / "README.md").read_text()
+
+    def shown(pattern: str) -> str:
+        found = re.search(pattern, readme, re.MULTILINE)
+        require(found, f"the README lacks {pattern}")
+        return found[0]
+
+    substitute(inventory, r"^ +\[edge]\n", shown(r"^ +\[backup.sa]\n.*\n.*\n") + r"\g<0>")
+    substitute(inventory, r"^ +vault-\[1:3]:\n", r"\g<0>" + shown(r"^ +vault-\[4:6]: .*\n"))
+    day.provider.add_logins(day.hosts)
+    agree(day)
+    for name in SECOND_REGION:
+        day.check("olga", shown("bailiwick operator join [^`]*").replace("vault-4", name))
+
+    (folder / "BR.toml").write_text((folder / "FR.toml").read_text().replace('"FR"', '"BR"'))
+    for variable in ["policies", "regions", "rehearsal"]:
+        substitute(inventory, f"bailiwick_{variable}: .*", shown(f"bailiwick_{variable}: .*"))
+    agree(day)
+    backend, operator = day.hosts["backend-1"], day.hosts["olga"]
+    follow.wait_for(lambda: "stored in BR" in backend.run(put)[1], "Brazil stores no record")
+    moment = time.time()
+    follow.wait_for(lambda: follow.backups_reach(operator, moment), "the second region makes no backups")
+
+    def says(words: str) -> bool:
+        return words in " ".join(operator.run("bailiwick status")[1].split())
+
+    for words in ["default jurisdiction: FR", "FR may have numbers of users in BR", "the region sa"]:
+        require(says(words), f"status does not say `{words}`")
+    for region in ["eu", "sa"]:
+        unit = f"bailiwick-rehearsal@{region}"
+        day.check("provider", f"systemctl is-enabled --quiet {unit}.timer && systemctl start {unit}")
+    follow.wait_for(lambda: says("the last rehearsal passed"), "status does not show both rehearsals")
+    check_unchanged(day.provider.run("install.yml"))
+
+
+SECOND_REGION = ["vault-4", "vault-5", "vault-6"]
+PARTS = {"repeat": repeat, "setting": change_setting, "upgrade": upgrade, "restore": restore, "region": add_region}
 
 
 def main(hosts: dict[str, Host]) -> None:
     chosen = sys.argv[3:] or list(PARTS)
     require(set(chosen) <= set(PARTS), f"the parts are {list(PARTS)}")
     check_refuses_two_roles()
-    day = FirstDay(hosts)
+    day = FirstDay(hosts, SECOND_REGION if "region" in chosen else [])
     day.install()
     day.store_number(1)
     day.answer_order(1)
