@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use bailiwick_api::edge::{CustodyBasis, FieldError, FieldErrorCode, RecordResult, RecordStatus};
-use bailiwick_client::normalise::NormalisedEnding;
+use bailiwick_client::normalise::{NormalisedEnding, Rules, Unserved};
 use bailiwick_types::{Jurisdiction, Name};
 
 use super::Edge;
@@ -42,6 +42,35 @@ impl Edge {
     }
 }
 
+/// Validates an ending that `rules` have refused with this `error` once more. A country whose records
+/// are now refused may still have numbers in an earlier custody.
+pub(super) fn accept_if_kept(
+    error: FieldError,
+    all_earlier: &[EarlierCustody],
+    rules: &Rules,
+    validate: impl Fn(&Rules) -> Result<NormalisedEnding, FieldError>,
+) -> Result<NormalisedEnding, FieldError> {
+    if error.code != FieldErrorCode::Unserved {
+        return Err(error);
+    }
+    let validate_in = |earlier: &EarlierCustody| {
+        let rules = Rules {
+            unserved: Unserved::Unknown,
+            unknown: Some(earlier.kept_in),
+            ..rules.clone()
+        };
+        (validate(&rules).ok()).filter(|ending| applies(earlier, ending))
+    };
+    all_earlier.iter().find_map(validate_in).ok_or(error)
+}
+
+fn applies(earlier: &EarlierCustody, ending: &NormalisedEnding) -> bool {
+    match earlier.country {
+        Some(country) => ending.country == Some(country),
+        None => ending.basis == CustodyBasis::Unserved,
+    }
+}
+
 /// Returns the endings for earlier custodies, each with the index of its original.
 fn copies(
     all_earlier: &[EarlierCustody],
@@ -51,12 +80,9 @@ fn copies(
     let mut copies = Vec::new();
     for (place, ending) in endings.iter().enumerate() {
         let Ok(ending) = ending else { continue };
-        let applies = |earlier: &&EarlierCustody| match earlier.country {
-            Some(country) => ending.country == Some(country),
-            None => ending.basis == CustodyBasis::Unserved,
-        };
         let successor = successors.get(place).copied().flatten();
-        let keepers: BTreeSet<Jurisdiction> = (all_earlier.iter().filter(applies))
+        let keepers: BTreeSet<Jurisdiction> = (all_earlier.iter())
+            .filter(|earlier| applies(earlier, ending))
             .map(|earlier| earlier.kept_in)
             .filter(|keeper| *keeper != ending.custody && Some(*keeper) != successor)
             .collect();
@@ -130,6 +156,30 @@ mod tests {
                 found == Vec::from_iter(is_copied.then_some(expected)),
                 "{text}"
             );
+        }
+        Ok(())
+    }
+
+    #[test]
+    fn a_refused_country_can_still_end_the_numbers_that_were_kept() -> anyhow::Result<()> {
+        let kept_in = "FR".parse()?;
+        let rules = Rules {
+            served: BTreeSet::from([kept_in, "DE".parse()?]),
+            unknown: Some("DE".parse()?),
+            ..Rules::default()
+        };
+        let input = parse_ending(br#"{"account":"a","residence":"ES","ended_at":1795503600}"#)?;
+        let now = Timestamp::from_seconds(1_800_000_000);
+        let validate = |rules: &Rules| normalise_named_ending(input.clone(), rules, now);
+        for (country, expected) in [
+            (None, Some(kept_in)),
+            (Some("ES".parse()?), Some(kept_in)),
+            (Some("RE".parse()?), None),
+        ] {
+            let earlier = [EarlierCustody { country, kept_in }];
+            let ending =
+                validate(&rules).or_else(|error| accept_if_kept(error, &earlier, &rules, validate));
+            assert_eq!(ending.ok().map(|ending| ending.custody), expected);
         }
         Ok(())
     }

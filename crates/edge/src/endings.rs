@@ -12,7 +12,7 @@ use bailiwick_api::edge::{
     RecordStatus,
 };
 use bailiwick_api::numbers::{EndNumbers, ReportEndings};
-use bailiwick_client::normalise::{NormalisedEnding, normalise_named_ending};
+use bailiwick_client::normalise::{NormalisedEnding, Rules, normalise_named_ending};
 use bailiwick_client::{SendError, calls};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::authorisation::Action;
@@ -24,6 +24,7 @@ use bailiwick_types::{Jurisdiction, Name, RejectionCode, ShardId, SubjectPseudon
 use zeroize::Zeroizing;
 
 use super::Edge;
+use super::earlier_custody::accept_if_kept;
 use super::key_choice::Event;
 use super::metrics::AccountChange;
 use super::propagation::PlaceUpdate;
@@ -94,7 +95,10 @@ impl Edge {
                 message,
             ));
         }
-        self.under_rules(|rules| normalise_named_ending(input.clone(), rules, now))
+        let validate = |rules: &Rules| normalise_named_ending(input.clone(), rules, now);
+        self.under_rules(validate).or_else(|error| {
+            accept_if_kept(error, &self.config.earlier_custody, &self.rules, validate)
+        })
     }
 
     /// Ends the numbers of accounts that have moved, in their former jurisdictions. Each ending comes

@@ -119,7 +119,7 @@ impl Edge {
             config.conceal_addresses = on_disk.conceal_addresses;
             config.conceal_numbers = on_disk.conceal_numbers;
             config.store_foreign_numbers = on_disk.store_foreign_numbers;
-            if self.custodies.contains_key(&on_disk.unknown) {
+            if config.pseudonym_keys.contains_key(&on_disk.unknown) {
                 config.unknown = on_disk.unknown;
             }
         }
@@ -174,8 +174,9 @@ impl Edge {
             .filter(|(territory, state)| !served.contains(territory) && served.contains(state))
             .collect();
         let rules = Rules {
+            // A new default takes over once it is served.
+            unknown: served.get(&config.unknown).copied().or(self.rules.unknown),
             served,
-            unknown: Some(config.unknown),
             unserved: config.unserved,
             territories,
             ..self.rules.clone()
