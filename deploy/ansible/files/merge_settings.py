@@ -70,7 +70,8 @@ def write_tables(table: Table, prefix: str = "") -> str:
 
 
 def between_markers(text: str) -> str:
-    return BEGIN + text + END if text else ""
+    warning = "# Change these values in the inventory, because the playbook undoes an edit here.\n"
+    return BEGIN + warning + text + END if text else ""
 
 
 def merge_texts(settings: str, inventory: str) -> str:

@@ -35,8 +35,8 @@ all:
       conceal_addresses = true
       # In a cluster that already has numbers, upgrade the senders first: docs/backends/store-records.md.
       conceal_numbers = true
-      # The default jurisdiction keeps the records of countries without a policy. "refuse" turns them away.
-      unserved = "unknown"
+      # The default jurisdiction keeps the records of countries without a policy. The next line would turn them away.
+      # unserved = "refuse"
       # territories = { RE = "FR", GP = "FR" }
 
       [metrics]
