@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::path::PathBuf;
 
 use anyhow::{Context, Result, bail, ensure};
 use serde_json::{Value, json};
@@ -111,39 +112,61 @@ impl Clerk<'_> {
             },
         ];
         let is_reached = self.order.place(&request.place).is_ok();
-        match self.state_after(request, &passing)?.as_str() {
-            "no-data" => return Ok(false),
-            // Only a request without records waits for the enforcing authority before any review.
-            "held-for-authority" if self.is_notified() => {
-                self.clear_enforcing_authority(request)?;
-                let state = self.state_after(request, &["held-for-authority", "triage"])?;
-                ensure!(state == "no-data", "{request} is {state}");
-                return Ok(false);
-            }
-            "refused" if !is_reached => return Ok(false),
-            "in-review" if is_reached => {}
-            _ => bail!(
-                "{}",
-                self.cluster
-                    .run("auditor-1", &format!("request show {request}"))?
-                    .stdout
-            ),
-        }
         let answers: String = CHECKLIST
             .lines()
             .map(|question| format!("{question} yes\n"))
             .collect();
-        let checklist = self.write("checklist", &answers)?;
-        if self.is_notified() {
-            self.clear_enforcing_authority(request)?;
+        let checklist = format!("--checklist {}", self.write("checklist", &answers)?);
+        let mut reviewers = vec!["emil", "dora", "ben", "anna"];
+        let mut awaits_consent = self.is_notified();
+        loop {
+            match self.state_after(request, &passing)?.as_str() {
+                "no-data" => return Ok(false),
+                "refused" if !is_reached => return Ok(false),
+                // The panel's refusal of another order about one of these people can come at any time.
+                "escalated" if self.refusal_mark(request).exists() => {
+                    for person in ["gina", "hugo"] {
+                        self.run(
+                            person,
+                            &format!("panel approve {request} {checklist} --yes"),
+                        )?;
+                    }
+                }
+                // A request without records waits for the enforcing authority before any review.
+                "in-review" | "held-for-authority" if awaits_consent => {
+                    self.clear_enforcing_authority(request)?;
+                    awaits_consent = false;
+                }
+                "in-review" if is_reached && !reviewers.is_empty() => {
+                    while let Some(person) = reviewers.last()
+                        && self.review(person, request, &format!("approve {checklist}"))?
+                    {
+                        reviewers.pop();
+                    }
+                }
+                "approved" | "releasing" | "disclosed" if reviewers.is_empty() => return Ok(true),
+                _ => bail!(
+                    "{}",
+                    self.cluster
+                        .run("auditor-1", &format!("request show {request}"))?
+                        .stdout
+                ),
+            }
         }
-        for person in ["anna", "ben", "dora", "emil"] {
-            self.run(
-                person,
-                &format!("review approve {request} --checklist {checklist} --yes"),
-            )?;
+    }
+
+    /// Has a reviewer decide. Returns false if the request has gone to the rights panel instead.
+    fn review(&self, person: &str, request: &Request, decision: &str) -> Result<bool> {
+        match self.run(person, &format!("review {decision} {request} --yes")) {
+            Ok(_) => Ok(true),
+            Err(_) if self.state_after(request, &[])? == "escalated" => Ok(false),
+            Err(error) => Err(error),
         }
-        Ok(true)
+    }
+
+    /// Returns the file that exists once the panel is to refuse a request in this jurisdiction.
+    fn refusal_mark(&self, request: &Request) -> PathBuf {
+        self.cluster.path(&format!("refused-in-{}", request.place))
     }
 
     /// Returns whether the court has notified an enforcing authority of the order.
@@ -176,11 +199,13 @@ impl Clerk<'_> {
     }
 
     fn refuse_request(&self, request: &Request) -> Result<()> {
+        fs::write(self.refusal_mark(request), "")?;
         // A reviewer's refusal takes the request to the rights panel.
-        for (person, body) in [("anna", "review"), ("gina", "panel"), ("hugo", "panel")] {
+        self.review("anna", request, "refuse --code overbroad")?;
+        for person in ["gina", "hugo"] {
             self.run(
                 person,
-                &format!("{body} refuse {request} --code overbroad --yes"),
+                &format!("panel refuse {request} --code overbroad --yes"),
             )?;
         }
         self.state_after(request, &["in-review", "escalated"])?;
@@ -322,8 +347,10 @@ impl Clerk<'_> {
         let whole = format!("--order {signed} --whole-order");
         let mut waiting = Vec::new();
         for request in entered {
-            if self.state_after(request, &["received", "triage"])? == "in-review" {
-                waiting.push(request);
+            match self.state_after(request, &["received", "triage"])?.as_str() {
+                "in-review" | "escalated" => waiting.push(request),
+                "held-for-authority" => ensure!(!self.approve(request)?, "{request} has records"),
+                _ => {}
             }
         }
         let early_letter = Some(self.letter(any, &whole, "early.pdf")?);
