@@ -126,10 +126,7 @@ impl Clerk<'_> {
                 // The panel's refusal of another order about one of these people can come at any time.
                 "escalated" if self.refusal_mark(request).exists() => {
                     for person in ["gina", "hugo"] {
-                        self.run(
-                            person,
-                            &format!("panel approve {request} {checklist} --yes"),
-                        )?;
+                        self.run(person, &format!("panel clear {request} {checklist} --yes"))?;
                     }
                 }
                 // A request without records waits for the enforcing authority before any review.

@@ -212,7 +212,7 @@ impl Case<'_> {
         }
         self.settle(&["escalated"])?;
         for person in ["gina", "hugo"] {
-            self.run(person, "panel approve", "--checklist answers.txt")?;
+            self.run(person, "panel clear", "--checklist answers.txt")?;
         }
         self.settle(&["in-review"])?;
         if fate == Fate::Refused {
