@@ -170,8 +170,10 @@ impl Case<'_> {
                 texts.push(cluster.run("intake-1", &letter)?.stdout);
             }
             Way::Api => {
-                let path = format!("/v1/letters/DE/{id}?language=en");
-                let (status, letter) = cluster.call_desk("GET", &path, "")?;
+                let path = format!("/v1/letters/DE/{id}");
+                let part = r#"{"kind": "letter", "language": "en"}"#;
+                let (status, letter) = cluster.call_desk("POST", &path, part)?;
+                ensure!([200, 409].contains(&status), "{status}: {letter}");
                 texts.extend((status == 200).then(|| letter.to_string()));
                 let path = format!("{}/case?language=en", self.path);
                 texts.push(cluster.call_desk("GET", &path, "")?.1["outline"].to_string());
