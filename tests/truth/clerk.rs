@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
+use std::sync::RwLock;
 
 use anyhow::{Context, Result, bail, ensure};
 use serde_json::{Value, json};
@@ -15,6 +16,10 @@ use crate::world::{Place, World};
 pub(crate) const CHECKLIST: &str = include_str!("../../config/checklist.txt");
 pub(crate) const FINDINGS: &str = include_str!("../../config/findings.json");
 pub(crate) const SAMPLE_ORDER: &str = include_str!("../../config/order.json");
+
+/// Keeps the panel from refusing an order between the approvals of another. If both are about one
+/// person, approvers would refuse that release, and the order would have to be entered again.
+static VOTES: RwLock<()> = RwLock::new(());
 
 /// The targets for which the clerk was asked to choose a person, each with whether the clerk did.
 pub(crate) type Choices = BTreeMap<String, bool>;
@@ -135,6 +140,7 @@ impl Clerk<'_> {
                     awaits_consent = false;
                 }
                 "in-review" if is_reached && !reviewers.is_empty() => {
+                    let _approving = VOTES.read();
                     while let Some(person) = reviewers.last()
                         && self.review(person, request, &format!("approve {checklist}"))?
                     {
@@ -199,6 +205,7 @@ impl Clerk<'_> {
         fs::write(self.refusal_mark(request), "")?;
         // A reviewer's refusal takes the request to the rights panel.
         self.review("anna", request, "refuse --code overbroad")?;
+        let _refusing = VOTES.write();
         for person in ["gina", "hugo"] {
             self.run(
                 person,

@@ -4,9 +4,11 @@
 //! The result follows from the audit log and from the requests that it names, so approvers agree.
 //! An earlier request that an approver could not read stops the later one under R20.
 
+use std::collections::BTreeSet;
+
 use bailiwick_envelope::approval::Decision;
 use bailiwick_policy::case::PanelRefusal;
-use bailiwick_types::RequestId;
+use bailiwick_types::{RequestId, Role};
 
 use super::CaseAssembly;
 use super::earlier_requests::requests_logged_before;
@@ -25,29 +27,50 @@ impl CaseAssembly<'_> {
         let refused = requests_logged_before(follower, self.place)
             .filter_map(|(id, _)| refusal_leaf(follower, id).filter(|_| shares_subject(id)))
             .min()?;
-        let decisions = follower.facts().request(self.request.id())?.decisions();
-        Some(match decisions.first() {
-            Some(first) if first.place.index < refused => PanelRefusal::AfterReviewBegan,
-            _ => PanelRefusal::BeforeReview,
+        Some(match self.is_approved_before(refused) {
+            true => PanelRefusal::AfterReviewBegan,
+            false => PanelRefusal::BeforeReview,
+        })
+    }
+
+    /// Returns whether a quorum of each committee's reviewers approved before the leaf with this index.
+    fn is_approved_before(&self, index: u64) -> bool {
+        let trust = self.sources.trust;
+        let history = self.sources.follower.facts().request(self.request.id());
+        let seats: BTreeSet<_> = (history.iter().flat_map(|history| history.decisions()))
+            .filter(|logged| logged.place.index < index)
+            .filter_map(|logged| {
+                let (approval, said) = (&logged.approval, &logged.approval.statement);
+                let roster = trust.roster();
+                roster.reviewer(said.role, said.slot, &approval.reviewer)?;
+                approval.verify_in(trust.origin()).ok()?;
+                (said.decision == Decision::Approve).then_some((said.role, said.slot))
+            })
+            .collect();
+        Role::ALL.into_iter().all(|role| {
+            let approvals = seats.iter().filter(|(of, _)| *of == role).count();
+            approvals >= usize::from(trust.roster().committee(role).needed)
         })
     }
 }
 
 /// Returns the index of the leaf that ended a request, if the panel refused it. The vaults log that
-/// leaf directly after the signed vote that decided the matter.
+/// leaf directly after the signed vote that decided the matter. A request that ends in another way
+/// between a vote against it and the panel's consent counts too, or a clerk could withdraw it in time.
 ///
 /// # Security
 /// The signer need not be in the trust file, because a refusal must outlast the members who made
 /// it. A vault that invents a member only sends more requests to the real panel.
 fn refusal_leaf(follower: &LogFollower, request: RequestId) -> Option<u64> {
-    let (code, refusal) = follower.facts().request(request)?.refusal()?;
-    let votes = follower.order_history().case(request)?.panel();
-    let is_deciding = votes.iter().any(|(vote, place)| {
-        place.index + 1 == refusal.index
-            && vote.decision == Decision::Refuse(code)
-            && vote.verify().is_ok()
-    });
-    is_deciding.then_some(refusal.index)
+    let history = follower.facts().request(request)?;
+    let refusal = history.refusal().map(|(_, place)| place);
+    let end = refusal.or(history.recall())?.index;
+    let votes = follower.order_history().case(request)?.panel().iter();
+    let (consents, against): (Vec<_>, Vec<_>) = votes
+        .filter(|(vote, _)| vote.verify().is_ok())
+        .partition(|(vote, _)| vote.decision == Decision::Approve);
+    let is_deciding = refusal.is_some() && against.iter().any(|(_, place)| place.index + 1 == end);
+    (is_deciding || (!against.is_empty() && consents.len() < 2)).then_some(end)
 }
 
 /// Returns the orders that were entered while the panel was deciding on `refused`, and that have

@@ -106,7 +106,9 @@ impl Orders {
     /// The leader does not ask for these assessments.
     pub(crate) fn note_refusals(&mut self, follower: &LogFollower, leaves: &[OpenedLeaf]) {
         for leaf in leaves {
-            if let LeafContent::Refusal { request, .. } = &leaf.content {
+            if let LeafContent::Refusal { request, .. } | LeafContent::Recall { request, .. } =
+                &leaf.content
+            {
                 self.overtaken.extend(entered_meanwhile(follower, *request));
             }
         }

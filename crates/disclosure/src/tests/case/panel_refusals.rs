@@ -270,3 +270,36 @@ fn an_order_that_was_entered_meanwhile_is_assessed_again() {
         assert_eq!(released.is_ok(), is_approved_first, "{released:?}");
     }
 }
+
+/// Attack: a clerk sees the first vote against, and replaces the order before the second.
+#[test]
+fn an_order_that_is_taken_back_after_a_vote_against_counts_as_refused() {
+    for (vote, expected) in [
+        (Decision::Refuse(CODE), TO_PANEL),
+        (Decision::Approve, TO_REVIEWERS),
+    ] {
+        let mut story = Story::new();
+        let first = story.submit_filing(story.filing(1));
+        story.log_panel_decision(&first, "rita", 1, vote);
+        story.world.log_leaf(LeafContent::Recall {
+            request: first.request.id(),
+            reason: "withdrawn".to_owned(),
+            by: name("clerk"),
+        });
+        let second = story.submit_filing(story.other_case(2));
+        assert_eq!(story.assess(&second), expected);
+    }
+}
+
+/// Attack: a vault drops the new assessments of an order that one reviewer had already approved.
+#[test]
+fn a_single_approval_before_the_refusal_releases_nothing() {
+    let mut story = Story::new();
+    let refused = story.submit_filing(story.filing(1));
+    let meanwhile = story.submit_filing(story.other_case(2));
+    story.world.approve(&meanwhile, seat(Role::Workflow, 3));
+    panel_refuses(&mut story, &refused);
+    story.approve(&meanwhile);
+    let refusal = story.run_release_checks(&meanwhile).unwrap_err();
+    assert!(refusal.to_string().contains("R25"), "{refusal}");
+}
