@@ -23,5 +23,5 @@ async fn an_order_goes_the_way_that_the_script_shows() -> anyhow::Result<()> {
     tokio::task::block_in_place(|| pages::run("deploy/local/orders.sh", binary, &folder))?;
     day::of_a_team(&cluster).await?;
     evidence::holds_for_outsiders(&cluster).await?;
-    silence::of_the_us(&cluster, binary).await
+    Box::pin(silence::of_the_us(&cluster, binary)).await
 }

@@ -7,38 +7,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use bailiwick_types::Jurisdiction;
-use serde::{Deserialize, Serialize};
 
 use crate::bundle::Bundle;
 #[cfg(feature = "full")]
 use crate::error::{CeremonyError, require};
 #[cfg(feature = "full")]
 use crate::roster::Roster;
+use crate::services::EarlierCustody;
 #[cfg(feature = "full")]
-use crate::services::ServiceSettings;
-
-/// What the edges do with the records of a country that has no jurisdiction.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-#[non_exhaustive]
-pub enum Unserved {
-    /// They refuse them.
-    Refuse,
-    /// They store them in the default jurisdiction.
-    Unknown,
-}
-
-/// A jurisdiction that used to keep another country's records.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-#[non_exhaustive]
-pub struct EarlierCustody {
-    /// The country, or `None` for all countries that have no jurisdiction.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub country: Option<Jurisdiction>,
-    /// The jurisdiction.
-    pub kept_in: Jurisdiction,
-}
+use crate::services::{ServiceSettings, Unserved};
 
 #[cfg(feature = "full")]
 impl EarlierCustody {

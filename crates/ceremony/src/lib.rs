@@ -65,7 +65,6 @@ pub use authority::Authority;
 pub use bundle::{Bundle, UnpackedFile};
 pub use card::{Card, EncryptionKey, Kind, Passkey};
 pub use code::Code;
-pub use custody::{EarlierCustody, Unserved};
 pub use document::Document;
 pub use error::CeremonyError;
 #[cfg(feature = "full")]
@@ -79,7 +78,10 @@ pub use recovery_wait::{RECOVERY_DAYS, Wait};
 pub use renewal::Renewal;
 pub use roster::{DepartedMember, Member, PseudonymSuccessor, Roster, Rosters, ServedJurisdiction};
 pub use sealed_bundle::{BundleManifest, PART_BYTES, SealedBundle};
-pub use services::{ConsoleSettings, ConsoleTls, EdgeSettings, MetricsSettings, ServiceSettings};
+pub use services::{
+    ConsoleSettings, ConsoleTls, EarlierCustody, EdgeSettings, MetricsSettings, ServiceSettings,
+    Unserved,
+};
 pub use signed::DOCUMENT_BYTES;
 pub use succession::Succession;
 #[cfg(feature = "full")]

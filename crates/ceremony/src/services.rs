@@ -12,7 +12,6 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use crate::custody::{EarlierCustody, Unserved};
 #[cfg(feature = "full")]
 use crate::error::{CeremonyError, invalid_input_error, require};
 #[cfg(feature = "full")]
@@ -82,6 +81,29 @@ pub struct EdgeSettings {
     /// The territories with a country code of their own, each with the state that keeps its records.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub territories: BTreeMap<Jurisdiction, Jurisdiction>,
+}
+
+/// What the edges do with the records of a country that has no jurisdiction.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Unserved {
+    /// They refuse them.
+    Refuse,
+    /// They store them in the default jurisdiction.
+    Unknown,
+}
+
+/// A jurisdiction that used to keep another country's records.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct EarlierCustody {
+    /// The country, or `None` for all countries that have no jurisdiction.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub country: Option<Jurisdiction>,
+    /// The jurisdiction.
+    pub kept_in: Jurisdiction,
 }
 
 /// The table `[metrics]`.

@@ -16,8 +16,8 @@
 //! service   reload routes
 //! tasks     announcements backup order_book reminders
 //! calls     accounts arrivals assignments authorities call_backs cases erasures found holds mail
-//!           objections office order_case orders pending preservations reports requests signers
-//!           todo user_notice yearly_report
+//!           missing_parts objections office order_case orders pending preservations reports
+//!           requests signers todo user_notice yearly_report
 //! shared    access entry_reply inbox_keys last_views others_requests own_register voided
 //! store     inbox
 //! case      case part
