@@ -298,4 +298,7 @@ features! {
     /// In a search, a confirmation of a phone number ends at the next one whose token the search has
     /// examined, whatever their tags say.
     SearchTrustsTokens = 20,
+    /// An ending that names a concealed record also ends its copies, and ends it if it arrives later,
+    /// under another of the account's pseudonyms.
+    UntaggedEndings = 20,
 }

@@ -15,9 +15,10 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{RecordId, SubjectPseudonym};
 
 use super::history::{Confirmation, History};
-use super::reports::{self, Cause, LAST_MINUTE, Report, UNTAGGED_ENDINGS};
+use super::reports::{self, Cause, LAST_MINUTE, Report};
 use super::{NumberPeriod, free_rows, has_numbers, next_event, unconfirmed};
 use crate::administration::thefts;
+use crate::compat::Feature;
 use crate::machine::Machine;
 
 /// Stores the note of a record whose number has `tag`, unless the subject has no later event. Returns the
@@ -56,7 +57,7 @@ pub(super) fn note(
         return Ok(None);
     }
     let may_compare = next_event::may_compare(machine)?;
-    let is_concealed = tag == NumberTag::NONE && machine.has(UNTAGGED_ENDINGS)?;
+    let is_concealed = tag == NumberTag::NONE && machine.has(Feature::UntaggedEndings)?;
     let concerns = |ending: &Report| match ending.cause {
         Cause::AnyNumber => true,
         Cause::Record(id, _) if is_concealed => {

@@ -16,9 +16,9 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym, Timestamp};
 
 use super::examined::ExaminedSessions;
-use super::reports::{self, Cause, Report, UNTAGGED_ENDINGS};
+use super::reports::{self, Cause, Report};
 use super::{NumberPeriod, NumberRow};
-use crate::compat::has_feature;
+use crate::compat::{Feature, has_feature};
 use crate::state::rows::{Place, corrupt, parse, read, rows_between};
 use crate::state::tables::{
     Position, numbers, records, subject_bound, subject_key_parts, subjects,
@@ -294,7 +294,7 @@ impl History {
         // A lasting period can have a copy of the named record, which no tag ties to it.
         let mut named_places = Vec::from_iter(named_place);
         if let (Cause::Record(id, _), Some(NumberTag::NONE)) = (report.cause, named_tag)
-            && has_feature(store, UNTAGGED_ENDINGS)?
+            && has_feature(store, Feature::UntaggedEndings)?
         {
             for record in self.until(minute) {
                 named_places.extend((record.id(store)? == Some(id)).then(|| record.place()));

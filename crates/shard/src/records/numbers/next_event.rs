@@ -11,9 +11,10 @@ use bailiwick_envelope::rank::EventTime;
 use bailiwick_types::store::StoreError;
 
 use super::history::History;
-use super::reports::{self, Cause, LAST_MINUTE, UNTAGGED_ENDINGS};
+use super::reports::{self, Cause, LAST_MINUTE};
 use super::{traces, unconfirmed};
 use crate::administration::thefts;
+use crate::compat::Feature;
 use crate::daily_budget::spend_budget;
 use crate::machine::Machine;
 use crate::records::removal_budget::ENDINGS_A_DAY;
@@ -60,7 +61,7 @@ pub(super) fn find(
     }
     // A concealed number has no tag, so only the note of its record shows which endings name it.
     let mut own_ids = Vec::new();
-    if tag == NumberTag::NONE && machine.has(UNTAGGED_ENDINGS)? {
+    if tag == NumberTag::NONE && machine.has(Feature::UntaggedEndings)? {
         own_ids.extend(endings.iter().filter_map(|row| match row.cause {
             Cause::EarlierRecord(id, _) if row.at == at => Some(id),
             _ => None,

@@ -48,9 +48,6 @@ const ENDINGS_PER_INSTANT: usize = 8;
 /// How long after the declaration of a theft an edge may still store a copy of the thief's event. The
 /// partitions take the declaration one after another, and the copy's call can be repeated.
 const COPIES_ARRIVE_WITHIN: Duration = Duration::from_secs(3 * 60);
-/// From this feature on, an ending that names a concealed record also ends its copies, and ends it
-/// if it arrives later, under another of the account's pseudonyms.
-pub(super) const UNTAGGED_ENDINGS: Feature = Feature::SearchTrustsTokens;
 /// A minute that is later than that of every record.
 pub(super) const LAST_MINUTE: Minute = Minute(u32::MAX);
 
@@ -197,7 +194,7 @@ impl Thieves {
     pub(super) fn read(store: &dyn ReadStore) -> Result<Self, StoreError> {
         let declared = thefts::declared(store)?;
         let covers_copies = !declared.is_empty() && has_feature(store, Feature::DoubtfulRecords)?;
-        let relays_ids = covers_copies && has_feature(store, UNTAGGED_ENDINGS)?;
+        let relays_ids = covers_copies && has_feature(store, Feature::UntaggedEndings)?;
         Ok(Self {
             declared,
             covers_copies,
