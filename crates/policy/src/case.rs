@@ -176,10 +176,10 @@ pub struct EarlierFact {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum PanelRefusal {
-    /// The panel refused before any reviewer decided on the current request.
-    BeforeReview,
-    /// The panel refused after a reviewer had decided on the current request.
-    AfterReviewBegan,
+    /// The panel refused before both committees' reviewers had approved the current request.
+    BeforeApproval,
+    /// The panel refused after they had approved it.
+    AfterApproval,
 }
 
 /// Whether the alleged conduct is also an offence outside the issuing state.

@@ -28,8 +28,8 @@ impl CaseAssembly<'_> {
             .filter_map(|(id, _)| refusal_leaf(follower, id).filter(|_| shares_subject(id)))
             .min()?;
         Some(match self.is_approved_before(refused) {
-            true => PanelRefusal::AfterReviewBegan,
-            false => PanelRefusal::BeforeReview,
+            true => PanelRefusal::AfterApproval,
+            false => PanelRefusal::BeforeApproval,
         })
     }
 

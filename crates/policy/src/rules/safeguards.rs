@@ -135,9 +135,9 @@ pub(super) fn protected_subject(context: &Context<'_>) -> Ruling {
     let evidence = "markers looked at";
     let case = context.case()?;
     let was_refused = match case.panel_refusal {
-        Some(PanelRefusal::BeforeReview) => true,
-        // The request may have been approved by then, and could no longer go to the panel.
-        Some(PanelRefusal::AfterReviewBegan) => context.facts.stage == Stage::Intake,
+        Some(PanelRefusal::BeforeApproval) => true,
+        // An approved request can no longer go to the panel.
+        Some(PanelRefusal::AfterApproval) => context.facts.stage == Stage::Intake,
         None => false,
     };
     match &case.protected {

@@ -446,7 +446,7 @@ fn r25_protected_subjects_go_to_the_panel() {
 fn r25_the_panel_decides_again_and_the_reviewers_read_that_it_refused() {
     let escalated = Disposition::Escalate { rule: R::R25 };
     for mut world in [World::new(), World::emergency()] {
-        world.case.panel_refusal = Some(PanelRefusal::BeforeReview);
+        world.case.panel_refusal = Some(PanelRefusal::BeforeApproval);
         for stage in [Stage::Release, Stage::Intake] {
             world.stage = stage;
             let reason = Reason::PanelRefusedBefore;
@@ -457,7 +457,7 @@ fn r25_the_panel_decides_again_and_the_reviewers_read_that_it_refused() {
         assert_eq!(world.evaluate().disposition(), Disposition::Review);
         world.needs_reviewers(R::R25, "the rights panel refused");
     }
-    let mut world = World::changed(|w| w.case.panel_refusal = Some(PanelRefusal::AfterReviewBegan));
+    let mut world = World::changed(|w| w.case.panel_refusal = Some(PanelRefusal::AfterApproval));
     world.passes(R::R25);
     world.stage = Stage::Intake;
     assert_eq!(world.evaluate().disposition(), escalated);

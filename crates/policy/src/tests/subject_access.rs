@@ -50,7 +50,7 @@ fn a_user_needs_no_offence_but_both_quorums() {
 #[test]
 fn the_panels_refusal_does_not_keep_users_from_their_own_data() {
     let mut world = asked_by(combined(), "privacy-office");
-    world.case.panel_refusal = Some(crate::case::PanelRefusal::BeforeReview);
+    world.case.panel_refusal = Some(crate::case::PanelRefusal::BeforeApproval);
     assert_eq!(world.evaluate().objection(), None);
 }
 
