@@ -127,7 +127,9 @@ async fn latest_search(
         search.authority == order.authority
             && is_same_reference(&search.reference, &order.reference)
     })?;
-    let is_empty = latest.state.is_open() && latest.count == 0;
+    // An emergency's answer does not wait, so its reservation would show whether an open search has records.
+    let is_empty =
+        latest.state.is_open() && latest.count == 0 && order.priority != Priority::Emergency;
     if latest.state != RequestState::NoData && !is_empty {
         return Some(latest);
     }

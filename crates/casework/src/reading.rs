@@ -57,9 +57,23 @@ fn has_ended_at_entry(view: &RequestView) -> bool {
     view.state == RequestState::NoData && view.rosters.is_empty()
 }
 
-/// Returns whether a request ended at its entry, although its order would have needed more than a
-/// transcription and a call-back.
+/// Returns whether a slower approver has called the rights panel, after the others had ended the request.
+fn has_missed_panel(view: &RequestView) -> bool {
+    let calls_panel =
+        |said: &Assessment| matches!(said.disposition, AssessedDisposition::Escalate { .. });
+    view.state == RequestState::NoData
+        && view.case.iter().any(|case| {
+            let is_passed_on = !case.panel.is_empty() && !case.has_panel();
+            !is_passed_on && case.assessments.iter().any(calls_panel)
+        })
+}
+
+/// Returns whether a request has ended without the rights panel that an approver demands, or ended at
+/// its entry although its order would have needed more than a transcription and a call-back.
 pub fn has_skipped_checks(view: &RequestView) -> bool {
+    if !view.rosters.is_empty() {
+        return has_missed_panel(view);
+    }
     let by_call_back = [RuleId::R02, RuleId::R21].map(|rule| rule as u8);
     let is_obstacle = |said: &Assessment| match said.disposition {
         AssessedDisposition::Incomplete { rule } => !by_call_back.contains(&rule),

@@ -16,6 +16,7 @@ use bailiwick_casework::same_case::refusing_places;
 use bailiwick_casework::standing::{
     Finding, MissingChoice, MissingPart, Obstacle, PartStanding, Stage, Whereabouts, standing,
 };
+use bailiwick_client::intake::read_request;
 use bailiwick_daemon::access::Post;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::case::RequestView;
@@ -99,6 +100,14 @@ impl EntryPlaces {
         }
     }
 
+    /// Returns the other jurisdictions that the order may need, for all that is known before the look-ups.
+    pub(super) fn possible_needs(&self) -> Vec<Jurisdiction> {
+        let others = self.others.iter().filter(|_| !self.accounts.is_empty());
+        (others.chain(&self.searchable).copied())
+            .filter(|place| *place != self.here && !self.refusing.contains(place))
+            .collect()
+    }
+
     /// Records the entry. The other jurisdictions count as failed until they have answered.
     pub(super) fn add_to(&self, whereabouts: &mut Whereabouts) {
         whereabouts.refusing = self.refusing.iter().copied().collect();
@@ -136,6 +145,20 @@ impl<'a> Lookups<'a> {
             announced,
             silent: &[],
         }
+    }
+}
+
+impl Case {
+    /// Returns the parts that the order lacks because their requests, which are among `views`, were taken back.
+    pub(super) fn taken_back(&self, views: &[RequestView]) -> Vec<PartStanding> {
+        let versions = &self.mail.versions;
+        let mut current = views.to_vec();
+        current.retain(|view| self.current_entries().any(|entry| entry.request == view.id));
+        let mut parts = PartStanding::taken_back(&current, clock::now());
+        parts.retain(|part| {
+            !versions.is_withdrawn() && !versions.whereabouts.left_out.contains(&part.jurisdiction)
+        });
+        parts
     }
 }
 
@@ -334,6 +357,7 @@ impl Desk {
                 .iter()
                 .map(|part| part.jurisdiction)
                 .collect();
+            parts.extend(case.taken_back(&[others, std::slice::from_ref(view)].concat()));
             has_mail = self.inbox.is_held_by_mail(id);
         }
         parts.extend(
@@ -354,7 +378,7 @@ impl Desk {
                 ),
                 Obstacle::OtherPart(_) => ("part_open", ": answer the whole order in one letter"),
                 Obstacle::UnreadMail => ("unread_mail", ": a clerk reads it on the case's page"),
-                Obstacle::Unchecked => ("no_letter", ": enter it again"),
+                Obstacle::Unchecked => ("no_letter", ": enter it again as the next generation"),
                 Obstacle::Undecided | Obstacle::Refused | Obstacle::Unread => ("no_letter", ""),
             };
             conflict(code, &format!("{obstacle}{remedy}"))
@@ -380,12 +404,21 @@ pub(super) async fn settle(
             "the order has a request in a jurisdiction in which you are not a clerk",
         ));
     }
+    // A jurisdiction with a request can be left out only if that was taken back.
+    let mut views = Vec::new();
+    if (case.current_entries()).any(|entry| choice.leave_out.contains(&entry.jurisdiction)) {
+        for entry in case.current_entries() {
+            views.push(read_request(&desk.cluster, entry.jurisdiction, entry.request).await?);
+        }
+    }
+    let taken_back = case.taken_back(&views);
     desk.try_update(id, move |case| {
         let missing = case.missing_parts();
         let versions = &mut case.mail.versions;
         let is_known = |place: &Jurisdiction| {
             versions.whereabouts.left_out.contains(place)
                 || missing.iter().any(|part| part.jurisdiction == *place)
+                || taken_back.iter().any(|part| part.jurisdiction == *place)
         };
         if let Some(place) = choice.leave_out.iter().find(|place| !is_known(place)) {
             let reason = format!("the order lacks no request in {place}");

@@ -26,7 +26,7 @@ use bailiwick_casework::letter::Draft;
 use bailiwick_casework::lookup::{LookupReply, Spellings};
 use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::mail::is_mail;
-use bailiwick_casework::reading::wait_for_reading;
+use bailiwick_casework::reading::{has_skipped_checks, wait_for_reading};
 use bailiwick_casework::review::views;
 use bailiwick_casework::same_case::{refusing_places, silent_places};
 use bailiwick_casework::standing::is_denial;
@@ -257,7 +257,7 @@ impl Completion {
         let is_searched = view.request.purpose == Purpose::Search && view.state.is_disclosed();
         if view.state.is_open() || records_wait(view.state, view.request.not_after, now) {
             None
-        } else if is_searched || is_wrongly_entered(view) {
+        } else if is_searched || is_wrongly_entered(view) || has_skipped_checks(view) {
             Some(Self::NoReply)
         } else {
             Some(Self::Reply)

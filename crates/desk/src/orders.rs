@@ -403,6 +403,12 @@ impl Desk {
         let is_empty = view.selection.count == 0;
         let places =
             EntryPlaces::new(self, &asked_order, ask, &view, &submission.unasked.named).await;
+        // An entry that is interrupted during its look-ups must not leave a final denial.
+        if arrival.is_none() && (is_empty || meant.1) {
+            let (request, needs) = ((jurisdiction, view.id), places.possible_needs());
+            self.in_inbox(move |inbox| inbox.update_part(request, |part| part.needs.extend(needs)))
+                .await?;
+        }
         if is_empty {
             let (request, unasked) = ((jurisdiction, view.id), submission.unasked.clone());
             self.in_inbox(move |inbox| inbox.update_part(request, |part| part.unasked = unasked))

@@ -17,8 +17,8 @@ use bailiwick_tests::pages::repository;
 use serde_json::json;
 
 use super::{
-    ADDRESSES, APPROVE, DEVELOPMENT, ENTER_FILE, FILES, PATIENCE, READ, READY, REQUEST, Story,
-    case_of,
+    ADDRESSES, APPROVE, DEVELOPMENT, ENTER_FILE, FILES, FINDINGS, PATIENCE, READ, READY, REQUEST,
+    Story, case_of,
 };
 
 /// The languages to test. The other browser test covers English.
@@ -159,6 +159,9 @@ impl Story<'_> {
         browser.open(&orders).await?;
         self.drop_file(&about_nobody(layout).await?).await?;
         browser.find(READY).await?;
+        for finding in FINDINGS {
+            browser.find(finding).await?.click().await?;
+        }
         self.use_by_keys(ENTER_FILE).await?;
         let request = self.address(REQUEST).await?;
         self.wait_for(&request, WRITE).await?;

@@ -20,8 +20,7 @@ pub enum Stage {
     Waiting,
     /// It ended without records at its entry, and the approvers have yet to read its order.
     Unread,
-    /// It ended without records at its entry, and the approvers have since found an obstacle. It must
-    /// be entered again.
+    /// It ended without records, and the approvers have since found an obstacle. It must be entered again.
     Unchecked,
     /// It has no records, and no second person has compared its targets with the original.
     Uncompared,
@@ -87,6 +86,21 @@ pub fn is_denial(view: &RequestView) -> bool {
     is_unsearchable(view) || (view.state == RequestState::NoData && !is_refused)
 }
 
+/// Returns whether `later` asks the same jurisdiction for everything that `earlier` did.
+fn repeats(later: &RequestView, earlier: &RequestView) -> bool {
+    let (new, old) = (&later.request, &earlier.request);
+    earlier.logged_at < later.logged_at
+        && (new.jurisdiction, new.purpose) == (old.jurisdiction, old.purpose)
+        && old.scope.iter().all(|line| {
+            new.scope.iter().any(|other| {
+                other.subject == line.subject
+                    && other.from <= line.from
+                    && line.to <= other.to
+                    && (line.categories.iter()).all(|kind| other.categories.contains(kind))
+            })
+        })
+}
+
 /// One request of an order, or one that is known to be missing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PartStanding {
@@ -115,8 +129,29 @@ impl PartStanding {
 
     /// Describes those of `views` that still count, without waiting for the approvers to read them.
     pub fn of_others(views: &[RequestView], targets: &[String], now: Timestamp) -> Vec<Self> {
-        let describe = |view| Self::of(view, targets, false, now);
-        views.iter().filter_map(describe).collect()
+        let describe = |view| Some((view, Self::of(view, targets, false, now)?));
+        let all: Vec<(&RequestView, Self)> = views.iter().filter_map(describe).collect();
+        let is_replaced = |view: &RequestView| {
+            (all.iter()).any(|(later, part)| part.stage.has_result() && repeats(later, view))
+        };
+        (all.iter())
+            .filter(|(view, part)| part.stage.has_result() || !is_replaced(view))
+            .map(|(_, part)| *part)
+            .collect()
+    }
+
+    /// Describes as missing the jurisdictions that may have records, and in which each of `views` was
+    /// taken back. They matter only once another part has a result, which would pass for the whole answer.
+    pub fn taken_back(views: &[RequestView], now: Timestamp) -> Vec<Self> {
+        let standing = Self::of_others(views, &[], now);
+        let has_result = standing.iter().any(|part| part.stage.has_result());
+        let is_entered = |place| standing.iter().any(|part| part.jurisdiction == place);
+        (views.iter())
+            .filter(|view| has_result && view.selection.count > 0)
+            .map(|view| &view.request)
+            .filter(|request| !is_entered(request.jurisdiction))
+            .map(|request| Self::missing(request.jurisdiction, request.purpose == Purpose::Search))
+            .collect()
     }
 
     /// Describes a request that is known to be needed.

@@ -8,14 +8,15 @@ use bailiwick_answer::order::{Outcome, outcomes};
 use bailiwick_answer::{Heading, Language, Reply};
 use bailiwick_client::holdings::Holdings;
 use bailiwick_envelope::approval::{
-    Approval, ApprovalStatement, Decision, RefusalCode, RosterReference,
+    Approval, ApprovalStatement, Decision, DecisionSignature, RefusalCode, RosterReference,
 };
-use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
+use bailiwick_envelope::assessment::{AssessedDisposition, Assessment, CaseTerms};
 use bailiwick_envelope::case::{CaseView, RequestView};
+use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
-use bailiwick_envelope::{Signature, SigningKey};
+use bailiwick_envelope::{IdentityKey, Signature, SigningKey};
 use bailiwick_testkit::parties::name;
 use bailiwick_testkit::views::view_about;
 use bailiwick_threshold::PseudonymKey;
@@ -284,9 +285,81 @@ fn a_request_that_ended_at_its_entry_is_entered_again_if_it_met_an_obstacle() {
     ] {
         let mut view = request(places()[0], "ada", RequestState::NoData);
         assess(&mut view, disposition);
-        assert_eq!(Stage::of(&view, &[], false, NOW), Some(Stage::Denial));
+        // The vaults have applied the other obstacles before they ended a request with a roster.
+        let with_roster = match disposition {
+            Escalate { .. } => Stage::Unchecked,
+            _ => Stage::Denial,
+        };
+        assert_eq!(Stage::of(&view, &[], false, NOW), Some(with_roster));
         view.rosters.clear();
         assert_eq!(Stage::of(&view, &[], false, NOW), Some(expected));
+    }
+}
+
+#[test]
+fn a_call_for_the_panel_stops_a_denial_until_the_panel_has_passed_it_on() {
+    let mut view = request(places()[0], "ada", RequestState::NoData);
+    view.case.as_mut().unwrap().terms = Some(CaseTerms {
+        panel: 2,
+        ..CaseTerms::default()
+    });
+    assess(&mut view, AssessedDisposition::Review);
+    assert_eq!(Stage::of(&view, &[], false, NOW), Some(Stage::Denial));
+    assess(&mut view, AssessedDisposition::Escalate { rule: 25 });
+    for (seat, expected) in [(1, Stage::Unchecked), (2, Stage::Denial)] {
+        assert_eq!(Stage::of(&view, &[], false, NOW), Some(Stage::Unchecked));
+        let vote = PanelDecision {
+            request: view.id,
+            selection: view.selection.id(),
+            seat: Slot::new(seat).unwrap(),
+            decision: Decision::Approve,
+            checklist: Digest([0; 32]),
+            at: NOW,
+            key: IdentityKey::of(&SigningKey::from_bytes(&[1; 32])),
+            signature: DecisionSignature::Key(Signature([0; 64])),
+        };
+        view.case.as_mut().unwrap().panel.push(vote);
+        assert_eq!(Stage::of(&view, &[], false, NOW), Some(expected));
+    }
+}
+
+#[test]
+fn a_later_result_replaces_a_request_only_if_it_covers_it() {
+    use RequestState::{InReview, Lapsed, NoData};
+
+    let [_, fr, us] = places();
+    for (place, target, state, logged_at, expected) in [
+        (fr, "ada", NoData, 2, 1),
+        (fr, "ada", NoData, 0, 2),
+        (fr, "ada", InReview, 2, 2),
+        (fr, "bob", NoData, 2, 2),
+        (us, "ada", NoData, 2, 2),
+    ] {
+        let mut views = [request(fr, "ada", Lapsed), request(place, target, state)];
+        views[0].logged_at = Timestamp(1);
+        views[1].logged_at = Timestamp(logged_at);
+        let parts = PartStanding::of_others(&views, &[], NOW);
+        assert_eq!(parts.len(), expected, "{place} {target} {state}");
+    }
+}
+
+#[test]
+fn a_withdrawn_request_with_records_is_missing_beside_a_result() {
+    use RequestState::{InReview, NoData, Refused, Withdrawn};
+
+    let [de, fr, _] = places();
+    for (state, count, is_entered_again, is_missing) in [
+        (NoData, 1, false, true),
+        (NoData, 1, true, false),
+        (NoData, 0, false, false),
+        (Refused, 1, false, false),
+        (Withdrawn, 1, false, false),
+    ] {
+        let mut views = vec![request(de, "ada", state), request(fr, "ada", Withdrawn)];
+        views[1].selection.count = count;
+        views.extend(is_entered_again.then(|| request(fr, "ada", InReview)));
+        let expected = Vec::from_iter(is_missing.then(|| PartStanding::missing(fr, false)));
+        assert_eq!(PartStanding::taken_back(&views, NOW), expected, "{state}");
     }
 }
 

@@ -4,16 +4,21 @@
 use bailiwick_casework::correspondence::OrderSaid;
 
 use bailiwick_casework::order_file::read_order;
-use bailiwick_casework::profile::{Profile, policies};
+use bailiwick_casework::profile::{Profile, policies, pseudonym_key};
 use bailiwick_casework::same_case::refusing_places;
 use bailiwick_casework::standing::{Obstacle, PartStanding, Stage, standing};
 use bailiwick_casework::whole_order::{SearchSummary, find_whereabouts, look_up, look_up_order};
 use bailiwick_client::holdings::AskedAccounts;
+use bailiwick_client::intake::find_requests;
 use bailiwick_client::now;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
-use bailiwick_types::Jurisdiction;
+use bailiwick_policy::is_same_reference;
+use bailiwick_service::failure::OrFail;
+use bailiwick_threshold::named_pseudonym;
+use bailiwick_types::account::{named, number_or_address};
+use bailiwick_types::{Jurisdiction, RequestState};
 
 use super::letter::LetterOptions;
 use crate::caller::Caller;
@@ -43,20 +48,7 @@ pub(super) async fn check(
         ));
     }
     let Some((view, is_unread)) = own else {
-        let read = options
-            .order
-            .as_deref()
-            .and_then(|file| read_order(file).ok());
-        let mut whereabouts = look_up_order(profile, cluster, order, read.as_ref()).await?;
-        whereabouts.left_out = options.left_out(caller).await?;
-        let checked = standing(&whereabouts, &[], false).check_denial(None);
-        return checked.map_err(|obstacle| {
-            Failure::refused(
-                NOT_TRUE,
-                obstacle.to_string(),
-                "enter the order, and answer its request",
-            )
-        });
+        return Box::pin(check_without_request(caller, options, order)).await;
     };
     order.check_is_of(view)?;
     let mut parts = PartStanding::of_others(others, &order.targets, now());
@@ -92,6 +84,61 @@ pub(super) async fn check(
     let has_mail = has_unread_mail(profile, view).await?;
     let checked = standing(&whereabouts, &parts, has_mail).check_denial(Some(part));
     checked.map_err(|obstacle| explain(obstacle, view))
+}
+
+/// Refuses a denial without a request, unless look-ups prove it. Such a letter names no jurisdiction,
+/// so none can be left out.
+async fn check_without_request(
+    caller: &Caller,
+    options: &LetterOptions,
+    order: &OrderSaid,
+) -> Result<(), Failure> {
+    let (profile, cluster) = (&caller.profile, &caller.cluster);
+    if !names_only_accounts(order) {
+        return Err(Failure::refused(
+            NOT_TRUE,
+            "without a request, only an order that names nothing but accounts can be checked",
+            "give such an order with --order, or enter the order or its search, and name that request",
+        ));
+    }
+    let file = options.order.as_deref();
+    let read = file.and_then(|file| read_order(file).ok());
+    let whereabouts = look_up_order(profile, cluster, order, read.as_ref()).await?;
+    let checked = standing(&whereabouts, &[], false).check_denial(None);
+    let remedy = "enter the order, and answer its request";
+    checked.map_err(|obstacle| Failure::refused(NOT_TRUE, obstacle.to_string(), remedy))?;
+    let failed = "could not find out whether the order has been entered";
+    let served = cluster.describe().await.or_fail(failed)?.jurisdictions();
+    let mut places: Vec<Jurisdiction> = profile.keyed_jurisdictions().collect();
+    places.retain(|place| served.contains(place) && !whereabouts.refusing.contains(place));
+    for place in places {
+        let key = pseudonym_key(profile, place)?;
+        let accounts = order.accounts.iter();
+        let subjects = accounts.map(|it| named_pseudonym(&key, it)).collect();
+        let found = find_requests(cluster, place, subjects, None).await;
+        let uncleared = found.or_fail(failed)?.requests.into_iter().find(|it| {
+            !matches!(it.state, RequestState::NoData | RequestState::Withdrawn)
+                && (order.reference.iter()).all(|own| is_same_reference(own, &it.reference))
+        });
+        if let Some(request) = uncleared {
+            let id = &request.id.to_string()[..8];
+            let why = format!("the order has been entered in {place}");
+            let remedy = format!("answer its request: `bailiwick request letter {id}`");
+            return Err(Failure::refused(NOT_TRUE, why, remedy));
+        }
+    }
+    Ok(())
+}
+
+/// Returns whether look-ups of accounts cover all that an order names.
+fn names_only_accounts(order: &OrderSaid) -> bool {
+    let is_account = |target: &String| {
+        number_or_address(target).is_none() && !named(target).unwrap_or_default().is_empty()
+    };
+    !order.accounts.is_empty()
+        && !order.targets.is_empty()
+        && order.identifiers.is_empty()
+        && order.targets.iter().all(is_account)
 }
 
 /// Returns whether an answered request has found no records of one of its accounts or kinds. Without
@@ -167,9 +214,15 @@ fn explain(obstacle: Obstacle, view: &RequestView) -> Failure {
             NOT_YET,
             format!("`bailiwick request show {id}` says what it waits for"),
         ),
+        Obstacle::Unchecked if view.request.purpose == Purpose::Search => {
+            (NOT_YET, "enter the search again with --again".to_owned())
+        }
         Obstacle::Unchecked => (
             NOT_YET,
-            "enter the order again once all vaults are upgraded".to_owned(),
+            format!(
+                "enter the order again with --generation {}",
+                view.request.generation.saturating_add(1)
+            ),
         ),
         Obstacle::Uncompared => (
             NOT_YET,
@@ -185,4 +238,28 @@ fn explain(obstacle: Obstacle, view: &RequestView) -> Failure {
         ),
     };
     Failure::refused(what, obstacle.to_string(), remedy)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_an_order_for_accounts_can_be_denied_without_a_request() {
+        for (accounts, targets, expected) in [
+            ("ada bob", "ada bob", true),
+            ("", "", false),
+            ("", "ada", false),
+            ("", "203.0.113.7", false),
+            ("ada", "ada +4915100000001", false),
+        ] {
+            let list = |text: &str| text.split_whitespace().map(str::to_owned).collect();
+            let order = OrderSaid {
+                accounts: list(accounts),
+                targets: list(targets),
+                ..OrderSaid::default()
+            };
+            assert_eq!(names_only_accounts(&order), expected, "{targets}");
+        }
+    }
 }

@@ -145,7 +145,7 @@ impl Case {
             && !self.missing_parts().is_empty()
     }
 
-    /// Returns the requests that the present version lacks. A request that a clerk has withdrawn is not missing.
+    /// Returns the requests that have yet to be entered for the present version. See also [`Self::taken_back`].
     pub(crate) fn missing_parts(&self) -> Vec<MissingPart> {
         let versions = &self.mail.versions;
         let entered = self.current_entries().map(|entry| PartStanding {

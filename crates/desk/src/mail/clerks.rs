@@ -200,9 +200,12 @@ pub(crate) async fn send(
     }
     // The desk must know of a disclosure before a restore can lose it.
     desk.refresh_notice_of(of).await;
-    let mut completes = Vec::new();
+    let language = mail_language(&register, authority);
+    let denies = |view: &_| is_denial(view) || Reply::nobody_found(view, language).is_some();
+    let (mut completes, mut has_denial) = (Vec::new(), false);
     for entry in (arrival.entries.iter()).filter(|it| new.requests.contains(&it.request)) {
         let view = read_request(&desk.cluster, entry.jurisdiction, entry.request).await?;
+        has_denial |= denies(&view);
         if let Some(completion) = Completion::of(&view, clock::now()) {
             let request = (entry.jurisdiction, entry.request);
             completes.push((request, completion == Completion::Reply));
@@ -213,7 +216,6 @@ pub(crate) async fn send(
         .filter(|letter| !letter.is_control())
         .take(MAX_REFERENCE_CHARS)
         .collect();
-    let language = mail_language(&register, authority);
     let sentence = language.of(match new.kind {
         MailKind::AnswerForCertificate => match register.encryption(&authority.name) {
             EncryptionForm::Oaep => text::FOR_CERTIFICATE,
@@ -242,7 +244,7 @@ pub(crate) async fn send(
         in_reply_to: None,
         receipt: new.receipt,
         completes,
-        is_denial: is_denial(&view) || Reply::nobody_found(&view, language).is_some(),
+        is_denial: has_denial || denies(&view),
         is_noted: false,
     };
     let mailroom = desk.mailroom.clone();

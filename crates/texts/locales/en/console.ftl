@@ -1168,7 +1168,7 @@ desk-send-answer-hint = Download the answer, send it to the authority, and then 
 desk-enter-again = Enter the order again
 
 desk-enter-again-hint = The committee members refused how this request was entered, and not the order: there is nothing to tell the authority. Correct what they object to, and drop the order again.
-desk-voided-hint = The policy has changed, and the authority still waits. The next page has the whole order and the earlier findings. If this request asked for less, narrow it again. Everybody then signs the new request.
+desk-voided-hint = The policy has changed or a check was missed, and the authority still waits. The next page has the whole order and the earlier findings. If this request asked for less, narrow it again. Everybody then signs the new request.
 desk-was-narrowed = The earlier request covered only a part of the order. I have checked its history, and chosen nothing below that was refused or withdrawn.
 desk-done = Mark as done
 desk-replace = Ask for less, or correct it
