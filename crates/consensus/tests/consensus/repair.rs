@@ -346,6 +346,12 @@ async fn two_voters_go_on_after_a_power_cut_that_the_third_does_not_survive() {
     };
     let mut cluster = Cluster::of_three(timings).await;
     cluster.propose(b"before").await;
+    // A voter whose log is still empty could not rule out that it has lost everything.
+    until("both survivors to have the command", || {
+        let has_it = |node| cluster.local_rows(node).len() == 1;
+        (has_it(1) && has_it(2)).then_some(())
+    })
+    .await;
     for node in 1..=3 {
         cluster.stop(node).await;
     }
