@@ -1,14 +1,15 @@
 """Tests how the playbook merges an inventory's settings into settings.toml: ansible_settings.py."""
 
 import sys
-import tomllib
 import unittest
 from pathlib import Path
+
+import tomllib
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "deploy/ansible/files"))
 
-from merge_settings import BEGIN, END, merge_texts
+from merge_settings import BEGIN, END, merge_texts  # noqa: E402
 
 OWN = """# A comment.
 unserved = "unknown"
