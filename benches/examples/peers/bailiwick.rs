@@ -30,6 +30,7 @@ const SWEEP_RECORDS: u64 = 1000;
 pub(crate) struct Bailiwick {
     cluster: BenchCluster,
     codes: Vec<&'static str>,
+    conceals: bool,
     records: u64,
 }
 
@@ -39,6 +40,7 @@ impl Bailiwick {
         parent: &Path,
         servers: Option<&Path>,
         served: usize,
+        conceals: bool,
     ) -> anyhow::Result<Self> {
         let program = match servers {
             Some(program) => program.to_owned(),
@@ -47,7 +49,13 @@ impl Bailiwick {
         let codes: Vec<&str> = COUNTRIES[..served].iter().map(|(code, _)| *code).collect();
         let change_files = |root: &Path| {
             add_jurisdictions(root, &codes[JURISDICTIONS.len()..])?;
-            prepare(root, &codes)
+            prepare(root, &codes)?;
+            rewrite(&root.join("edge-1/edge-1.toml"), |edge| {
+                for key in ["conceal_addresses", "conceal_numbers"] {
+                    edge.insert(key.to_owned(), conceals.into());
+                }
+                Ok(())
+            })
         };
         let cluster = Box::pin(BenchCluster::start_from(
             program,
@@ -59,6 +67,7 @@ impl Bailiwick {
         Ok(Self {
             cluster,
             codes,
+            conceals,
             records: 0,
         })
     }
@@ -195,7 +204,8 @@ impl System for Bailiwick {
     fn store(&mut self, load: Load) -> LocalBoxFuture<'_, anyhow::Result<Sample>> {
         Box::pin(async move {
             let (address, tls) = self.cluster.backend()?;
-            let connecting = (0..load.clients).map(|_| Backend::connect(&address, &tls));
+            let connecting =
+                (0..load.clients).map(|_| Backend::connect(&address, &tls, self.conceals));
             let mut clients = try_join_all(connecting).await?;
             let sample =
                 run_clients_timed(clients.iter_mut().map(|client| send(client, load))).await?;

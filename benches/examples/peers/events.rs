@@ -49,7 +49,12 @@ pub(crate) const COUNTRIES: [(&str, &str); 30] = [
 ];
 
 /// Appends the events of one call as JSON Lines, and returns whether all of them are records.
-pub(crate) fn write_events(json: &mut Vec<u8>, load: Load, now: Timestamp) -> io::Result<bool> {
+pub(crate) fn write_events(
+    json: &mut Vec<u8>,
+    load: Load,
+    edge_conceals: bool,
+    now: Timestamp,
+) -> io::Result<bool> {
     let mut rng = rand::rng();
     let second = |time: Timestamp| Timestamp::from_seconds(time.seconds()).to_string();
     let current = second(now);
@@ -70,6 +75,7 @@ pub(crate) fn write_events(json: &mut Vec<u8>, load: Load, now: Timestamp) -> io
         let mut time = &current;
         match kind {
             0..3 => write!(json, r#""deleted_at":"#)?,
+            3..9 if edge_conceals => write!(json, r#""ended_at":"#)?,
             3..9 => write!(json, r#""number":"{prefix}{digits}","ended_at":"#)?,
             9..5000 => write!(
                 json,

@@ -49,6 +49,9 @@ struct Options {
     /// the job `jurisdictions-30`.
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..=3))]
     jurisdictions: u8,
+    /// Let the edge conceal addresses and numbers, as the guide to installing recommends.
+    #[arg(long)]
+    conceal: bool,
     /// The number of records to which the job `growth` fills the stores. On the way to a larger
     /// number, it also measures at 3 million. The default is 3 million, or 500,000 with `--short`.
     #[arg(long, value_name = "RECORDS")]
@@ -153,7 +156,8 @@ async fn start_systems(
             .context("cannot start etcd (`--without etcd` leaves it out)")?;
         systems.push(Box::new(etcd));
     }
-    let bailiwick = Box::pin(Bailiwick::start(folder, options.servers.as_deref(), served))
+    let servers = options.servers.as_deref();
+    let bailiwick = Box::pin(Bailiwick::start(folder, servers, served, options.conceal))
         .await
         .context("cannot start Bailiwick")?;
     systems.insert(0, Box::new(bailiwick));
