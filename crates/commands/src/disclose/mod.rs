@@ -288,7 +288,10 @@ async fn open(
     let is_whole = disclosure.opening.unopened.is_empty();
     let acknowledges = is_whole && !options.no_acknowledgement;
     let file = options.out.as_deref();
-    let text = lines(&records).for_file(file.unwrap_or(Path::new("records")))?;
+    let mut text = lines(&records).for_file(file.unwrap_or(Path::new("records")))?;
+    if !is_whole {
+        text = Kept::mark_incomplete(&text);
+    }
     if let Some(file) = file {
         write_new(file, text.as_bytes())?;
     }

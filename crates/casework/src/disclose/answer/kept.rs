@@ -5,6 +5,7 @@ use std::path::Path;
 use bailiwick_answer::confirmations::separate;
 use bailiwick_answer::package::AnswerRecord;
 use bailiwick_daemon::failure::{Failure, ForFile};
+use serde::Deserialize;
 
 /// The contents and path of a file of opened records.
 pub struct Kept<'a> {
@@ -14,7 +15,21 @@ pub struct Kept<'a> {
     pub text: &'a str,
 }
 
+/// The mark on each line of a file that lacks records, because they did not open.
+#[derive(Deserialize)]
+struct Mark {
+    #[serde(default)]
+    incomplete: bool,
+}
+
 impl Kept<'_> {
+    /// Marks the lines of `disclose open --out` as a part of a request's records, so that no answer is
+    /// made from them.
+    pub fn mark_incomplete(lines: &str) -> String {
+        let marked = |line: &str| line.replacen('{', r#"{"incomplete":true,"#, 1);
+        lines.split_inclusive('\n').map(marked).collect()
+    }
+
     /// Returns whether this is a package's `records.json`, which is an array. The file of `disclose
     /// open --out` has one record on each line.
     pub(super) fn is_from_package(&self) -> bool {
@@ -22,6 +37,14 @@ impl Kept<'_> {
     }
 
     pub(super) fn records(&self) -> Result<Vec<AnswerRecord>, Failure> {
+        let is_marked = |line| serde_json::from_str(line).is_ok_and(|mark: Mark| mark.incomplete);
+        if self.text.lines().any(is_marked) {
+            return Err(Failure::usage(
+                format!("cannot write the answer from {}", self.file.display()),
+                "some records did not open when it was written, and an answer must be whole",
+                "open the records again when more members have released",
+            ));
+        }
         let read: Result<Vec<AnswerRecord>, _> = if self.is_from_package() {
             serde_json::from_str(self.text)
         } else {

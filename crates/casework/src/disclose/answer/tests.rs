@@ -346,6 +346,27 @@ fn nobody_is_ruled_out_unless_the_whole_ordered_period_was_opened() {
 }
 
 #[test]
+fn no_answer_is_made_from_the_records_of_an_incomplete_opening() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path();
+    let people = [1, 2].map(|byte| SubjectPseudonym([byte; 16]));
+    let view = view_about(&people);
+    let answer = Answer::prepare(&profile(file), &view, &AnswerOptions::default()).unwrap();
+    let whole = line(Some(&people[0])) + &line(Some(&people[1]));
+    let marked = Kept::mark_incomplete(&whole);
+    assert_eq!(marked.replace(r#""incomplete":true,"#, ""), whole);
+    // A script may keep only some of the lines.
+    for text in marked.lines().chain([marked.as_str()]) {
+        let refused = answer.make(&Kept { file, text }).err().unwrap();
+        assert!(refused.why.contains("did not open"), "{refused}");
+    }
+    assert_eq!(
+        answer.make(&Kept { file, text: &whole }).unwrap().records,
+        2
+    );
+}
+
+#[test]
 fn a_file_that_lacks_a_login_rules_nobody_out() {
     let mut answer = about_neighbour(&[Some(52002)], SHARED, &[Category::Ip]);
     answer.logins = 2;
