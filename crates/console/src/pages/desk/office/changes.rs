@@ -61,6 +61,13 @@ impl Changes {
             others,
         })
     }
+
+    /// Returns whether the list would clear cases although no reference leads to the note's order.
+    pub(super) fn would_clear_without_match(&self) -> bool {
+        let mut listed = self.held.iter().chain(&self.others);
+        self.held.iter().any(|line| line.case.clearance.is_some())
+            && !listed.any(|line| line.case.is_named)
+    }
 }
 
 fn is_held(case: &EarlierCase) -> bool {

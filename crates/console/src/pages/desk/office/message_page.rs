@@ -26,6 +26,8 @@ struct MessagePage {
     shell: Shell,
     message: MessageLine,
     state: &'static str,
+    /// Whether the message is shown as the order of its case. It then rarely needs a decision.
+    is_order: bool,
     /// The case that the message is in, or its own if it is an order.
     case: Option<Digest>,
     /// The case from which the clerk has come, or else `case`.
@@ -152,6 +154,7 @@ pub(super) async fn show(
         },
         message: MessageLine::new(&visit, message),
         state: visit.say(w::state(state)),
+        is_order,
         case: own_case,
         back: query.case.or(own_case),
         changes: Changes::new(&visit, &own, query.case.or(own_case)),

@@ -155,6 +155,11 @@ async fn a_later_e_mail_is_decided_only_on_its_own_page() {
     assert_eq!(page.matches(r#"name="cleared""#).count(), 1);
     assert!(page.contains("account-4711") && !page.contains("<b>withdrawn"));
     assert!(!page.contains(r#"value="no""#) && !page.contains(r#"value="read""#));
+    assert!(page.contains(r#"id="none-named""#));
+    own.earlier[1].is_named = true;
+    world.office.answer(&messages, &own);
+    let page = world.get(&path, &ada).await.text;
+    assert!(!page.contains(r#"id="none-named""#));
 
     let changes = format!("/v1/arrivals/{MESSAGE}/changes");
     world.office.answer(&changes, &Nothing {});

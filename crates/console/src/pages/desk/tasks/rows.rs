@@ -148,6 +148,9 @@ impl Lister<'_> {
             let reader = Reader::new(self.visit, seat.copied());
             let mut step = NextStep::new(&reader, task, request_of(case, task));
             step.assign(case.assignee.as_ref());
+            if task.message.is_some() && task.message == case.arrival {
+                step.name = self.visit.say(todo::OPEN_NOTE);
+            }
             (task, step)
         };
         let is_listed = |step: &NextStep| {
@@ -301,13 +304,21 @@ mod tests {
             ..CaseTasks::new(clock::now().into())
         };
         let desk = crate::testing::desk::Desk::default();
-        desk.listed.lock().expect("unpoisoned").push(case);
+        let with_note = CaseTasks {
+            arrival: Some(Digest([4; 32])),
+            tasks: vec![reading(4)],
+            ..CaseTasks::new(clock::now().into())
+        };
+        *desk.listed.lock().expect("unpoisoned") = vec![case, with_note];
         let world = World::at(&std::sync::Arc::new(desk));
         let page = world.get("/", &world.cookie()).await.text;
         let next = format!("/mail/{}?case={id}\">Waits for 2 e-mails", Digest([2; 32]));
         let row = page.split("<tr>").find(|row| row.contains(&next));
         for text in [">1 Gs 8/26 · Order 7</a>", "<td>Amtsgericht Berlin</td>"] {
             assert!(row.is_some_and(|row| row.contains(text)), "{text}: {page}");
+        }
+        for task in ["Read the message", "Find the orders in the note"] {
+            assert_eq!(page.matches(task).count(), 1, "{task}: {page}");
         }
     }
 }
