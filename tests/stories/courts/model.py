@@ -35,7 +35,7 @@ Situation = enum.Enum("Situation", """
     HELD_AFTER_OTHER_STATEMENT HELD_BY_ENTERED_ORDER NEW_ORDER_CHANGED_ANOTHER CHANGED_TWO_ORDERS
     ANSWERED_IN_FORM HELD_BY_EARLIER_MAIL CHANGED_BEFORE_ARRIVAL CHANGED_DESPITE_WRONG_REFERENCE CHANGED_SHARED_REFERENCE
     UNTYPED_AT_MARKING UNTYPED_AT_OLD_STATEMENT HELD_BY_CLOSED_NOTE NAMED_BY_CLOSED_NOTE PASSED_CLOSED_NOTE
-    EMERGENCY_NAMED_BY_NOTE EXPLAINED GIVEN_UP
+    EMERGENCY_NAMED_BY_NOTE EXPLAINED GIVEN_UP ANSWERED_FOR_VICTIM
 """)
 
 
@@ -162,6 +162,11 @@ class Case:
         return self.order.kind is Kind.EMERGENCY and self.order.is_verified
 
     @property
+    def is_about_victim(self) -> bool:
+        """Whether it looks for a missing person, and names no offence. That is so for half of the emergencies."""
+        return self.is_emergency and self.order.sequence % 4 < 2
+
+    @property
     def is_open(self):
         return self.stage not in (Stage.ANSWERED, Stage.WITHDRAWN)
 
@@ -262,6 +267,7 @@ class Model:
                 case.stage = Stage.ANSWERED
                 self.answers.append((case, case.version.account))
                 self._note(Situation.ANSWERED)
+                self._note(Situation.ANSWERED_FOR_VICTIM, case.is_about_victim)
 
     def enter(self, case):
         for mail in self.mails:

@@ -138,11 +138,13 @@ class Office:
         rest = {
             "officer": "not-listed", "reference": case.order.reference, "legal_basis": "Regulation (EU) 2023/1543",
             "issued_at": f"{version.arrived_at:%Y-%m-%dT%H:%M}", "zone": "", "scope.subjects": target(case, version.account), "scope.kinds": "phone",
-            "scope.purpose": "identify", "offence.label": f"sold tickets that never existed, as {version} says", "offence.code": "fraud",
-            "offence.maximum_years": "5", "subject_role": "suspect", "terms_violation": "true",
+            "scope.purpose": "identify", "subject_role": "victim" if case.is_about_victim else "suspect",
         }
+        if not case.is_about_victim:
+            label = f"sold tickets that never existed, as {version} says"
+            rest |= {"offence.label": label, "offence.code": "fraud", "offence.maximum_years": "5", "terms_violation": "true"}
         if case.is_emergency:
-            rest |= {"threat.victim": "child", "threat.statement": "An invented danger."}
+            rest |= {"threat.victim": "child", "threat.statement": f"An invented danger, as {version} says."}
         page = self.clerk.submit(self.clerk.submit(self.clerk.load(path), path, first), path, rest | (answer or {}))
         page = self.clerk.submit(page, "/enter", {"dual": "both", "conflict": "none", "protected": "none"})
         known = self.requests.setdefault(case, [])
@@ -163,7 +165,9 @@ class Office:
         self.state(self.clerk, case, "transcribed")
         self.state(self.colleague, case, "confirmed")
         request = [self.requests[case][-1], "--jurisdiction", "DE", "--checklist", self.checklist, "--yes"]
-        if self.state_after(case, "incomplete", "triage") == "escalated":
+        state = self.state_after(case, "incomplete", "triage")
+        assert state == "escalated" or not case.is_about_victim, f"{case} is {state}, and has not reached the rights panel"
+        if state == "escalated":
             for person in PANEL:
                 self.services.run(person, "panel", "clear", *request)
             self.state_after(case, "escalated")

@@ -179,6 +179,32 @@ async fn without(
     Ok(std::fs::write(trust, before)?)
 }
 
+/// A clerk of other jurisdictions can neither mark a case that is entered in DE, nor answer for its message.
+async fn a_foreign_clerk_states_nothing(
+    trust: &Path,
+    desk: &Socket,
+    arrival: &str,
+) -> anyhow::Result<()> {
+    let before = std::fs::read_to_string(trust)?;
+    let abroad = |section: &str| {
+        if section.contains("jurisdiction = \"DE\"") {
+            return section.replace("\"noah\"", "\"successor\"");
+        }
+        section.to_owned()
+    };
+    let sections = before.split_inclusive("[[jurisdictions]]");
+    std::fs::write(trust, sections.map(abroad).collect::<String>())?;
+    let line = format!("POST /v1/arrivals/{arrival}/changes");
+    for statement in [
+        json!({"changes": "no"}),
+        json!({"changes": "mark", "changed": [arrival], "cleared": []}),
+    ] {
+        let said = desk.expect(403, "noah", &line, statement).await?;
+        ensure!(said.contains("in which you are not a clerk"), "{said}");
+    }
+    Ok(std::fs::write(trust, before)?)
+}
+
 /// Has a clerk enter, read and withdraw an order. The panel may do none of that.
 async fn an_order(
     cluster: &Running,
@@ -218,6 +244,7 @@ async fn an_order(
         .await?;
     let trust = cluster.root().join("trust.toml");
     without(&trust, "noah", desk.get(403, "noah", &order)).await?;
+    a_foreign_clerk_states_nothing(&trust, desk, arrival).await?;
     let withdrawal = order.replace("order", "withdrawal");
     desk.post("mila", &withdrawal, json!({"reason": "entered twice"}))
         .await?;
