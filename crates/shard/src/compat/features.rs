@@ -43,8 +43,8 @@ impl CommandVersion {
     pub const NEWEST: Self = Self(20);
 }
 
-// Releases have the versions 7, 13, 16, 17, 18 and 19, and a released feature never changes its version.
-// Until the next release, give each new feature version 20.
+// Releases have the versions 7, 13, 16, 17, 18, 19 and 20, and a released feature never changes its version.
+// Until the next release, give each new feature version 21.
 features! {
     /// Enrolments, key certificates, records, decisions, releases, partitions and the directory.
     Basics = 1,
