@@ -66,14 +66,15 @@ pub(crate) fn upgrade_backend(story: &mut Story, twins: &Twins) {
         account.holdings = (account.holdings.iter())
             .flat_map(|holding| divide(holding, is_tagged))
             .collect();
-        let tagged = || account.holdings.iter().filter(|holding| holding.is_tagged);
-        account.has_tagged_twins = tagged().any(|a| {
-            tagged().any(|b| {
-                a.place == b.place
-                    && a.number != b.number
-                    && twins.bits(&a.number) == twins.bits(&b.number)
-            })
-        });
+        let mut tagged = account.holdings.clone();
+        tagged.retain(|holding| holding.is_tagged);
+        for own in account.holdings.iter_mut().filter(|own| own.is_tagged) {
+            own.has_tagged_twin = tagged.iter().any(|other| {
+                own.place == other.place
+                    && own.number != other.number
+                    && twins.bits(&own.number) == twins.bits(&other.number)
+            });
+        }
     }
 }
 
@@ -85,7 +86,8 @@ fn upgrade_ending(ending: &mut Event, confirmations: &[Event], account: &mut Acc
         .holdings
         .iter()
         .all(|holding| holding.end != End::Between(at, at));
-    if is_after_change {
+    let is_early = |event: &Event| event.stage == Stage::History;
+    if is_after_change && !earlier.iter().all(is_early) {
         account.unmatched_reports.push(at);
     }
     let Some(number) = digits(&ending.body["number"]) else {
@@ -94,7 +96,6 @@ fn upgrade_ending(ending: &mut Event, confirmations: &[Event], account: &mut Acc
     let named = earlier
         .iter()
         .rfind(|event| confirmed_number(event).as_ref() == Some(&number));
-    let is_early = |event: &Event| event.stage == Stage::History;
     if is_early(ending) && named.is_none_or(is_early) && earlier.last().is_none_or(is_early) {
         return true;
     }

@@ -52,6 +52,7 @@ pub(crate) fn stops_after_window(
 /// Returns whether a holding's time on record ends as stated.
 pub(crate) fn ends_so(
     world: &World,
+    order: &Order,
     account: &Account,
     holding: &Holding,
     stated: StatedEnd,
@@ -91,7 +92,7 @@ pub(crate) fn ends_so(
     });
     if let Some(later) = resumed
         && (stated == StatedEnd::AtLeast(minute(holding.until()))
-            || ends_so(world, account, later, stated))
+            || ends_so(world, order, account, later, stated))
     {
         return true;
     }
@@ -110,11 +111,13 @@ pub(crate) fn ends_so(
                 && may_be_doubted(world, account, holding, cause, at)
         }
         (End::Open | End::Unreported(_), StatedEnd::NotReported) => true,
-        // The vaults cannot tell whether a number differs from the next if one of them is concealed.
+        // Only the opened records show whether a number differs from the next, if one of them is concealed.
         (End::Between(ended, _), StatedEnd::AtLeast(at))
             if world.conceals_numbers
                 && next.is_some_and(|next| {
-                    next.start() == ended && !(holding.is_tagged && next.is_tagged)
+                    (next.start(), next.place) == (ended, holding.place)
+                        && !(holding.is_tagged && next.is_tagged)
+                        && !(next.overlaps(order.window) && world.must_keep_holding(account, next))
                 }) =>
         {
             minute(ended) == at
@@ -137,7 +140,7 @@ pub(crate) fn ends_so(
                 (Report::Nothing, StatedEnd::NotReported) => true,
                 (Report::Deletion(deletion), StatedEnd::At(at)) => deletion.widened().contains(at),
                 (Report::Confirmation(next), _) if next.number == holding.number => {
-                    ends_so(world, account, next, stated)
+                    ends_so(world, order, account, next, stated)
                 }
                 (Report::Confirmation(next), StatedEnd::At(at) | StatedEnd::AtLeast(at)) => {
                     minute(next.start()) == at

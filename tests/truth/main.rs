@@ -236,8 +236,11 @@ impl Run {
             tally: &mut tally,
             exhausted: Vec::from_iter(has_backlog.then_some(floods[0].0)),
         };
+        if self.adds_country {
+            backend.use_later_country();
+        }
         backend.deliver(Stage::Present, Some(floods[1]))?;
-        let bad_disk = self
+        let mut bad_disk = self
             .has_damage
             .then(|| BadDisk::damage_while_stopped(&cluster, self.seed))
             .transpose()?;
@@ -248,42 +251,48 @@ impl Run {
         begin(Stage::Theft)?;
         backend.steal_and_declare()?;
         begin(Stage::Orders)?;
-        let orders = court::invent(&story, &changed_today, &mut random);
-        tally.add(self.answer_orders(&cluster, &story, &orders, bad_disk)?);
+        let mut orders = court::invent(&story, &changed_today, &mut random);
+        if self.is_installation {
+            let first = settings::take_first_of_each_officer(&mut orders);
+            tally.add(answer_orders(&cluster, &story, &first, (1, bad_disk))?);
+            settings::raise_order_budgets(&mut cluster)?;
+            bad_disk = None;
+        }
+        let troubles = (self.partitions, bad_disk);
+        tally.add(answer_orders(&cluster, &story, &orders, troubles)?);
         Ok(tally)
     }
+}
 
-    /// Lets the clerks work, while FR grows and its files are damaged.
-    fn answer_orders(
-        &self,
-        cluster: &Cluster,
-        story: &Story,
-        orders: &[Order],
-        bad_disk: Option<BadDisk<'_>>,
-    ) -> Result<Tally> {
-        let (world, next) = (&story.world, AtomicUsize::new(0));
-        let work = || {
-            let mut tally = Tally::default();
-            while let Some(order) = orders.get(next.fetch_add(1, Ordering::Relaxed)) {
-                tally.add(test_order(&Clerk {
-                    cluster,
-                    world,
-                    order,
-                }));
-            }
-            tally
-        };
-        std::thread::scope(|scope| {
-            let clerks: Vec<_> = (0..CLERKS).map(|_| scope.spawn(work)).collect();
-            operator::grow(cluster, "FR", self.partitions)?;
-            let repair = bad_disk.map_or(Ok(()), BadDisk::damage_while_running);
-            let mut tally = Tally::default();
-            for clerk in clerks {
-                tally.add(clerk.join().map_err(|_| anyhow!("a check panicked"))?);
-            }
-            repair.map(|()| tally)
-        })
-    }
+/// Lets the clerks work, while FR grows to `partitions` and its files are damaged.
+fn answer_orders(
+    cluster: &Cluster,
+    story: &Story,
+    orders: &[Order],
+    (partitions, bad_disk): (u16, Option<BadDisk<'_>>),
+) -> Result<Tally> {
+    let (world, next) = (&story.world, AtomicUsize::new(0));
+    let work = || {
+        let mut tally = Tally::default();
+        while let Some(order) = orders.get(next.fetch_add(1, Ordering::Relaxed)) {
+            tally.add(test_order(&Clerk {
+                cluster,
+                world,
+                order,
+            }));
+        }
+        tally
+    };
+    std::thread::scope(|scope| {
+        let clerks: Vec<_> = (0..CLERKS).map(|_| scope.spawn(work)).collect();
+        operator::grow(cluster, "FR", partitions)?;
+        let repair = bad_disk.map_or(Ok(()), BadDisk::damage_while_running);
+        let mut tally = Tally::default();
+        for clerk in clerks {
+            tally.add(clerk.join().map_err(|_| anyhow!("a check panicked"))?);
+        }
+        repair.map(|()| tally)
+    })
 }
 
 fn test_order(clerk: &Clerk<'_>) -> Tally {

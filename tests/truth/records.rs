@@ -45,23 +45,29 @@ impl Judge<'_> {
         if holds {
             return;
         }
-        // Equal tags excuse no wrong person, because a search trusts tokens.
-        let may_be_confused = matches!(
-            class,
-            Class::Start
-                | Class::End
-                | Class::NoEnd
-                | Class::NoData
-                | Class::Excess
-                | Class::Withheld
-        );
         let mut accounts = names.iter().filter_map(|name| self.world.account(name));
-        if let Some(account) = accounts.find(|account| may_be_confused && account.has_tagged_twins)
-        {
+        if let Some(account) = accounts.find(|account| self.is_about_twins(account, class, text)) {
             self.admit(Limit::TaggedTwins, &account.name);
         } else {
             let report = self.report(names, text);
             self.tally.faults.push((class, report));
+        }
+    }
+
+    /// Returns whether a wrong statement concerns only numbers that the account had with the same tag. That
+    /// excuses no wrong person, because a search trusts tokens.
+    fn is_about_twins(&self, account: &Account, class: Class, text: &str) -> bool {
+        let mut twins = account
+            .holdings
+            .iter()
+            .filter(|holding| holding.has_tagged_twin);
+        match class {
+            Class::Start | Class::End | Class::NoEnd | Class::Excess | Class::Withheld => {
+                twins.any(|holding| text.replace(' ', "").contains(&holding.number))
+            }
+            // Whatever else a false denial hides also counts as withheld.
+            Class::NoData => twins.any(|holding| holding.overlaps(self.order.window)),
+            _ => false,
         }
     }
 
@@ -429,7 +435,7 @@ impl Judge<'_> {
             _ => Class::End,
         };
         let stated = fitting.into_iter().find(|holding| {
-            ends_so(world, account, holding, *end)
+            ends_so(world, order, account, holding, *end)
                 || stops_after_window(world, order, holding, *end)
         });
         self.check(stated.is_some(), class, names, text);
@@ -497,7 +503,7 @@ impl Judge<'_> {
             let kept = world.kept_confirmations(account, holding);
             let latest = kept.into_iter().rfind(|at| *at < order.window.to);
             if let Some((stated, latest)) = stated_confirmation.zip(latest) {
-                let text = format!("the answer lacks the confirmation of {}", iso(latest));
+                let text = format!("the answer lacks {} as of {}", holding.number, iso(latest));
                 self.require(latest <= stated, Class::Withheld, names, &text);
             }
         }

@@ -1,21 +1,33 @@
 //! Changes the settings of a development cluster: to those of a new installation, or for a country that
 //! is added later. They take effect at the cluster's next start.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
+use serde_json::json;
 
+use crate::backend::Backend;
 use crate::cluster::Cluster;
-use crate::generator::{Route, Story};
+use crate::generator::{Event, Route, Story};
+use crate::orders::Order;
+use crate::time::{MINUTE, iso};
+use crate::timeline::Stage;
+use crate::world::{Holding, Place};
 
 const EDGE: &str = "dev/edge-1/edge-1.toml";
-/// The country whose users DE keeps at first. A development cluster cannot get a further jurisdiction,
-/// so it is later given to US, as a territory.
-const LATER_COUNTRY: &str = "PR";
+/// The country whose users DE keeps until the edge serves its own jurisdiction.
+const LATER_COUNTRY: Place = "US";
+const LATER_KEY: &str = "US = \"../keys/pseudonym-US.key\"\n";
+const ORDER_BUDGETS: [&str; 4] = [
+    "requests_per_authority_day",
+    "requests_per_officer_day",
+    "subjects_per_authority_day",
+    "subjects_per_officer_day",
+];
 
-/// Gives approvers and the edge the values that `org init` writes. The budgets for orders stay, because
-/// a world's two officers issue all its orders on one day, and so does the wait for a second look.
+/// Gives approvers and the edge the values that `org init` writes, except the wait for a second look.
 pub(crate) fn use_those_of_an_installation(cluster: &Cluster) -> Result<()> {
     let init = "org init provider --committee workflow --domain example.org --dir installation";
     cluster.run("operator-1", init)?.checked()?;
@@ -24,27 +36,57 @@ pub(crate) fn use_those_of_an_installation(cluster: &Cluster) -> Result<()> {
         (settings.lines().find(|line| has_key(line, key)))
             .with_context(|| format!("a new installation has no `{key}`"))
     };
-    let mut changed = 0;
-    for folder in fs::read_dir(cluster.path("dev"))? {
-        let trust = folder?.path().join("trust.toml");
-        if trust.exists() {
-            replace(&trust, line_of("records_per_request")?)?;
-            replace(&trust, line_of("records_per_day")?)?;
-            changed += 1;
-        }
+    for key in ["records_per_request", "records_per_day"]
+        .into_iter()
+        .chain(ORDER_BUDGETS)
+    {
+        tell_approvers(cluster, line_of(key)?)?;
     }
-    ensure!(changed > 0, "no approver has a trust file");
     let edge = cluster.path(EDGE);
     replace(&edge, line_of("unserved")?)?;
     let text = fs::read_to_string(&edge)?;
     Ok(fs::write(edge, format!("opaque_accounts = true\n{text}"))?)
 }
 
-/// Has DE keep all countries without a jurisdiction, and lets every third of its users live in one.
-pub(crate) fn keep_later_country(cluster: &Cluster, story: &mut Story) -> Result<()> {
-    for line in ["unknown = \"DE\"", "unserved = \"unknown\""] {
-        replace(&cluster.path(EDGE), line)?;
+/// Takes out each officer's first order about accounts. An installation's budgets must answer those, but
+/// they are too small for all that a world's officers issue on one day.
+pub(crate) fn take_first_of_each_officer(orders: &mut Vec<Order>) -> Vec<Order> {
+    let mut officers = BTreeSet::new();
+    let is_first =
+        |order: &mut Order| !order.needs_search() && officers.insert((order.forum, order.is_typed));
+    orders.extract_if(.., is_first).collect()
+}
+
+/// Raises the budgets for orders, as the administrators do when the officers have used theirs up.
+pub(crate) fn raise_order_budgets(cluster: &mut Cluster) -> Result<()> {
+    for key in ORDER_BUDGETS {
+        tell_approvers(cluster, &format!("{key} = 1000"))?;
     }
+    cluster.restart()
+}
+
+fn tell_approvers(cluster: &Cluster, line: &str) -> Result<()> {
+    let mut changed = 0;
+    for folder in fs::read_dir(cluster.path("dev"))? {
+        let trust = folder?.path().join("trust.toml");
+        if trust.exists() {
+            replace(&trust, line)?;
+            changed += 1;
+        }
+    }
+    ensure!(changed > 0, "no approver has a trust file");
+    Ok(())
+}
+
+/// Has DE keep all countries that the edge does not serve, and lets every third of its users live in one.
+pub(crate) fn keep_later_country(cluster: &Cluster, story: &mut Story) -> Result<()> {
+    let edge = cluster.path(EDGE);
+    for line in ["unknown = \"DE\"", "unserved = \"unknown\""] {
+        replace(&edge, line)?;
+    }
+    let text = fs::read_to_string(&edge)?;
+    ensure!(text.contains(LATER_KEY), "the edge lacks {LATER_KEY}");
+    fs::write(&edge, text.replace(LATER_KEY, ""))?;
     let events = story.events.iter_mut();
     for event in events.filter(|event| event.account % 3 == 0 && event.body["ip"].is_null()) {
         for field in ["residence", "former_custody"] {
@@ -56,25 +98,67 @@ pub(crate) fn keep_later_country(cluster: &Cluster, story: &mut Story) -> Result
     Ok(())
 }
 
-/// Adds that country. The backend's remaining numbers are older, so it names the custody that they had.
-/// Its endings and former custodies still name the country, and must reach the numbers in DE.
+/// Adds that country's jurisdiction. The backend sends its remaining numbers with the custody that they had.
+/// The endings of earlier ones and the former custodies still name the country, and must reach DE.
 pub(crate) fn add_later_country(cluster: &Cluster, story: &mut Story) -> Result<()> {
-    let tables = format!(
-        "\n[territories]\n{LATER_COUNTRY} = \"US\"\n\
-         [[earlier_custody]]\ncountry = \"{LATER_COUNTRY}\"\nkept_in = \"DE\"\n"
-    );
-    let edge = cluster.path(EDGE);
-    fs::write(&edge, fs::read_to_string(&edge)? + &tables)?;
+    const KEYS: &str = "[pseudonym_keys]\n";
+    let (edge, until) = (cluster.path(EDGE), cluster.clock.now());
+    let text = fs::read_to_string(&edge)?.replace(KEYS, &format!("{KEYS}{LATER_KEY}"));
+    let table = format!("country = \"{LATER_COUNTRY}\"\nkept_in = \"DE\"\nuntil = {until}");
+    fs::write(&edge, format!("{text}\n[[earlier_custody]]\n{table}\n"))?;
     let mut endings = 0;
     let events = story.events.iter_mut();
     for event in events.filter(|event| event.body["residence"] == LATER_COUNTRY) {
-        match event.route {
-            Route::Records => event.body["residence"] = "DE".into(),
-            _ => endings += 1,
+        let holdings = story.world.accounts[event.account].holdings.iter();
+        let mut confirmations = holdings.flat_map(|holding| &holding.confirmations);
+        if event.route == Route::Records || confirmations.any(|at| (until..event.at).contains(at)) {
+            event.body["residence"] = "DE".into();
+        } else {
+            endings += 1;
         }
     }
     ensure!(endings > 0, "no number ends in the later country");
     Ok(())
+}
+
+impl Backend<'_> {
+    /// Lets some of the later country's users confirm a number there, with or without a former custody.
+    /// Those who have confirmed one in DE since the country was added get a late ending of their former
+    /// one, which names nothing and must not end the new one.
+    pub(crate) fn use_later_country(&mut self) {
+        let (added, at) = (
+            self.story.world.during(Stage::History).to,
+            self.story.moments[1],
+        );
+        for index in 0..self.story.world.accounts.len() {
+            let account = &mut self.story.world.accounts[index];
+            let current = (account.current())
+                .filter(|holding| holding.place == "DE" && holding.stored < Stage::Late);
+            let Some(confirmed) = current.map(Holding::last_confirmation) else {
+                continue;
+            };
+            if confirmed > added {
+                let at = confirmed + MINUTE;
+                account.unmatched_reports.push(at);
+                (account.history).push((at, format!("ending in {LATER_COUNTRY}")));
+                let body = json!({"account": account.name, "residence": LATER_COUNTRY, "ended_at": iso(at)});
+                self.story.events.push(Event {
+                    account: index,
+                    at,
+                    stage: Stage::Present,
+                    route: Route::Endings,
+                    ends_in: Some("DE"),
+                    body,
+                });
+            } else if index % 3 == 0 && !account.is_held && self.random.percent(50) {
+                let names_custody = self.random.percent(50);
+                let mut event =
+                    self.change_number((index, Stage::Present), LATER_COUNTRY, at, names_custody);
+                event.body["residence"] = LATER_COUNTRY.into();
+                self.story.events.push(event);
+            }
+        }
+    }
 }
 
 fn has_key(line: &str, key: &str) -> bool {

@@ -46,6 +46,8 @@ pub(crate) struct Holding {
     pub(crate) has_separate_end: bool,
     /// Whether it was stored before the edge began to conceal numbers, in a world where it does.
     pub(crate) is_tagged: bool,
+    /// Whether another of the account's numbers was stored in this jurisdiction with the same tag.
+    pub(crate) has_tagged_twin: bool,
 }
 
 impl Holding {
@@ -152,11 +154,9 @@ pub(crate) struct Account {
     pub(crate) erased_today: Time,
     /// The times of the endings that the backend sent after the day's budget was used up.
     pub(crate) endings_over_budget: Vec<Time>,
-    /// The times of the reports that cannot be compared with a concealed number: endings of a number
-    /// that was already replaced, and confirmations that were refused.
+    /// The times of the reports that the vaults cannot match with a number. Beside a concealed one, these are
+    /// refused confirmations and endings of a replaced number. An ending for a later country is another.
     pub(crate) unmatched_reports: Vec<Time>,
-    /// Whether two of its numbers in one jurisdiction were stored with the same tag.
-    pub(crate) has_tagged_twins: bool,
     /// What the backend sent about the account, for the report of a failure.
     pub(crate) history: Vec<(Time, String)>,
 }
