@@ -142,6 +142,10 @@ fn may_refuse(world: &World, event: &Event, reason: &str) -> bool {
             holding.confirmations.contains(&event.at)
                 && is_too_old(holding.place, next.copied().unwrap_or(holding.until()))
         }),
+        // A development cluster has that jurisdiction's empty group from the start. The others have deleted the account.
+        _ if world.awaits_country && event.route == Route::Deletions => {
+            reason.contains("this edge does not serve the jurisdiction")
+        }
         _ => false,
     }
 }

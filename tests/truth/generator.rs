@@ -126,6 +126,7 @@ pub(crate) fn generate(seed: u64, now: Time, searches_abroad: bool, random: &mut
                 now,
                 searches_abroad,
                 conceals_numbers: false,
+                awaits_country: false,
                 accounts: Vec::new(),
             },
             events: Vec::new(),

@@ -87,6 +87,7 @@ pub(crate) fn keep_later_country(cluster: &Cluster, story: &mut Story) -> Result
     let text = fs::read_to_string(&edge)?;
     ensure!(text.contains(LATER_KEY), "the edge lacks {LATER_KEY}");
     fs::write(&edge, text.replace(LATER_KEY, ""))?;
+    story.world.awaits_country = true;
     let events = story.events.iter_mut();
     for event in events.filter(|event| event.account % 3 == 0 && event.body["ip"].is_null()) {
         for field in ["residence", "former_custody"] {
@@ -106,6 +107,7 @@ pub(crate) fn add_later_country(cluster: &Cluster, story: &mut Story) -> Result<
     let text = fs::read_to_string(&edge)?.replace(KEYS, &format!("{KEYS}{LATER_KEY}"));
     let table = format!("country = \"{LATER_COUNTRY}\"\nkept_in = \"DE\"\nuntil = {until}");
     fs::write(&edge, format!("{text}\n[[earlier_custody]]\n{table}\n"))?;
+    story.world.awaits_country = false;
     let mut endings = 0;
     let events = story.events.iter_mut();
     for event in events.filter(|event| event.body["residence"] == LATER_COUNTRY) {

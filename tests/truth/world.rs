@@ -230,6 +230,8 @@ pub(crate) struct World {
     pub(crate) searches_abroad: bool,
     /// Whether the edge has begun to conceal phone numbers.
     pub(crate) conceals_numbers: bool,
+    /// Whether the vaults have a jurisdiction that the edge does not serve yet.
+    pub(crate) awaits_country: bool,
     pub(crate) accounts: Vec<Account>,
 }
 
