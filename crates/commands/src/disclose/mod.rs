@@ -297,7 +297,7 @@ async fn open(
     }
     let is_kept = file.is_some() || options.package.is_some();
     if !is_kept {
-        print_records(&records, caller.output);
+        print_records(&records, &text, caller.output);
         output::secure_printed(
             "the records were not saved, and the delivery was not acknowledged",
             "run it again before the request lapses, with --out FILE on a disk that has room",
@@ -425,11 +425,10 @@ async fn write_package(
     Ok(())
 }
 
-fn print_records(records: &[DisclosedRecord], output: Output) {
+/// Prints the records as a table, or as their JSON `lines`.
+fn print_records(records: &[DisclosedRecord], lines: &str, output: Output) {
     if output.is_json() {
-        for record in records {
-            output.line(record, String::new);
-        }
+        lines.lines().for_each(output::print);
         return;
     }
     output.list(

@@ -6,6 +6,7 @@ use bailiwick_answer::confirmations::separate;
 use bailiwick_answer::package::AnswerRecord;
 use bailiwick_daemon::failure::{Failure, ForFile};
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 
 /// The contents and path of a file of opened records.
 pub struct Kept<'a> {
@@ -24,8 +25,11 @@ struct Mark {
 
 impl Kept<'_> {
     /// Marks the lines of `disclose open --out` as a part of a request's records, so that no answer is
-    /// made from them.
+    /// made from them. Without any line, the mark stands alone.
     pub fn mark_incomplete(lines: &str) -> String {
+        if lines.is_empty() {
+            return "{\"incomplete\":true}\n".to_owned();
+        }
         let marked = |line: &str| line.replacen('{', r#"{"incomplete":true,"#, 1);
         lines.split_inclusive('\n').map(marked).collect()
     }
@@ -36,20 +40,23 @@ impl Kept<'_> {
         self.text.trim_start().starts_with('[')
     }
 
+    fn parse<T: DeserializeOwned>(&self) -> Result<Vec<T>, Failure> {
+        let read = if self.is_from_package() {
+            serde_json::from_str(self.text)
+        } else {
+            self.text.lines().map(serde_json::from_str).collect()
+        };
+        read.for_file(self.file)
+    }
+
     pub(super) fn records(&self) -> Result<Vec<AnswerRecord>, Failure> {
-        let is_marked = |line| serde_json::from_str(line).is_ok_and(|mark: Mark| mark.incomplete);
-        if self.text.lines().any(is_marked) {
+        if self.parse::<Mark>()?.iter().any(|mark| mark.incomplete) {
             return Err(Failure::usage(
                 format!("cannot write the answer from {}", self.file.display()),
                 "some records did not open when it was written, and an answer must be whole",
                 "open the records again when more members have released",
             ));
         }
-        let read: Result<Vec<AnswerRecord>, _> = if self.is_from_package() {
-            serde_json::from_str(self.text)
-        } else {
-            self.text.lines().map(serde_json::from_str).collect()
-        };
-        read.map(separate).for_file(self.file)
+        self.parse().map(separate)
     }
 }

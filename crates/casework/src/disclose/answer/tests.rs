@@ -355,8 +355,13 @@ fn no_answer_is_made_from_the_records_of_an_incomplete_opening() {
     let whole = line(Some(&people[0])) + &line(Some(&people[1]));
     let marked = Kept::mark_incomplete(&whole);
     assert_eq!(marked.replace(r#""incomplete":true,"#, ""), whole);
-    // A script may keep only some of the lines.
-    for text in marked.lines().chain([marked.as_str()]) {
+    // A script may keep only some of the lines, or collect them in an array.
+    let array = format!("[{}]", marked.trim_end().replace('\n', ","));
+    let nothing = Kept::mark_incomplete("");
+    for text in marked
+        .lines()
+        .chain([&marked, &array, &nothing].map(String::as_str))
+    {
         let refused = answer.make(&Kept { file, text }).err().unwrap();
         assert!(refused.why.contains("did not open"), "{refused}");
     }
