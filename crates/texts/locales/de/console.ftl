@@ -421,7 +421,7 @@ case_mail-overlooked = Etwas Übersehenes nachtragen
 case_mail-add-to-note = Zur Notiz hinzufügen
 case_mail-mark-legend = Markieren Sie jede Anordnung, die gemeint sein kann
 case_mail-mark-hint = Markieren Sie jede Anordnung, deren Aktenzeichen, Kennung oder Datum passt. Aktenzeichen werden vertippt. Fehlt hier eine Anordnung aus der Notiz, warten Sie zuerst auf die übrigen oder fragen Sie die Behörde.
-case_mail-none-named = Keine dieser Anordnungen hat ein Aktenzeichen aus der E-Mail oder der Notiz. Wenn Sie die gemeinte Anordnung freigeben, wird sie beantwortet.
+case_mail-none-named = Keine dieser Anordnungen hat ein Aktenzeichen aus der E-Mail oder der Notiz. Wenn Sie die gemeinte Anordnung nicht markieren, kann sie beantwortet werden.
 case_mail-mark-others = Freigegebene und beantwortete Anordnungen
 case_mail-mark-button = Keine andere erfasste Anordnung ist gemeint
 case_mail-named = Aktenzeichen passt
@@ -2100,7 +2100,6 @@ team-next-task = Diese Seite zeigt Ihre nächste Aufgabe. Unterschrieben haben S
 ## todo
 
 todo-read-message = Nachricht lesen
-todo-open-note = Anordnungen aus der Notiz finden
 todo-check-restored = Wiederhergestellten Vorgang prüfen
 todo-mail-failed = Nicht gesendete E-Mail klären
 todo-search = Vorgangsnummer, Behörde, Aktenzeichen oder Person

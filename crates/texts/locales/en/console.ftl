@@ -564,7 +564,7 @@ case_mail-overlooked = Add something that was overlooked
 case_mail-add-to-note = Add to the note
 case_mail-mark-legend = Mark each order that the note may be about
 case_mail-mark-hint = Mark every order whose reference, target or date fits. References get mistyped, so if one of the note's orders fits none here, first wait for the remaining orders or ask the authority.
-case_mail-none-named = No listed order has a reference from the e-mail or its note. If you clear the order that is meant, its answer will be sent.
+case_mail-none-named = No listed order has a reference from the e-mail or its note. If you leave the order that is meant unmarked, it can be answered.
 case_mail-mark-others = Cleared and answered orders
 case_mail-mark-button = The note is about no other entered order
 case_mail-named = Reference matches
@@ -2484,7 +2484,6 @@ team-next-task = This page shows your next task. You have signed for:
 ## todo: The texts of the to-do list.
 
 todo-read-message = Read the message
-todo-open-note = Find the orders in the note
 todo-check-restored = Check the restored case
 todo-mail-failed = Deal with the e-mail that was not sent
 todo-search = Case number, authority, reference or clerk

@@ -417,7 +417,7 @@ case_mail-overlooked = Ajouter un élément oublié
 case_mail-add-to-note = Ajouter à la note
 case_mail-mark-legend = Cochez chaque injonction que la note peut viser
 case_mail-mark-hint = Cochez chaque injonction dont la référence, la cible ou la date correspond. Une référence peut être erronée : si une injonction de la note manque ici, attendez d'abord les autres ou interrogez l'autorité.
-case_mail-none-named = Aucune de ces injonctions ne porte une référence du courriel ou de sa note. Si vous libérez celle qui est visée, sa réponse sera envoyée.
+case_mail-none-named = Aucune de ces injonctions ne porte une référence du courriel ou de sa note. Si vous ne cochez pas celle qui est visée, elle pourra recevoir une réponse.
 case_mail-mark-others = Injonctions libérées ou ayant reçu une réponse
 case_mail-mark-button = La note ne vise aucune autre injonction saisie
 case_mail-named = Même référence
@@ -2096,7 +2096,6 @@ team-next-task = Cette page montre votre tâche suivante. Vous avez signé pour�
 ## todo
 
 todo-read-message = Lire le message
-todo-open-note = Retrouver les injonctions de la note
 todo-check-restored = Vérifier le dossier restauré
 todo-mail-failed = Traiter le courriel qui n'est pas parti
 todo-search = Numéro de dossier, autorité, référence ou responsable

@@ -149,7 +149,7 @@ impl Lister<'_> {
             let mut step = NextStep::new(&reader, task, request_of(case, task));
             step.assign(case.assignee.as_ref());
             if task.message.is_some() && task.message == case.arrival {
-                step.name = self.visit.say(todo::OPEN_NOTE);
+                step.name = self.visit.say(mail::NOTE_TASK);
             }
             (task, step)
         };
@@ -317,7 +317,10 @@ mod tests {
         for text in [">1 Gs 8/26 · Order 7</a>", "<td>Amtsgericht Berlin</td>"] {
             assert!(row.is_some_and(|row| row.contains(text)), "{text}: {page}");
         }
-        for task in ["Read the message", "Find the orders in the note"] {
+        for task in [
+            "Read the message",
+            "Find the orders that this e-mail changes",
+        ] {
             assert_eq!(page.matches(task).count(), 1, "{task}: {page}");
         }
     }
