@@ -144,7 +144,8 @@ fn may_refuse(world: &World, event: &Event, reason: &str) -> bool {
         }),
         // A development cluster has that jurisdiction's empty group from the start. The others have deleted the account.
         _ if world.awaits_country && event.route == Route::Deletions => {
-            reason.contains("this edge does not serve the jurisdiction")
+            let unserved = reason.matches("does not serve the jurisdiction").count();
+            unserved > 0 && unserved == reason.matches(r#""code":"#).count()
         }
         _ => false,
     }

@@ -73,9 +73,10 @@ pub(crate) fn ends_so(
             Doubt::ConfirmedAgain => {
                 later_doubt == Some(forged) && may_be_doubted(world, account, holding, cause, at)
             }
-            Doubt::Unconfirmed | Doubt::Unmatched => {
-                may_be_doubted(world, account, holding, cause, at)
+            Doubt::Unconfirmed => {
+                at <= forged && may_be_doubted(world, account, holding, cause, at)
             }
+            Doubt::Unmatched => may_be_doubted(world, account, holding, cause, at),
         };
     }
     if stops_at_erased_record(world, account, holding, stated) {
