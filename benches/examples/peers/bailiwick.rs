@@ -51,8 +51,9 @@ impl Bailiwick {
             add_jurisdictions(root, &codes[JURISDICTIONS.len()..])?;
             prepare(root, &codes)?;
             rewrite(&root.join("edge-1/edge-1.toml"), |edge| {
-                for key in ["conceal_addresses", "conceal_numbers"] {
-                    edge.insert(key.to_owned(), conceals.into());
+                if conceals {
+                    edge.insert("conceal_addresses".to_owned(), true.into());
+                    edge.insert("conceal_numbers".to_owned(), true.into());
                 }
                 Ok(())
             })
