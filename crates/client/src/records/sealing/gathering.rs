@@ -10,7 +10,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
@@ -20,10 +20,10 @@ use tokio::time::{Instant, timeout_at};
 use super::job::Job;
 
 /// The time in which a group of the same region stores a small block.
-pub(super) const QUICK: Duration = Duration::from_millis(24);
+const QUICK: Duration = Duration::from_millis(24);
 /// The further time that a wave may take for each of its groups, and for each of its records.
-const PER_GROUP: Duration = Duration::from_millis(1);
-const PER_RECORD: Duration = Duration::from_micros(20);
+const PER_GROUP: Duration = Duration::from_millis(3);
+const PER_RECORD: Duration = Duration::from_micros(50);
 /// A call is large if it has this many records for each of its groups, on average.
 const LARGE: usize = 256;
 
@@ -31,8 +31,31 @@ const LARGE: usize = 256;
 #[derive(Clone)]
 pub(super) struct Inbox {
     pub(super) deliveries: UnboundedSender<Delivery>,
-    /// Set when the group has held up a wave, and cleared when it stores a block in time again.
-    pub(super) is_slow: Arc<AtomicBool>,
+    pub(super) pace: Arc<Pace>,
+}
+
+/// Whether a group keeps up with the waves. If it has held one up, this is the time that the wave
+/// allowed, in microseconds, and otherwise zero.
+///
+/// The group comes back when it stores a block within that time. A fixed time would not do: on a busy
+/// cluster, groups outside the waves store many more blocks, so that none of them is quick again.
+#[derive(Default)]
+pub(super) struct Pace(AtomicU64);
+
+impl Pace {
+    fn is_slow(&self) -> bool {
+        self.0.load(Ordering::Relaxed) > 0
+    }
+
+    fn missed(&self, allowed: Duration) {
+        self.0.store(allowed.as_micros() as u64, Ordering::Relaxed);
+    }
+
+    pub(super) fn stored_in(&self, time: Duration) {
+        if time < Duration::from_micros(self.0.load(Ordering::Relaxed)) {
+            self.0.store(0, Ordering::Relaxed);
+        }
+    }
 }
 
 /// The jobs that reach a group's writer together.
@@ -67,9 +90,7 @@ impl Gatherer {
 
     /// Passes a call's jobs to their groups, now or with the next wave.
     pub(super) fn submit(&self, jobs: Vec<(Inbox, Job)>) {
-        let has_slow_group = jobs
-            .iter()
-            .any(|(inbox, _)| inbox.is_slow.load(Ordering::Relaxed));
+        let has_slow_group = jobs.iter().any(|(inbox, _)| inbox.pace.is_slow());
         let groups = jobs.chunk_by(|a, b| a.0.id() == b.0.id()).count();
         let call = Call {
             jobs,
@@ -86,7 +107,7 @@ impl Gatherer {
 
 impl Inbox {
     fn id(&self) -> usize {
-        Arc::as_ptr(&self.is_slow).addr()
+        Arc::as_ptr(&self.pace).addr()
     }
 }
 
@@ -103,13 +124,13 @@ async fn send_waves(mut calls: UnboundedReceiver<Call>, quick: Duration) {
         let callers = wave.len();
         let records: usize = wave.iter().map(Call::records).sum();
         let groups = deliver(wave.drain(..));
-        let due_at =
-            left_at + quick + PER_GROUP * groups.len() as u32 + PER_RECORD * records as u32;
+        let allowed = quick + PER_GROUP * groups.len() as u32 + PER_RECORD * records as u32;
+        let due_at = left_at + allowed;
         let mut first_answer = due_at;
         for (inbox, done) in groups {
             match timeout_at(due_at, done).await {
                 Ok(done_at) => first_answer = first_answer.min(done_at.unwrap_or(left_at)),
-                Err(_) => inbox.is_slow.store(true, Ordering::Relaxed),
+                Err(_) => inbox.pace.missed(allowed),
             }
         }
         wave.extend(std::iter::from_fn(|| calls.try_recv().ok()));
@@ -160,12 +181,8 @@ mod tests {
     impl Group {
         fn new() -> Self {
             let (deliveries, receiver) = unbounded_channel();
-            let is_slow = Arc::default();
-            let inbox = Inbox {
-                deliveries,
-                is_slow,
-            };
-            Self(inbox, receiver)
+            let pace = Arc::default();
+            Self(Inbox { deliveries, pace }, receiver)
         }
 
         fn job(&self, records: usize) -> (Inbox, Job) {
@@ -238,5 +255,13 @@ mod tests {
         // From now on, the stuck group's calls take no part in the waves.
         gatherer.submit(vec![stuck.job(3)]);
         stuck.expect(&[3]);
+
+        // It comes back with a block that would have been in time for the wave that it missed.
+        let allowed = QUICK + PER_GROUP + PER_RECORD * 3;
+        stuck.0.pace.stored_in(allowed);
+        assert!(stuck.0.pace.is_slow());
+        stuck.0.pace.stored_in(allowed - PER_RECORD);
+        gatherer.submit(vec![stuck.job(4)]);
+        assert!(stuck.1.is_empty(), "the call has bypassed the waves");
     }
 }

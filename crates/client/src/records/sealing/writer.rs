@@ -2,12 +2,11 @@
 //! lanes as one Raft entry, and answers the callers. Further records gather in the meantime.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 use tokio::time::Instant;
 
-use super::gathering::{Delivery, Inbox, QUICK};
+use super::gathering::{Delivery, Inbox, Pace};
 use super::lane::Lane;
 use super::opening::LaneState;
 use crate::compat::append_blocks;
@@ -16,19 +15,12 @@ use crate::compat::append_blocks;
 /// is dropped, the writer finishes the queued records and stops.
 pub(super) fn start(states: [Arc<LaneState>; 2]) -> Inbox {
     let (deliveries, receiver) = unbounded_channel();
-    let is_slow = Arc::<AtomicBool>::default();
-    tokio::spawn(run(states.map(Lane::new), receiver, is_slow.clone()));
-    Inbox {
-        deliveries,
-        is_slow,
-    }
+    let pace = Arc::<Pace>::default();
+    tokio::spawn(run(states.map(Lane::new), receiver, pace.clone()));
+    Inbox { deliveries, pace }
 }
 
-async fn run(
-    mut lanes: [Lane; 2],
-    mut deliveries: UnboundedReceiver<Delivery>,
-    is_slow: Arc<AtomicBool>,
-) {
+async fn run(mut lanes: [Lane; 2], mut deliveries: UnboundedReceiver<Delivery>, pace: Arc<Pace>) {
     let mut arrived: Vec<Delivery> = Vec::new();
     let mut is_open = true;
     loop {
@@ -44,10 +36,7 @@ async fn run(
             let _ = delivery.done.send(answered_at.unwrap_or(begun_at));
         }
         match answered_at {
-            Some(answered_at) if answered_at < begun_at + QUICK => {
-                is_slow.store(false, Ordering::Relaxed);
-            }
-            Some(_) => {}
+            Some(answered_at) => pace.stored_in(answered_at - begun_at),
             None if !is_open && lanes.iter().all(Lane::is_empty) => return,
             None => {
                 let [ordinary, lasting] = &mut lanes;
