@@ -35,7 +35,7 @@ BUTTONS = {
     "restore": "Put back on the list",
     "no": "No, it changes none",
     "yes": "Yes, or I am not sure",
-    "mark": "The note is about no other entered order",
+    "mark": "Save the marks, and clear the other entered orders",
     "close": "All its orders are found or explained",
     "give-up": "The authority does not explain it (two clerks must agree)",
 }
@@ -140,11 +140,13 @@ class Office:
             "issued_at": f"{version.arrived_at:%Y-%m-%dT%H:%M}", "zone": "", "scope.subjects": target(case, version.account), "scope.kinds": "phone",
             "scope.purpose": "identify", "subject_role": "victim" if case.is_about_victim else "suspect",
         }
-        if not case.is_about_victim:
+        if case.is_about_victim:
+            rest |= {"offence.label": f"missing, as {version} says", "offence.code": "missing-person", "terms_violation": "false"}
+        else:
             label = f"sold tickets that never existed, as {version} says"
             rest |= {"offence.label": label, "offence.code": "fraud", "offence.maximum_years": "5", "terms_violation": "true"}
         if case.is_emergency:
-            rest |= {"threat.victim": "child", "threat.statement": f"An invented danger, as {version} says."}
+            rest |= {"threat.victim": "child", "threat.statement": "An invented danger."}
         page = self.clerk.submit(self.clerk.submit(self.clerk.load(path), path, first), path, rest | (answer or {}))
         page = self.clerk.submit(page, "/enter", {"dual": "both", "conflict": "none", "protected": "none"})
         known = self.requests.setdefault(case, [])

@@ -37,6 +37,7 @@ pub(super) struct Row {
     pub(super) task: &'static str,
     pub(super) contact: String,
     /// The URL of the next e-mail for which the case waits, and a text with the number of those.
+    /// Without one, it leads to the case's own open note.
     pub(super) next_mail: Option<(String, String)>,
     /// The URL and the name of each package with the case's records.
     pub(super) downloads: Vec<(String, String)>,
@@ -123,6 +124,17 @@ fn next_mail(visit: &Visit, case: &CaseTasks) -> Option<(String, String)> {
     Some((visit.console.address(&path), text))
 }
 
+/// Returns the URL and the task of a case's open note, unless that is the `shown` task already.
+fn open_note(visit: &Visit, case: &CaseTasks, shown: &CaseTask) -> Option<(String, String)> {
+    let task = case.tasks.iter().find(|task| is_note(case, task))?;
+    let text = visit.say(mail::NOTE_TASK).to_owned();
+    (!is_note(case, shown)).then(|| (task_link(visit, case, task), text))
+}
+
+fn is_note(case: &CaseTasks, task: &CaseTask) -> bool {
+    task.message.is_some() && task.message == case.arrival
+}
+
 /// Returns the words by which a search finds a case.
 pub(super) fn searched_text(visit: &Visit, case: &CaseTasks) -> String {
     let authority = authority_of(case);
@@ -148,7 +160,7 @@ impl Lister<'_> {
             let reader = Reader::new(self.visit, seat.copied());
             let mut step = NextStep::new(&reader, task, request_of(case, task));
             step.assign(case.assignee.as_ref());
-            if task.message.is_some() && task.message == case.arrival {
+            if is_note(case, task) {
                 step.name = self.visit.say(mail::NOTE_TASK);
             }
             (task, step)
@@ -222,7 +234,9 @@ impl Lister<'_> {
             number: case.number.clone(),
             task: step.name,
             contact: task.contact.clone().unwrap_or_default(),
-            next_mail: next_mail(visit, case).filter(|_| !self.is_panel),
+            next_mail: next_mail(visit, case)
+                .or_else(|| open_note(visit, case, task))
+                .filter(|_| !self.is_panel),
             downloads: kept.iter().filter(is_kept).map(download).collect(),
             in_charge: step.in_charge.clone(),
             due: has_deadline.then(|| Deadline::new(language, due, clock::now())),
@@ -309,7 +323,15 @@ mod tests {
             tasks: vec![reading(4)],
             ..CaseTasks::new(clock::now().into())
         };
-        *desk.listed.lock().expect("unpoisoned") = vec![case, with_note];
+        let unentered = CaseTasks {
+            arrival: Some(Digest([5; 32])),
+            tasks: vec![
+                CaseTask::new(Duty::Enter, Urgency::Routine, None),
+                reading(5),
+            ],
+            ..with_note.clone()
+        };
+        *desk.listed.lock().expect("unpoisoned") = vec![case, with_note, unentered];
         let world = World::at(&std::sync::Arc::new(desk));
         let page = world.get("/", &world.cookie()).await.text;
         let next = format!("/mail/{}?case={id}\">Waits for 2 e-mails", Digest([2; 32]));
@@ -319,7 +341,8 @@ mod tests {
         }
         for task in [
             "Read the message",
-            "Find the orders that this e-mail changes",
+            "e-mail changes</b>",
+            "e-mail changes</a>",
         ] {
             assert_eq!(page.matches(task).count(), 1, "{task}: {page}");
         }
