@@ -144,8 +144,11 @@ fn may_refuse(world: &World, event: &Event, reason: &str) -> bool {
         }),
         // A development cluster has that jurisdiction's empty group from the start. The others have deleted the account.
         _ if world.awaits_country && event.route == Route::Deletions => {
-            let unserved = reason.matches("does not serve the jurisdiction").count();
-            unserved > 0 && unserved == reason.matches(r#""code":"#).count()
+            let reply: Value = serde_json::from_str(reason).unwrap_or_default();
+            let results = reply["jurisdictions"].as_array().into_iter().flatten();
+            let missed = results.filter(|result| result["status"] != "accepted");
+            let causes = missed.map(|result| (&result["jurisdiction"], &result["error"]["code"]));
+            causes.eq([(&json!("US"), &json!("unserved"))])
         }
         _ => false,
     }
