@@ -148,7 +148,8 @@ fn may_refuse(world: &World, event: &Event, reason: &str) -> bool {
             let results = reply["jurisdictions"].as_array().into_iter().flatten();
             let missed = results.filter(|result| result["status"] != "accepted");
             let causes = missed.map(|result| (&result["jurisdiction"], &result["error"]["code"]));
-            causes.eq([(&json!("US"), &json!("unserved"))])
+            // A shipper's line gets only one error.
+            reply["code"] == "unserved" || causes.eq([(&json!("US"), &json!("unserved"))])
         }
         _ => false,
     }
