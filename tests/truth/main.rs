@@ -106,7 +106,7 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
         let run = Run {
             seed,
             is_installation: installation.map_or(seed == first_seed + 1, |switch| switch > 0),
-            adds_country: later_country.map_or(seed == first_seed + 1, |switch| switch > 0),
+            adds_country: later_country.map_or(seed == first_seed, |switch| switch > 0),
             has_damage: damage.map_or(seed == first_seed, |switch| switch > 0),
             partitions: 1 + u16::from(growth.map_or(seed == first_seed + 1, |switch| switch > 0)),
         };
