@@ -65,7 +65,7 @@ impl Judge<'_> {
             Class::Start | Class::End | Class::NoEnd | Class::Excess | Class::Withheld => {
                 twins.any(|holding| text.replace(' ', "").contains(&holding.number))
             }
-            // Whatever else a false denial hides also counts as withheld.
+            // If the false denial also hides another record, a separate check reports that as `Withheld`.
             Class::NoData => twins.any(|holding| holding.overlaps(self.order.window)),
             _ => false,
         }
