@@ -63,7 +63,9 @@ pub(crate) fn upgrade_backend(story: &mut Story, twins: &Twins) {
             let mut own = confirmations.iter().filter(|event| event.account == index);
             own.any(|event| (event.at, event.stage) == (at, Stage::History))
         };
-        account.holdings = (account.holdings.iter())
+        account.holdings = account
+            .holdings
+            .iter()
             .flat_map(|holding| divide(holding, is_tagged))
             .collect();
         let mut tagged = account.holdings.clone();
@@ -118,7 +120,8 @@ fn upgrade_ending(ending: &mut Event, confirmations: &[Event], account: &mut Acc
 /// Divides a holding wherever the vaults cannot know that a confirmation repeats the one before it. An
 /// answer may then state the parts alone, and each has its own retention.
 fn divide(holding: &Holding, is_tagged: impl Fn(i64) -> bool) -> Vec<Holding> {
-    let parts: Vec<&[i64]> = (holding.confirmations)
+    let parts: Vec<&[i64]> = holding
+        .confirmations
         .chunk_by(|a, b| is_tagged(*a) && is_tagged(*b))
         .collect();
     let part = |index: usize| Holding {

@@ -33,7 +33,9 @@ pub(crate) fn use_those_of_an_installation(cluster: &Cluster) -> Result<()> {
     cluster.run("operator-1", init)?.checked()?;
     let settings = fs::read_to_string(cluster.path("installation/settings.toml"))?;
     let line_of = |key: &str| {
-        (settings.lines().find(|line| has_key(line, key)))
+        settings
+            .lines()
+            .find(|line| has_key(line, key))
             .with_context(|| format!("a new installation has no `{key}`"))
     };
     for key in ["records_per_request", "records_per_day"]
@@ -134,7 +136,8 @@ impl Backend<'_> {
         );
         for index in 0..self.story.world.accounts.len() {
             let account = &mut self.story.world.accounts[index];
-            let current = (account.current())
+            let current = account
+                .current()
                 .filter(|holding| holding.place == "DE" && holding.stored < Stage::Late);
             let Some(confirmed) = current.map(Holding::last_confirmation) else {
                 continue;
@@ -142,7 +145,9 @@ impl Backend<'_> {
             if confirmed > added {
                 let at = confirmed + MINUTE;
                 account.unmatched_reports.push(at);
-                (account.history).push((at, format!("ending in {LATER_COUNTRY}")));
+                account
+                    .history
+                    .push((at, format!("ending in {LATER_COUNTRY}")));
                 let body = json!({"account": account.name, "residence": LATER_COUNTRY, "ended_at": iso(at)});
                 self.story.events.push(Event {
                     account: index,
@@ -173,7 +178,9 @@ fn replace(file: &Path, new: &str) -> Result<()> {
     let text = fs::read_to_string(file)?;
     let is_present = text.lines().any(|line| has_key(line, key));
     ensure!(is_present, "{} has no `{key}`", file.display());
-    let lines = (text.lines()).map(|line| if has_key(line, key) { new } else { line });
+    let lines = text
+        .lines()
+        .map(|line| if has_key(line, key) { new } else { line });
     Ok(fs::write(
         file,
         lines.collect::<Vec<_>>().join("\n") + "\n",

@@ -148,7 +148,10 @@ impl Case<'_> {
         let mut links = mila.links("/mila/requests/DE/");
         links.push(mila.path.clone());
         let mut ids = links.iter().filter_map(|link| link.rsplit('/').next());
-        self.id = (ids.find(|id| id.len() == 64).context(mila.text())?).to_owned();
+        self.id = ids
+            .find(|id| id.len() == 64)
+            .context(mila.text())?
+            .to_owned();
         Ok(())
     }
 

@@ -59,7 +59,8 @@ impl CertificateText {
         records: &[AnswerRecord],
         language: Language,
     ) -> Vec<String> {
-        let mut statements: Vec<String> = (CERTIFIED.iter())
+        let mut statements: Vec<String> = CERTIFIED
+            .iter()
             .map(|statement| language.of(*statement).to_owned())
             .chain(self.statements.iter().cloned())
             .collect();

@@ -91,7 +91,7 @@ impl Reply {
 /// of the stored records. If anybody has refused its order, it must read as it would with records.
 pub fn is_unsearchable(view: &RequestView) -> bool {
     let code = RefusalCode::InsufficientInformation;
-    let by_rule = (view.case.iter().flat_map(|case| &case.assessments)).any(|said| {
+    let by_rule = view.case.iter().flat_map(|case| &case.assessments).any(|said| {
         matches!(said.disposition, AssessedDisposition::Refuse { code: given, .. } if given == code)
     });
     let by_people = decisions(view).any(|decision| decision == Decision::Refuse(code));

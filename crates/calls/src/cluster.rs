@@ -372,7 +372,8 @@ impl Cluster {
                         why,
                     };
                     let is_uninitialised = blanks.len() * 2 > addresses.len();
-                    return (blanks.pop())
+                    return blanks
+                        .pop()
                         .filter(|blank| is_uninitialised && wanted(blank))
                         .inspect(|blank| self.cache_description(blank))
                         .ok_or(failure);

@@ -120,7 +120,8 @@ pub async fn accounts_with_records_under(
 ) -> Result<BTreeSet<usize>, CallFailure> {
     check_current(cluster, jurisdiction, key).await?;
     let keys = key.needed_for(lines);
-    let all: Vec<ScopeLine> = (lines.chunks(1))
+    let all: Vec<ScopeLine> = lines
+        .chunks(1)
         .flat_map(|line| key.lines_under(keys, line))
         .collect();
     let case = logged_case(key, case);

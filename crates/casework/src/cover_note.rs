@@ -155,7 +155,10 @@ impl CoverNote {
         note.confirmations = confirmations;
         note.limits = entered.limits.clone();
         note.aliases = key.aliases_in(&entered.request.scope);
-        let found = (entered.found.as_ref()).map(|found| key.by_first_pseudonyms(found));
+        let found = entered
+            .found
+            .as_ref()
+            .map(|found| key.by_first_pseudonyms(found));
         let proofs = found.iter().flat_map(|found| &found.records);
         note.found_by_number = proofs
             .clone()

@@ -273,7 +273,9 @@ pub async fn check_marks(
             .collect();
         look_for_records(cluster, &key, asked).await
     };
-    let others = (keys.keys().filter(|place| **place != jurisdiction))
+    let others = keys
+        .keys()
+        .filter(|place| **place != jurisdiction)
         .map(|place| tokio::time::timeout(entered.patience(), look(*place)));
     let (own, others) = join(look(jurisdiction), join_all(others)).await;
     let mut holdings = own.unwrap_or_else(|error| Holdings {

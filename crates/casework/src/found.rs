@@ -262,7 +262,9 @@ impl Searched {
     /// Returns whether one account may be listed several times, because the people have pseudonyms
     /// under different keys. A result of [`FoundFile::people_of`] lists each account once.
     pub fn mixes_keys(&self) -> bool {
-        (self.people.windows(2)).any(|pair| pair[0].key != pair[1].key)
+        self.people
+            .windows(2)
+            .any(|pair| pair[0].key != pair[1].key)
     }
 
     /// Returns whether the user must choose among the people.

@@ -152,7 +152,9 @@ impl Inquiry {
             checks.push(self.is_doubtful(cluster, *place));
         }
         let doubts = join_all(checks).await;
-        (places.into_iter().zip(doubts))
+        places
+            .into_iter()
+            .zip(doubts)
             .filter_map(|(place, is_doubtful)| is_doubtful.then_some(place))
             .collect()
     }

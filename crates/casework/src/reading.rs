@@ -43,8 +43,11 @@ pub(crate) fn awaits_reading(view: &RequestView, now: Timestamp) -> bool {
             AssessedDisposition::Refuse { rule: 0, .. }
         ) || said.at.plus(READING_TIME) <= now
     };
-    let has_read =
-        |role: Role| (case.assessments.iter()).any(|said| said.role == role && counts(said));
+    let has_read = |role: Role| {
+        case.assessments
+            .iter()
+            .any(|said| said.role == role && counts(said))
+    };
     has_ended_at_entry(view)
         && view.request.purpose != Purpose::Search
         && now < view.request.not_after
@@ -82,7 +85,11 @@ pub fn has_skipped_checks(view: &RequestView) -> bool {
     };
     has_ended_at_entry(view)
         && refusal_by_rule(view).is_none()
-        && (view.case.iter().flat_map(|case| &case.assessments)).any(is_obstacle)
+        && view
+            .case
+            .iter()
+            .flat_map(|case| &case.assessments)
+            .any(is_obstacle)
 }
 
 /// Gives the approvers a moment to check a request without records, so that an ordinary signed order
@@ -91,7 +98,10 @@ pub fn wait_for_checks(cluster: &Cluster, view: RequestView) -> BoxFuture<'_, Re
     let is_checked_now = |view: &RequestView| {
         view.state == RequestState::Triage
             && view.selection.count == 0
-            && (view.case.iter()).any(|case| case.ticket.priority != TicketPriority::Emergency)
+            && view
+                .case
+                .iter()
+                .any(|case| case.ticket.priority != TicketPriority::Emergency)
     };
     Box::pin(wait_while(cluster, view, is_checked_now))
 }

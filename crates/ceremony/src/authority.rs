@@ -251,7 +251,7 @@ fn parse_pem_blocks(text: &str, label: &str, most_bytes: usize) -> Result<Vec<Pe
         .map_err(certificate_error)?;
     let begin = format!("-----BEGIN {label}-----");
     let end = format!("-----END {label}-----");
-    let is_plain = (text.lines().map(str::trim_end)).all(|line| {
+    let is_plain = text.lines().map(str::trim_end).all(|line| {
         !line.contains('\r') && (line == begin || line == end || !line.contains("-----"))
     });
     require!(

@@ -30,7 +30,10 @@ pub(crate) fn backup_sections(
         let Value::Object(mut table) = table else {
             return Err(unexpected());
         };
-        let region = (own.vaults().into_iter().map(|vault| vault.region))
+        let region = own
+            .vaults()
+            .into_iter()
+            .map(|vault| vault.region)
             .find(|region| region.as_str() == name)
             .ok_or_else(|| {
                 invalid_input_error(format!(

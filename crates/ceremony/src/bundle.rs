@@ -157,7 +157,7 @@ impl Bundle {
     /// Fails if the organisation has not admitted this name with this key.
     pub fn member(&self, name: &Name, identity: IdentityKey) -> Result<&Member, CeremonyError> {
         let organisation = &self.own.organisation;
-        let member = (self.own.member(name)).ok_or_else(|| {
+        let member = self.own.member(name).ok_or_else(|| {
             invalid_input_error(format!("{name} is not in the roster of {organisation}"))
         })?;
         require!(
@@ -245,10 +245,13 @@ impl Rosters<'_> {
     /// Returns the path and the lines of each file of shared keys that a member gets.
     pub(crate) fn shared_keys_for(self, card: &Card) -> Vec<(String, Vec<KeyLine>)> {
         let provider = self.provider;
-        let record = (provider.record_key)
+        let record = provider
+            .record_key
             .filter(|_| card.kind == Kind::Edge)
             .map(|digest| ("keys/record.key".to_owned(), vec![(digest, None)]));
-        (provider.jurisdictions.iter())
+        provider
+            .jurisdictions
+            .iter()
             .filter(|_| card.has_pseudonym_keys())
             .filter_map(|served| {
                 let mut lines = vec![(*provider.pseudonym_keys.get(&served.code)?, None)];

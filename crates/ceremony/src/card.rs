@@ -325,7 +325,10 @@ impl fmt::Display for Card {
         if let Some(address) = &self.address {
             write!(formatter, " at {address}")?;
         }
-        let served: Vec<&str> = (self.approver.iter().chain(&self.authorities))
+        let served: Vec<&str> = self
+            .approver
+            .iter()
+            .chain(&self.authorities)
             .map(Name::as_str)
             .collect();
         if !served.is_empty() {

@@ -63,7 +63,11 @@ impl Generator<'_> {
             Kind::Desk => (7421, self.desk_settings()),
             _ => return self.profile(),
         };
-        let health = (self.bundle.services.metrics.as_ref())
+        let health = self
+            .bundle
+            .services
+            .metrics
+            .as_ref()
             .map_or(Ipv4Addr::LOCALHOST.into(), |metrics| metrics.listen);
         let service = json!({
             "data": path_text(&self.paths.data),
@@ -109,25 +113,33 @@ impl Generator<'_> {
 
     /// Returns the URL of the organisation's first edge or desk.
     pub fn first_url(self, kind: Kind) -> Option<String> {
-        (self.bundle.own.all(kind))
+        self.bundle
+            .own
+            .all(kind)
             .find_map(|member| member.card.address.as_ref())
             .map(|address| format!("https://{address}"))
     }
 
     fn common_settings(self) -> Value {
         let card = &self.member.card;
-        let seeds: Vec<String> = (self.bundle.rosters().provider.vaults().into_iter())
+        let seeds: Vec<String> = self
+            .bundle
+            .rosters()
+            .provider
+            .vaults()
+            .into_iter()
             .map(|vault| vault.address)
             .collect();
-        let pseudonym_keys: BTreeMap<Jurisdiction, String> =
-            (self.served_jurisdictions().into_iter())
-                .map(|jurisdiction| {
-                    (
-                        jurisdiction,
-                        self.unpacked_path(&format!("keys/pseudonym-{jurisdiction}.key")),
-                    )
-                })
-                .collect();
+        let pseudonym_keys: BTreeMap<Jurisdiction, String> = self
+            .served_jurisdictions()
+            .into_iter()
+            .map(|jurisdiction| {
+                (
+                    jurisdiction,
+                    self.unpacked_path(&format!("keys/pseudonym-{jurisdiction}.key")),
+                )
+            })
+            .collect();
         json!({
             "name": card.name,
             "trust_domain": self.bundle.own.trust_domain,
@@ -168,7 +180,11 @@ impl Generator<'_> {
     }
 
     fn vault_settings(self) -> Result<Value, CeremonyError> {
-        let backup: Option<Value> = (self.member.card.region.as_ref())
+        let backup: Option<Value> = self
+            .member
+            .card
+            .region
+            .as_ref()
             .and_then(|region| self.bundle.backups.get(region))
             .map(|text| toml::from_str(text))
             .transpose()
@@ -196,7 +212,10 @@ impl Generator<'_> {
     }
 
     fn edge_settings(self) -> Value {
-        let shippers: Vec<&Name> = (self.bundle.own.all(Kind::Backend))
+        let shippers: Vec<&Name> = self
+            .bundle
+            .own
+            .all(Kind::Backend)
             .filter(|member| member.card.store_only)
             .map(|member| &member.card.name)
             .collect();
@@ -219,12 +238,16 @@ impl Generator<'_> {
 
     fn desk_settings(self) -> Value {
         let provider = &self.bundle.own;
-        let callers: Vec<&Name> = (provider.members.iter().map(|member| &member.card))
+        let callers: Vec<&Name> = provider
+            .members
+            .iter()
+            .map(|member| &member.card)
             .filter(|card| card.calls_desk || matches!(card.kind, Kind::Clerk | Kind::Panel))
             .map(|card| &card.name)
             .chain(&provider.clerks)
             .collect();
-        let recipients: Vec<String> = (provider.all(Kind::Recipient))
+        let recipients: Vec<String> = provider
+            .all(Kind::Recipient)
             .map(|member| self.unpacked_path(&format!("keys/{}.card.toml", member.card.name)))
             .collect();
         let is_first = provider.all(Kind::Desk).next() == Some(self.member);
@@ -241,13 +264,20 @@ impl Generator<'_> {
     }
 
     fn served_jurisdictions(self) -> Vec<Jurisdiction> {
-        (self.bundle.rosters().provider.jurisdictions.iter())
+        self.bundle
+            .rosters()
+            .provider
+            .jurisdictions
+            .iter()
             .map(|served| served.code)
             .collect()
     }
 
     fn register(self) -> Option<String> {
-        (self.bundle.register.is_some()).then(|| self.unpacked_path("register.toml"))
+        self.bundle
+            .register
+            .is_some()
+            .then(|| self.unpacked_path("register.toml"))
     }
 
     fn unpacked_path(self, path: &str) -> String {
@@ -281,7 +311,9 @@ fn listen_address(address: &str) -> String {
 
 /// Joins JSON objects into one table. A later key replaces an earlier one, and null removes it.
 fn merge_into_table(parts: [Value; 3]) -> Result<toml::Table, CeremonyError> {
-    let mut all: BTreeMap<&String, &Value> = (parts.iter().filter_map(Value::as_object))
+    let mut all: BTreeMap<&String, &Value> = parts
+        .iter()
+        .filter_map(Value::as_object)
         .flatten()
         .collect();
     all.retain(|_, value| !value.is_null());

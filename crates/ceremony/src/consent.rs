@@ -82,7 +82,7 @@ fn admissions(text: &str) -> Vec<String> {
     let Ok(policy) = Policy::parse(text) else {
         return Vec::new();
     };
-    (policy.reach().registered.iter())
+    policy.reach().registered.iter()
         .map(|(forum, kinds)| {
             let kinds: Vec<&str> = kinds.iter().map(|kind| kind.as_str()).collect();
             format!(
@@ -128,7 +128,7 @@ fn victim_emergencies(text: &str) -> Vec<String> {
     let Ok(policy) = Policy::parse(text) else {
         return Vec::new();
     };
-    (policy.law().into_iter())
+    policy.law().into_iter()
         .flat_map(|law| &law.instruments)
         .filter(|(_, instrument)| instrument.emergency_for_victims)
         .map(|(name, _)| {

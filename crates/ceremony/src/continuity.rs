@@ -29,14 +29,23 @@ impl Roster {
         }
         for card in earlier.members.iter().map(|member| &member.card) {
             require!(
-                (self.members.iter()).any(|member| member.card.identity == card.identity)
-                    || (self.departed.iter()).any(|gone| gone.identity == card.identity),
+                self.members
+                    .iter()
+                    .any(|member| member.card.identity == card.identity)
+                    || self
+                        .departed
+                        .iter()
+                        .any(|gone| gone.identity == card.identity),
                 "the roster of {organisation} forgets that {} was admitted: {REMEDY}",
                 card.name
             );
         }
         // A new administrator cannot keep the key of a removed jurisdiction if only the lost folder had it.
-        for jurisdiction in (earlier.pseudonym_keys.keys()).filter(|_| self.key == earlier.key) {
+        for jurisdiction in earlier
+            .pseudonym_keys
+            .keys()
+            .filter(|_| self.key == earlier.key)
+        {
             require!(
                 self.pseudonym_keys.contains_key(jurisdiction),
                 "the roster of {organisation} forgets that {jurisdiction} was added: {REMEDY}"
@@ -55,8 +64,11 @@ impl Roster {
         &self,
         other: &'a Self,
     ) -> Option<&'a DepartedMember> {
-        (other.departed.iter())
-            .find(|gone| (self.departed.iter()).all(|known| known.identity != gone.identity))
+        other.departed.iter().find(|gone| {
+            self.departed
+                .iter()
+                .all(|known| known.identity != gone.identity)
+        })
     }
 
     pub(crate) fn lists(&self) -> Vec<ListContent> {

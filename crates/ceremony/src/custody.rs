@@ -21,8 +21,12 @@ use crate::services::{ServiceSettings, Unserved};
 impl EarlierCustody {
     /// Returns the table that says this at the end of an organisation's settings.
     pub fn to_settings(self) -> String {
-        let country = (self.country).map_or(String::new(), |it| format!("country = \"{it}\"\n"));
-        let until = (self.until).map_or(String::new(), |it| format!("until = {it}\n"));
+        let country = self
+            .country
+            .map_or(String::new(), |it| format!("country = \"{it}\"\n"));
+        let until = self
+            .until
+            .map_or(String::new(), |it| format!("until = {it}\n"));
         format!(
             "\n# {self}. Delete this table to stop that.\n[[earlier_custody]]\n{country}kept_in = \"{}\"\n{until}",
             self.kept_in
@@ -33,7 +37,10 @@ impl EarlierCustody {
 #[cfg(feature = "full")]
 impl fmt::Display for EarlierCustody {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let country = (self.country.as_ref()).map_or("other countries", |country| country.as_str());
+        let country = self
+            .country
+            .as_ref()
+            .map_or("other countries", |country| country.as_str());
         let kept_in = self.kept_in;
         write!(
             f,
@@ -47,7 +54,9 @@ impl Bundle {
     /// bundle names one.
     pub fn default_jurisdiction(&self) -> Option<Jurisdiction> {
         let first = self.own.jurisdictions.first().map(|served| served.code);
-        (self.services.edge.as_ref())
+        self.services
+            .edge
+            .as_ref()
             .and_then(|edge| edge.unknown)
             .or(first)
     }
@@ -60,7 +69,10 @@ impl Bundle {
     }
 
     fn serves(&self, jurisdiction: Jurisdiction) -> bool {
-        (self.own.jurisdictions.iter()).any(|served| served.code == jurisdiction)
+        self.own
+            .jurisdictions
+            .iter()
+            .any(|served| served.code == jurisdiction)
     }
 }
 
@@ -68,13 +80,19 @@ impl Bundle {
 impl Bundle {
     /// Returns whether the default jurisdiction also keeps the records of countries without one.
     pub fn keeps_other_countries(&self) -> bool {
-        (self.services.edge.iter()).any(|edge| edge.unserved == Some(Unserved::Unknown))
+        self.services
+            .edge
+            .iter()
+            .any(|edge| edge.unserved == Some(Unserved::Unknown))
     }
 
     /// Lists the earlier custodies that arise if this bundle follows `before`, and that it lacks.
     pub fn custodies_left_since(&self, before: &Self) -> BTreeSet<EarlierCustody> {
         let (old, new) = (before.keepers(), self.keepers());
-        let of_others = (self.services.earlier_custody.iter())
+        let of_others = self
+            .services
+            .earlier_custody
+            .iter()
             .filter(|earlier| earlier.country.is_none())
             .map(|earlier| earlier.kept_in);
         let mut left = BTreeSet::new();
@@ -82,13 +100,17 @@ impl Bundle {
             let keepers: Vec<Jurisdiction> = match old.get(&country) {
                 Some(keeper) => vec![*keeper],
                 None if country.is_none() => Vec::new(),
-                None => (old.get(&None).copied().into_iter())
+                None => old
+                    .get(&None)
+                    .copied()
+                    .into_iter()
                     .chain(of_others.clone())
                     .collect(),
             };
             let present = new.get(&country).or(new.get(&None));
             left.extend(
-                (keepers.into_iter())
+                keepers
+                    .into_iter()
                     .filter(|keeper| Some(keeper) != present && self.serves(*keeper))
                     .map(|kept_in| EarlierCustody {
                         country,
@@ -112,7 +134,9 @@ impl Bundle {
         let keeps_others = self.keeps_other_countries()
             || (self.services.store_foreign_numbers && served.len() == 1);
         let others = self.default_jurisdiction().filter(|_| keeps_others);
-        (self.services.edge.iter())
+        self.services
+            .edge
+            .iter()
             .flat_map(|edge| edge.territories.clone())
             .chain(served.iter().map(|served| (served.code, served.code)))
             .map(|(country, keeper)| (Some(country), keeper))

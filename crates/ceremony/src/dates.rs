@@ -30,7 +30,10 @@ impl Organisation {
     pub fn describe_clock_jump(&self, kept_lists: Option<&str>, now: Timestamp) -> Option<String> {
         // The lists of an organisation's own issuer follow no known schedule.
         self.keys().authority.as_ref()?;
-        let last = (self.peer().into_iter().chain([self.roster()]))
+        let last = self
+            .peer()
+            .into_iter()
+            .chain([self.roster()])
             .flat_map(Roster::lists)
             .chain(ListContent::parse_all(kept_lists))
             .map(|list| list.made)

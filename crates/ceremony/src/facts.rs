@@ -75,22 +75,31 @@ impl Roster {
             new_fact("pseudonym key", text, key)
         }));
         facts.extend(
-            (self.members.iter())
+            self.members
+                .iter()
                 .filter(|member| !matches!(member.card.kind, Kind::Backend | Kind::Auditor))
                 .map(|member| self.member_fact(member)),
         );
         facts.extend(
-            (self.clerks.iter())
+            self.clerks
+                .iter()
                 .map(|name| new_fact("clerk", format!("console clerk {name}"), name)),
         );
         facts.extend(
-            (self.passkeys.iter()).map(|passkey| new_fact("passkey", passkey.to_string(), passkey)),
+            self.passkeys
+                .iter()
+                .map(|passkey| new_fact("passkey", passkey.to_string(), passkey)),
         );
         facts.extend(self.former.iter().map(|former| {
-            let people: Vec<&str> = (former.reviewers.iter())
+            let people: Vec<&str> = former
+                .reviewers
+                .iter()
                 .map(|reviewer| reviewer.person.as_str())
                 .collect();
-            let is_present = (self.members.iter()).any(|now| now.card.identity == former.identity);
+            let is_present = self
+                .members
+                .iter()
+                .any(|now| now.card.identity == former.identity);
             let text = if is_present {
                 format!("former reviewer {} of {}", people.join(", "), former.name)
             } else {
@@ -118,7 +127,8 @@ impl Roster {
 
     fn member_fact(&self, member: &Member) -> Fact {
         // Trust files go by a reviewer's slot, so show the approver that has this slot.
-        let approver = (self.all(Kind::Approver))
+        let approver = self
+            .all(Kind::Approver)
             .find(|other| member.card.kind == Kind::Reviewer && other.slot == member.slot)
             .map(|member| member.card.name.clone());
         let card = Card {
@@ -136,10 +146,13 @@ impl Roster {
 
     /// Describes the roster, with one line for each fact.
     pub fn lines(&self) -> Vec<String> {
-        let others = (self.all(Kind::Backend))
+        let others = self
+            .all(Kind::Backend)
             .chain(self.all(Kind::Auditor))
             .map(|member| member.card.to_string());
-        (self.facts().into_iter().map(|fact| fact.text))
+        self.facts()
+            .into_iter()
+            .map(|fact| fact.text)
             .chain(others)
             .collect()
     }
@@ -148,7 +161,9 @@ impl Roster {
     pub fn changes_since(&self, earlier: Option<&Self>) -> Vec<String> {
         let only_in = |sign: char, facts: &[Fact], other_facts: &[Fact]| -> Vec<String> {
             let digests: BTreeSet<Digest> = other_facts.iter().map(|fact| fact.digest).collect();
-            (facts.iter().filter(|fact| !digests.contains(&fact.digest)))
+            facts
+                .iter()
+                .filter(|fact| !digests.contains(&fact.digest))
                 .map(|fact| format!("{sign} {}", fact.text))
                 .collect()
         };
@@ -156,8 +171,10 @@ impl Roster {
         let after = self.facts();
         let changes = [only_in('-', &before, &after), only_in('+', &after, &before)].concat();
         // The order matters too. For example, objections are sealed to the first desk.
-        let is_same =
-            (before.iter().map(|fact| fact.digest)).eq(after.iter().map(|fact| fact.digest));
+        let is_same = before
+            .iter()
+            .map(|fact| fact.digest)
+            .eq(after.iter().map(|fact| fact.digest));
         if changes.is_empty() && !is_same {
             return vec!["+ a new order of the same entries".to_owned()];
         }

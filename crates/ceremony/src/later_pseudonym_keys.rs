@@ -24,7 +24,9 @@ impl Roster {
         &self,
         jurisdiction: Jurisdiction,
     ) -> impl Iterator<Item = &PseudonymSuccessor> {
-        (self.pseudonym_successors.iter()).filter(move |key| key.jurisdiction == jurisdiction)
+        self.pseudonym_successors
+            .iter()
+            .filter(move |key| key.jurisdiction == jurisdiction)
     }
 
     /// Returns the digests of all pseudonym keys, including the later ones.
@@ -39,14 +41,17 @@ impl Roster {
     pub(crate) fn first_forgotten_key(&self, earlier: &Self) -> Option<Jurisdiction> {
         self.pseudonym_keys.keys().copied().find(|jurisdiction| {
             let mut own = self.pseudonym_successors_of(*jurisdiction);
-            (earlier.pseudonym_successors_of(*jurisdiction)).any(|key| own.next() != Some(key))
+            earlier
+                .pseudonym_successors_of(*jurisdiction)
+                .any(|key| own.next() != Some(key))
         })
     }
 
     pub(crate) fn check_later_pseudonym_keys(&self) -> Result<(), CeremonyError> {
         for key in &self.pseudonym_successors {
             let jurisdiction = key.jurisdiction;
-            let starts: Vec<Minute> = (self.pseudonym_successors_of(jurisdiction))
+            let starts: Vec<Minute> = self
+                .pseudonym_successors_of(jurisdiction)
                 .map(|key| key.not_before)
                 .collect();
             require!(
@@ -84,7 +89,9 @@ impl Organisation {
         let roster = &mut self.state.roster;
         // The windows of requests that have been entered already must end before the key starts.
         let earliest = now.plus(delay.max(NOTICE)).minute();
-        let not_before = (roster.pseudonym_successors.iter())
+        let not_before = roster
+            .pseudonym_successors
+            .iter()
             .map(|key| key.not_before)
             .fold(earliest, Minute::max);
         for jurisdiction in roster.pseudonym_keys.keys() {

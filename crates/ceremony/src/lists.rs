@@ -69,7 +69,8 @@ impl CertificateName {
 
     /// Returns whether one of the lists revokes this certificate.
     pub(crate) fn is_revoked_by(&self, lists: &[ListContent]) -> bool {
-        (lists.iter())
+        lists
+            .iter()
             .any(|list| list.issuer == self.issuer && list.revoked.contains_key(&self.serial))
     }
 }

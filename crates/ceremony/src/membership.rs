@@ -46,8 +46,9 @@ impl Organisation {
             }
             let slot = match (&card.approver, card.kind) {
                 (Some(approver), _) => {
-                    let member =
-                        (roster.all(Kind::Approver)).find(|member| member.card.name == *approver);
+                    let member = roster
+                        .all(Kind::Approver)
+                        .find(|member| member.card.name == *approver);
                     let unknown =
                         || invalid_input_error(format!("{card}: the roster has no such approver"));
                     member.ok_or_else(unknown)?.slot
@@ -88,7 +89,11 @@ impl Organisation {
         }
         let key = new.passkey.identity();
         require!(
-            (roster.former.iter().flat_map(|former| &former.reviewers)).all(|old| old.key != key),
+            roster
+                .former
+                .iter()
+                .flat_map(|former| &former.reviewers)
+                .all(|old| old.key != key),
             "this {new} was removed earlier, and cannot be admitted again"
         );
         let replaced: Vec<TrustedReviewer> = roster
@@ -136,7 +141,9 @@ impl Organisation {
         let mut keys = self.open_shared_keys()?.unwrap_or_default();
         let roster = &mut self.state.roster;
         let given = pseudonym_key.map(|key| keys.insert(key));
-        let digest = *(roster.pseudonym_keys.entry(jurisdiction))
+        let digest = *roster
+            .pseudonym_keys
+            .entry(jurisdiction)
             .or_insert_with(|| given.unwrap_or_else(|| keys.generate(rng)));
         require!(
             given.is_none_or(|given| given == digest),
@@ -201,7 +208,8 @@ impl Organisation {
         };
         let mut leaving = vec![member.clone()];
         if member.card.kind == Kind::Approver {
-            let reviewers = (roster.approver_reviewers(&member))
+            let reviewers = roster
+                .approver_reviewers(&member)
                 .flat_map(|member| roster.reviewer_keys(member))
                 .collect();
             if departure.lowers_the_threshold() {
@@ -244,7 +252,11 @@ impl Organisation {
         now: Timestamp,
     ) -> Result<(), CeremonyError> {
         require!(since <= now, "the time of the theft is in the future");
-        let edge = (self.state.roster.departed.iter_mut())
+        let edge = self
+            .state
+            .roster
+            .departed
+            .iter_mut()
             .rfind(|departed| departed.name == *name)
             .filter(|edge| edge.kind == Kind::Edge && edge.departure == Departure::Stolen)
             .ok_or_else(|| {
@@ -262,7 +274,7 @@ impl Roster {
     /// Iterates over the thefts of edges whose records still open. Approvers release nothing until the
     /// operators have declared each of them.
     pub fn edge_thefts(&self) -> impl Iterator<Item = Theft> {
-        (self.retired_edges()).filter_map(|edge| {
+        self.retired_edges().filter_map(|edge| {
             Some(Theft::new(
                 Sender::Edge,
                 edge.name.clone(),
@@ -325,7 +337,10 @@ impl Roster {
     /// Returns a person's key file and passkeys, as trust files list them.
     fn reviewer_keys(&self, member: &Member) -> Vec<TrustedReviewer> {
         let person = &member.card.name;
-        (member.card.file_key().into_iter())
+        member
+            .card
+            .file_key()
+            .into_iter()
             .chain(
                 self.passkeys_of(person)
                     .map(|passkey| passkey.passkey.identity()),
@@ -340,7 +355,8 @@ impl Roster {
     /// Lists a reviewer's keys as former, so that the key certificates that name them stay valid.
     /// Does nothing for other roles.
     fn retire_reviewer_keys(&mut self, member: &Member, keys: Vec<TrustedReviewer>) {
-        let approver = (self.all(Kind::Approver))
+        let approver = self
+            .all(Kind::Approver)
             .find(|other| member.card.kind == Kind::Reviewer && other.slot == member.slot)
             .cloned();
         if let Some(approver) = approver.filter(|_| !keys.is_empty()) {
@@ -381,7 +397,9 @@ impl Roster {
         departure: Departure,
     ) -> Result<(), CeremonyError> {
         let is_clerk = self.clerks.contains(name);
-        let edge = (self.departed.iter_mut())
+        let edge = self
+            .departed
+            .iter_mut()
             .rfind(|departed| departed.kind == Kind::Edge && departed.name == *name)
             .filter(|edge| {
                 !is_clerk

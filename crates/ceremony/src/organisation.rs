@@ -83,7 +83,9 @@ pub struct State {
 impl State {
     /// Returns the certificate of the organisation's authority, as PEM.
     pub fn authority(&self) -> &str {
-        (self.changeover.as_ref()).map_or(&self.roster.authority, |change| &change.authority)
+        self.changeover
+            .as_ref()
+            .map_or(&self.roster.authority, |change| &change.authority)
     }
 }
 
@@ -297,8 +299,11 @@ impl Organisation {
         let mut details = consent::policy_changes(&roster, &policies);
         details.extend(consent::recipient_codes(&roster, self.peer()));
         details.extend(roster.passkey_only_warning(self.peer()));
-        details
-            .extend((self.peer().into_iter()).flat_map(|peer| roster.describe_successions(peer)));
+        details.extend(
+            self.peer()
+                .into_iter()
+                .flat_map(|peer| roster.describe_successions(peer)),
+        );
         Ok(Proposal {
             details,
             digest: rosters.digest(),
@@ -357,10 +362,13 @@ impl Organisation {
             .retain(|issued| forgotten <= issued.not_after);
         let half = now.plus(days(CERTIFICATE_DAYS / 2));
         let latest = now.plus(BACKDATED).plus(days(CERTIFICATE_DAYS));
-        let due: Vec<Card> = (self.roster().members.iter())
+        let due: Vec<Card> = self
+            .roster()
+            .members
+            .iter()
             .map(|member| &member.card)
             .filter(|card| {
-                (self.current_certificate(&card.name))
+                self.current_certificate(&card.name)
                     .is_none_or(|issued| !(half..=latest).contains(&issued.not_after))
             })
             .cloned()
@@ -371,7 +379,7 @@ impl Organisation {
         self.revoke(&courier::courier_name()?, now);
         self.raise_version(own_files)?;
         self.state.roster.revocations =
-            (self.revocation_list(now)?).or(own_files.revocations.clone());
+            self.revocation_list(now)?.or(own_files.revocations.clone());
         self.roster().check()?;
         self.rosters().map(Rosters::check).transpose()?;
         let keys = self.open_shared_keys()?;
@@ -382,7 +390,9 @@ impl Organisation {
             let sealed = keys.seal(&digests, &peer.organisation, &peer.encryption, rng)?;
             self.state.roster.sealed_keys = Some(sealed);
         }
-        let bundle = (self.peer().zip(keys.as_ref()))
+        let bundle = self
+            .peer()
+            .zip(keys.as_ref())
             .map(|(peer, keys)| self.build_bundle(peer, keys, own_files, rng))
             .transpose()?;
         Ok(Publication {
@@ -422,13 +432,20 @@ impl Organisation {
         let mut sealed_keys = BTreeMap::new();
         for card in self.roster().members.iter().map(|member| &member.card) {
             let name = &card.name;
-            let former = (self.state.changeover.as_ref())
+            let former = self
+                .state
+                .changeover
+                .as_ref()
                 .and_then(|changeover| changeover.certificates.get(name));
-            let issued = (self.current_certificate(name)).map(|issued| &issued.certificate);
+            let issued = self
+                .current_certificate(name)
+                .map(|issued| &issued.certificate);
             if let Some(certificate) = former.or(issued) {
                 certificates.insert(name.clone(), certificate.clone());
             }
-            let digests: Vec<Digest> = (rosters.shared_keys_for(card).into_iter())
+            let digests: Vec<Digest> = rosters
+                .shared_keys_for(card)
+                .into_iter()
                 .flat_map(|(_, lines)| lines)
                 .map(|(digest, _)| digest)
                 .collect();
@@ -467,11 +484,20 @@ impl Organisation {
     ) -> Result<Option<String>, CeremonyError> {
         self.state.list_number += 1;
         let number = self.state.list_number;
-        let revoked = (self.state.issued.iter())
+        let revoked = self
+            .state
+            .issued
+            .iter()
             .filter(|issued| now <= issued.not_after)
             .filter_map(|issued| Some((issued.serial, issued.revoked_at?)));
-        let former = (self.state.changeover.as_ref()).map_or("", |change| &change.former_lists);
-        (self.keys.authority.as_ref())
+        let former = self
+            .state
+            .changeover
+            .as_ref()
+            .map_or("", |change| &change.former_lists);
+        self.keys
+            .authority
+            .as_ref()
             .map(|authority| {
                 let validity = date..date.plus(days(LIST_DAYS));
                 Ok(authority.revocation_list(number, revoked, validity)? + former)
@@ -489,7 +515,11 @@ impl Organisation {
         now: Timestamp,
         rng: &mut impl CryptoRng,
     ) -> Result<(), CeremonyError> {
-        let member = (self.state.roster.members.iter_mut())
+        let member = self
+            .state
+            .roster
+            .members
+            .iter_mut()
             .find(|member| member.card.name == name)
             .ok_or_else(|| invalid_input_error(format!("{name} is not in the roster")))?;
         member.card.request = request;
@@ -548,7 +578,11 @@ impl Organisation {
         now: Timestamp,
         rng: &mut impl CryptoRng,
     ) -> Result<Digest, CeremonyError> {
-        let Some(authority) = (self.keys.authority.as_ref()).filter(|_| !card.has_only_passkeys())
+        let Some(authority) = self
+            .keys
+            .authority
+            .as_ref()
+            .filter(|_| !card.has_only_passkeys())
         else {
             return Ok(sha256(card.request.as_bytes()));
         };
@@ -589,7 +623,9 @@ impl Organisation {
     }
 
     fn current_certificate(&self, name: &Name) -> Option<&IssuedCertificate> {
-        (self.state.issued.iter())
+        self.state
+            .issued
+            .iter()
             .rfind(|issued| issued.name == *name && issued.revoked_at.is_none())
     }
 
@@ -597,7 +633,9 @@ impl Organisation {
     pub(crate) fn open_shared_keys(&self) -> Result<Option<SharedKeys>, CeremonyError> {
         let name = &self.roster().organisation;
         let open = |sealed: &String| SharedKeys::open(sealed, name, &self.keys.encryption);
-        let received = (self.peer().filter(|peer| peer.is_provider()))
+        let received = self
+            .peer()
+            .filter(|peer| peer.is_provider())
             .and_then(|peer| peer.sealed_keys.as_ref())
             .map(open);
         match (received, &self.state.sealed_keys) {
@@ -614,7 +652,9 @@ impl Organisation {
         rng: &mut impl CryptoRng,
     ) -> Result<(), CeremonyError> {
         let roster = self.roster();
-        let digests: Vec<Digest> = (roster.pseudonym_digests().into_iter())
+        let digests: Vec<Digest> = roster
+            .pseudonym_digests()
+            .into_iter()
             .chain(roster.record_key)
             .collect();
         let sealed = keys.seal(&digests, &roster.organisation, &roster.encryption, rng)?;

@@ -29,7 +29,8 @@ impl Organisation {
     ) -> Result<(), CeremonyError> {
         let roster = self.roster();
         if let Some(member) = roster.member(person) {
-            let has_same_slot = (roster.all(Kind::Approver))
+            let has_same_slot = roster
+                .all(Kind::Approver)
                 .any(|other| other.card.name == *approver && other.slot == member.slot);
             require!(
                 member.card.has_only_passkeys() && has_same_slot,
@@ -38,7 +39,9 @@ impl Organisation {
             );
             return Ok(());
         }
-        let identity = (roster.passkeys_of(person).next())
+        let identity = roster
+            .passkeys_of(person)
+            .next()
             .map(|first| first.passkey.identity())
             .ok_or_else(|| {
                 invalid_input_error(format!(
@@ -70,7 +73,8 @@ impl Roster {
     }
 
     fn passkey_reviewers(&self) -> Vec<&str> {
-        (self.members.iter())
+        self.members
+            .iter()
             .filter(|member| member.card.has_only_passkeys())
             .map(|member| member.card.name.as_str())
             .collect()

@@ -59,7 +59,8 @@ pub(crate) fn limit_seconds(own_files: &OwnFiles) -> Result<Option<u64>, Ceremon
     let Some(table) = own_files.parsed_settings()?.remove(PUBLISHING_KEY) else {
         return Ok(None);
     };
-    let seconds = (table.as_object())
+    let seconds = table
+        .as_object()
         .filter(|table| table.len() == 1)
         .and_then(|table| parse_limit(table.get(LIMIT_KEY)?.as_str()?))
         .filter(|seconds| (1..=days(LIST_DAYS).as_secs()).contains(seconds));
@@ -82,7 +83,8 @@ fn parse_limit(text: &str) -> Option<u64> {
 /// Writes a time limit as the settings do.
 #[cfg(feature = "full")]
 pub(crate) fn format_limit(seconds: u64) -> String {
-    let (unit, length) = (UNITS.into_iter())
+    let (unit, length) = UNITS
+        .into_iter()
         .find(|(_, length)| seconds.is_multiple_of(*length))
         .unwrap_or(('s', 1));
     format!("{}{unit}", seconds / length)
@@ -107,7 +109,9 @@ pub(crate) fn first_list_number(version: u64) -> Result<u64, CeremonyError> {
 /// Returns whether any revocation list in a PEM text seems to come from an organisation that has
 /// turned publishing on. It verifies no signature.
 pub fn states_a_version(lists: &str) -> bool {
-    (ListContent::parse_all(Some(lists)).iter()).any(|list| stated_version(list.number) > 0)
+    ListContent::parse_all(Some(lists))
+        .iter()
+        .any(|list| stated_version(list.number) > 0)
 }
 
 impl Roster {
@@ -140,7 +144,8 @@ impl Bundle {
     /// Returns the last time at which this bundle is known to have been the newest, given some
     /// revocation lists, each as PEM.
     pub fn confirmed_at(&self, lists: &[String]) -> Option<Timestamp> {
-        (self.lists_of_own_authority(lists).into_iter())
+        self.lists_of_own_authority(lists)
+            .into_iter()
             .filter(|list| stated_version(list.number) == self.version())
             .map(|list| list.made)
             .max()
@@ -148,7 +153,8 @@ impl Bundle {
 
     /// Returns whether one of these revocation lists, each as PEM, states a later version.
     pub fn is_outdated_by(&self, lists: &[String]) -> bool {
-        (self.lists_of_own_authority(lists).iter())
+        self.lists_of_own_authority(lists)
+            .iter()
             .any(|list| stated_version(list.number) > self.version())
     }
 
@@ -158,7 +164,8 @@ impl Bundle {
         let Some(own) = self.own.lists().into_iter().next() else {
             return Vec::new();
         };
-        let mut found: Vec<ListContent> = (lists.iter())
+        let mut found: Vec<ListContent> = lists
+            .iter()
             .filter(|list| check_lists(list, &self.own.authority).is_ok())
             .flat_map(|list| ListContent::parse_all(Some(list)))
             .filter(|list| list.issuer == own.issuer)

@@ -253,7 +253,11 @@ impl Roster {
         }
         let taken: BTreeSet<_> = self.all(Kind::Approver).map(|member| member.slot).collect();
         let has_gap = taken.iter().flatten().any(|slot| slot.number() > size);
-        if has_gap || (self.all(Kind::Reviewer)).any(|member| !taken.contains(&member.slot)) {
+        if has_gap
+            || self
+                .all(Kind::Reviewer)
+                .any(|member| !taken.contains(&member.slot))
+        {
             missing.push("a successor for the approver that left".to_owned());
         }
         if !self.is_provider() {
@@ -341,14 +345,18 @@ impl Roster {
             ..
         } = self;
         require!(
-            (self.former.iter())
+            self.former
+                .iter()
                 .all(|former| former.role == *committee && former.organisation == *organisation),
             "{organisation} lists a former approver of another committee"
         );
         if self.is_provider() {
             return Ok(());
         }
-        let present = (self.members.iter()).map(|member| (member.card.kind, &member.card.name));
+        let present = self
+            .members
+            .iter()
+            .map(|member| (member.card.kind, &member.card.name));
         for (kind, name) in present.chain(
             self.departed
                 .iter()
@@ -410,7 +418,8 @@ impl Roster {
         }
         let name = &card.name;
         require!(
-            (self.passkeys_of(name)).any(|own| own.passkey.identity() == card.identity),
+            self.passkeys_of(name)
+                .any(|own| own.passkey.identity() == card.identity),
             "{name} has neither a key file nor the passkey that the card names"
         );
         require!(
@@ -421,7 +430,9 @@ impl Roster {
     }
 
     fn check_passkeys(&self) -> Result<(), CeremonyError> {
-        let mut keys: BTreeSet<IdentityKey> = (self.members.iter())
+        let mut keys: BTreeSet<IdentityKey> = self
+            .members
+            .iter()
             .filter_map(|member| member.card.file_key())
             .chain([self.key])
             .collect();
@@ -443,7 +454,9 @@ impl Roster {
 
     /// Iterates over the ids in use. A retired edge keeps its id, because its records carry it.
     fn member_names(&self) -> impl Iterator<Item = &Name> {
-        (self.members.iter().map(|member| &member.card.name))
+        self.members
+            .iter()
+            .map(|member| &member.card.name)
             .chain(&self.clerks)
             .chain(self.retired_edges().map(|edge| &edge.name))
     }
@@ -474,14 +487,19 @@ impl Roster {
     /// Iterates over every key that the roster brings into a trust file, with its owner.
     fn keys_with_owners(&self) -> impl Iterator<Item = (IdentityKey, &Name)> {
         let former = self.former.iter().flat_map(|former| {
-            (former.reviewers.iter())
+            former
+                .reviewers
+                .iter()
                 .map(|reviewer| (reviewer.key, &reviewer.person))
                 .chain([(former.identity, &former.name)])
         });
-        (self.members.iter())
+        self.members
+            .iter()
             .map(|member| (member.card.identity, &member.card.name))
             .chain(
-                (self.passkeys.iter()).map(|passkey| (passkey.passkey.identity(), &passkey.person)),
+                self.passkeys
+                    .iter()
+                    .map(|passkey| (passkey.passkey.identity(), &passkey.person)),
             )
             .chain(self.retired_edges().map(|edge| (edge.identity, &edge.name)))
             .chain(former)
@@ -556,7 +574,8 @@ impl<'a> Rosters<'a> {
         }
         let taken = certificate_subjects(&provider.authority)?;
         require!(
-            (certificate_subjects(&counsel.authority)?.iter())
+            certificate_subjects(&counsel.authority)?
+                .iter()
                 .all(|subject| !taken.contains(subject)),
             "both organisations have a certificate authority of the same name"
         );

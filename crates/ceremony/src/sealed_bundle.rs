@@ -78,10 +78,10 @@ impl BundleManifest {
     pub fn is_signed_by(&self, roster: &Roster) -> bool {
         let verifies = |bytes| {
             let encode = |encoder: &mut Encoder| self.encode(encoder);
-            (roster
+            roster
                 .key
-                .verify(SignatureTag::Setup, encode, &Signature(bytes)))
-            .is_ok()
+                .verify(SignatureTag::Setup, encode, &Signature(bytes))
+                .is_ok()
         };
         self.committee == roster.committee
             && self.version.generation == roster.bundle_version().generation
@@ -138,7 +138,10 @@ impl SealedBundle {
     /// Returns whether the parts are exactly those of the manifest.
     pub fn is_whole(&self) -> bool {
         self.parts.len() == self.manifest.parts.len()
-            && (self.parts.iter().enumerate())
+            && self
+                .parts
+                .iter()
+                .enumerate()
                 .all(|(index, part)| self.manifest.has_part(index, part))
     }
 

@@ -161,7 +161,9 @@ impl ServiceSettings {
             edge.unserved.get_or_insert(unserved);
         }
         require!(
-            (settings.console.iter())
+            settings
+                .console
+                .iter()
                 .all(|console| console.tls.is_some() || console.listen.ip().is_loopback()),
             "settings: [console]: without `tls`, `listen` must be a loopback address"
         );

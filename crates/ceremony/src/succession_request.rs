@@ -164,7 +164,9 @@ impl Bundle {
         if now < wait.ends() {
             return Err(CeremonyError::TooEarly(wait.ends()));
         }
-        let keys = (self.sealed_keys.get(name))
+        let keys = self
+            .sealed_keys
+            .get(name)
             .map(|sealed| SharedKeys::open(sealed, name, encryption))
             .transpose()?
             .unwrap_or_default();

@@ -124,18 +124,21 @@ impl TestOrganisation {
     }
 
     fn admit(&mut self, cards: Vec<Card>) {
-        (self.organisation.admit(cards, now(), &mut self.rng)).unwrap();
+        self.organisation
+            .admit(cards, now(), &mut self.rng)
+            .unwrap();
     }
 
     fn serve(&mut self, code: &str) {
-        (self
-            .organisation
-            .serve(served_jurisdiction(code), None, &mut self.rng))
-        .unwrap();
+        self.organisation
+            .serve(served_jurisdiction(code), None, &mut self.rng)
+            .unwrap();
     }
 
     fn remove(&mut self, id: &str, departure: Departure) {
-        (self.organisation.remove(&name(id), departure, now())).unwrap();
+        self.organisation
+            .remove(&name(id), departure, now())
+            .unwrap();
     }
 
     /// Replaces all approvers with `<prefix>-1` and so on.
@@ -631,7 +634,10 @@ fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
     for certificate in [first, second] {
         let (_, block) = parse_x509_pem(certificate.as_bytes()).unwrap();
         let serial = block.parse_x509().unwrap().serial.clone();
-        assert!((list.iter_revoked_certificates()).any(|revoked| *revoked.serial() == serial));
+        assert!(
+            list.iter_revoked_certificates()
+                .any(|revoked| *revoked.serial() == serial)
+        );
     }
     assert!(unpack(&bundle, "gus").is_err());
     let trusts_edge = |bundle: &Bundle| {
@@ -724,7 +730,11 @@ fn an_own_issuer_gets_no_certificates_and_no_key_is_published() {
     assert!(create(with_key).is_err());
 
     let mut counsel = TestOrganisation::counsel();
-    let cards = (counsel.organisation.roster().members.iter())
+    let cards = counsel
+        .organisation
+        .roster()
+        .members
+        .iter()
         .map(|member| member.card.clone())
         .collect();
     counsel.organisation = create(issuer.certificate().to_owned()).unwrap();
@@ -747,7 +757,9 @@ fn an_own_issuer_gets_no_certificates_and_no_key_is_published() {
 
 /// Signs the provider's next bundle while its clock shows `at`.
 fn bundle_at(side: &mut TestOrganisation, at: Timestamp) -> Bundle {
-    let published = (side.organisation).publish(&side.own_files, at, &mut side.rng);
+    let published = side
+        .organisation
+        .publish(&side.own_files, at, &mut side.rng);
     published.unwrap().bundle.unwrap()
 }
 

@@ -72,7 +72,7 @@ pub(crate) fn trust_file(
         if own_files.register.is_some() {
             table["register"] = json!("register.toml");
         }
-        let general = (settings.iter()).filter(|(key, _)| !is_jurisdiction(key));
+        let general = settings.iter().filter(|(key, _)| !is_jurisdiction(key));
         let special = settings
             .get(served.code.as_str())
             .and_then(Value::as_object);
@@ -139,7 +139,8 @@ impl Bundle {
         let mut tables = Vec::new();
         for (served, section) in rosters.provider.jurisdictions.iter().zip(sections) {
             let generated = jurisdiction_section(rosters, served)?;
-            let mut table: Map<String, Value> = (OWN_KEYS.into_iter())
+            let mut table: Map<String, Value> = OWN_KEYS
+                .into_iter()
                 .filter(|key| section.get(key) != generated.get(key))
                 .filter_map(|key| Some((key.to_owned(), section.get(key)?.clone())))
                 .collect();
@@ -151,9 +152,15 @@ impl Bundle {
         let mut settings = Map::new();
         // Limits that all jurisdictions share must also hold for a jurisdiction that is added later.
         for key in ["budget", "second_look", "unfreeze_signers", "cosignatures"] {
-            if (tables.windows(2)).all(|pair| pair[0].1.get(key) == pair[1].1.get(key)) {
-                settings
-                    .extend((tables.iter_mut()).filter_map(|(_, table)| table.remove_entry(key)));
+            if tables
+                .windows(2)
+                .all(|pair| pair[0].1.get(key) == pair[1].1.get(key))
+            {
+                settings.extend(
+                    tables
+                        .iter_mut()
+                        .filter_map(|(_, table)| table.remove_entry(key)),
+                );
             }
         }
         tables.retain(|(_, table)| !table.is_empty());
@@ -167,14 +174,21 @@ impl Bundle {
         }
         let mut settings = Value::Object(settings);
         for (region, text) in &self.backups {
-            let mut table = (parse(text)?[BACKUP_KEY].as_object().cloned()).unwrap_or_default();
+            let mut table = parse(text)?[BACKUP_KEY]
+                .as_object()
+                .cloned()
+                .unwrap_or_default();
             table.remove("region");
             settings[BACKUP_KEY][region.as_str()] = table.into();
         }
         Ok(OwnFiles {
             settings: toml::to_string(&settings).map_err(invalid_input_error)?,
             register: self.register.clone(),
-            revocations: (self.own.revocations.clone()).filter(|_| self.certificates.is_empty()),
+            revocations: self
+                .own
+                .revocations
+                .clone()
+                .filter(|_| self.certificates.is_empty()),
         })
     }
 }
@@ -201,7 +215,7 @@ fn jurisdiction_section(
             .iter()
             .any(|region| vault.card.region.as_ref() == Some(region))
     };
-    let retired = (provider.retired_edges()).map(|edge| {
+    let retired = provider.retired_edges().map(|edge| {
         let mut entry = json!({"name": edge.name, "key": edge.identity, "retired": true});
         if let Some(since) = edge.stolen_since {
             entry["stolen_since"] = json!(since.to_string());
@@ -227,19 +241,23 @@ fn jurisdiction_section(
         ),
         (
             "intakes",
-            (provider.all(Kind::Desk).chain(provider.all(Kind::Clerk)))
+            provider
+                .all(Kind::Desk)
+                .chain(provider.all(Kind::Clerk))
                 .map(name_and_key)
                 .collect(),
         ),
         (
             "operators",
-            (provider.all(Kind::Operator))
+            provider
+                .all(Kind::Operator)
                 .flat_map(|member| person_entries(provider, member))
                 .collect(),
         ),
         (
             "recipients",
-            (provider.all(Kind::Recipient))
+            provider
+                .all(Kind::Recipient)
                 .filter_map(|member| recipient_entry(member, &policy))
                 .collect(),
         ),
@@ -247,14 +265,19 @@ fn jurisdiction_section(
         ("caseworkers", caseworker_entries(rosters)),
         (
             "clerks",
-            (provider.clerks.iter())
+            provider
+                .clerks
+                .iter()
                 .filter(|clerk| provider.passkeys_of(clerk).next().is_none())
                 .map(|clerk| json!(clerk))
                 .collect(),
         ),
         (
             "former",
-            (provider.former.iter().chain(&counsel.former))
+            provider
+                .former
+                .iter()
+                .chain(&counsel.former)
                 .map(|former| json!(former))
                 .collect(),
         ),
@@ -308,7 +331,8 @@ fn committee_section(roster: &Roster) -> Value {
     let members: Vec<Value> = approvers
         .into_iter()
         .map(|approver| {
-            let reviewers: Vec<Value> = (roster.approver_reviewers(approver))
+            let reviewers: Vec<Value> = roster
+                .approver_reviewers(approver)
                 .flat_map(|member| person_entries(roster, member))
                 .collect();
             json!({
@@ -326,7 +350,10 @@ fn committee_section(roster: &Roster) -> Value {
 /// Returns one entry for a person's key file, if there is one, and one for each passkey.
 fn person_entries(roster: &Roster, member: &Member) -> Vec<Value> {
     let person = &member.card.name;
-    (member.card.file_key().into_iter())
+    member
+        .card
+        .file_key()
+        .into_iter()
         .map(|key| json!({"person": person, "key": key}))
         .chain(roster.passkeys_of(person).map(|passkey| json!(passkey)))
         .collect()
@@ -347,12 +374,21 @@ fn panel_entries(provider: &Roster) -> Vec<Value> {
 /// statements on the command line, so the reviewer's passkeys are not listed.
 fn caseworker_entries(rosters: Rosters<'_>) -> Vec<Value> {
     let Rosters { provider, counsel } = rosters;
-    (provider.members.iter().chain(&counsel.members))
+    provider
+        .members
+        .iter()
+        .chain(&counsel.members)
         .filter(|member| member.card.caseworker)
         .map(|member| json!({"person": member.card.name, "key": member.card.identity}))
-        .chain((provider.all(Kind::Clerk)).flat_map(|member| person_entries(provider, member)))
         .chain(
-            (provider.clerks.iter())
+            provider
+                .all(Kind::Clerk)
+                .flat_map(|member| person_entries(provider, member)),
+        )
+        .chain(
+            provider
+                .clerks
+                .iter()
                 .flat_map(|clerk| provider.passkeys_of(clerk))
                 .map(|passkey| json!(passkey)),
         )
@@ -370,11 +406,10 @@ pub(crate) fn recipient_entry(member: &Member, policy: &Policy) -> Option<Value>
     let authorities: Vec<&Name> = if card.authorities.is_empty() {
         reachable.iter().collect()
     } else {
-        (card
-            .authorities
+        card.authorities
             .iter()
-            .filter(|authority| admits_others || reachable.contains(*authority)))
-        .collect()
+            .filter(|authority| admits_others || reachable.contains(*authority))
+            .collect()
     };
     let key = hex::encode(card.encryption.as_ref()?.0.as_bytes());
     let mut entry = json!({

@@ -265,16 +265,17 @@ async fn set_up_jurisdiction(
         .is_empty()
     {
         let policy = served.parsed_policy().map_err(refusal(&what))?;
-        (operator
+        operator
             .change_policy(jurisdiction, policy.statement())
-            .await)
+            .await
             .or_fail(&what)?;
     }
     // Revoke first, so that a replacement finds its seat on the rights panel free.
     for departed in &provider.departed {
         let name = &departed.name;
-        let replacement =
-            (provider.member(name)).and_then(|member| enrolment_kind(member.card.kind));
+        let replacement = provider
+            .member(name)
+            .and_then(|member| enrolment_kind(member.card.kind));
         let kind = enrolment_kind(departed.kind).filter(|kind| replacement != Some(*kind));
         if let Some(kind) = kind
             && revoke(&operator, jurisdiction, kind, name).await?
@@ -367,11 +368,14 @@ fn enrolments(provider: &Roster, member: &Member) -> Vec<Enrolment> {
         (Some(EnrolmentKind::Panel), _, Some(seat)) => {
             // The vaults keep one passkey for each person, so the newest is enrolled.
             let passkey =
-                (provider.passkeys_of(&card.name).last()).map(|key| Enrolment::PanelPasskey {
-                    name: name.clone(),
-                    seat,
-                    key: key.passkey.identity(),
-                });
+                provider
+                    .passkeys_of(&card.name)
+                    .last()
+                    .map(|key| Enrolment::PanelPasskey {
+                        name: name.clone(),
+                        seat,
+                        key: key.passkey.identity(),
+                    });
             std::iter::once(Enrolment::Panel { name, seat, key })
                 .chain(passkey)
                 .collect()
@@ -404,11 +408,14 @@ async fn wait_for_approvers(caller: &Caller, wait: Duration) -> Result<(), Failu
     let until = Instant::now() + wait;
     loop {
         let services = caller.operator().services().await.unwrap_or_default();
-        let behind: Vec<&Name> = (services.connected.iter())
+        let behind: Vec<&Name> = services
+            .connected
+            .iter()
             .filter(|service| PeerRole::committee(service.role).is_some())
             .filter(|service| {
                 trust.jurisdictions.iter().any(|own| {
-                    (service.in_jurisdiction(own.jurisdiction))
+                    service
+                        .in_jurisdiction(own.jurisdiction)
                         .is_some_and(|it| it.trust != trust_digest(&own.origin, &own.roster))
                 })
             })

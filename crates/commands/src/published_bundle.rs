@@ -47,7 +47,9 @@ impl Subscription {
         if self.due.is_some_and(|due| Instant::now() < due) {
             return;
         }
-        let stamp = (std::fs::metadata(member.accepted_path()).and_then(|it| it.modified())).ok();
+        let stamp = std::fs::metadata(member.accepted_path())
+            .and_then(|it| it.modified())
+            .ok();
         if self.loaded.as_ref().map(|(loaded_at, ..)| *loaded_at) != stamp {
             // The command itself reports a bundle or a profile that is invalid.
             self.loaded = stamp.and_then(|stamp| {
@@ -88,7 +90,8 @@ fn fetch(member: &MemberFolder, accepted: &Bundle, profile: &Profile) -> Result<
         // `org publish` reaches a majority, so a vault that is down need not delay every command.
         let majority = vault_addresses(accepted).len() / 2 + 1;
         let updating = Box::pin(fetcher.update(accepted, majority));
-        let is_new = (tokio::time::timeout(PATIENCE, updating).await)
+        let is_new = tokio::time::timeout(PATIENCE, updating)
+            .await
             .map_err(|_| "a newer bundle could not be fetched in time".to_owned())?;
         fetcher.fault().map_or(Ok(is_new), Err)
     });

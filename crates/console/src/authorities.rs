@@ -72,8 +72,9 @@ impl Console {
 
     /// Adds the titles of authorities that may be newer than the cache.
     pub(crate) fn add_titles(&self, cards: &[AuthorityCard]) {
-        let titles =
-            (cards.iter()).filter_map(|it| Some((it.authority.clone(), it.title.clone()?)));
+        let titles = cards
+            .iter()
+            .filter_map(|it| Some((it.authority.clone(), it.title.clone()?)));
         self.authorities.lock_cache().titles.extend(titles);
     }
 

@@ -54,7 +54,8 @@ pub fn verify(folder: &Path, pinned: IdentityKey, text: &str) -> Result<Bundle, 
         .fold(None, |trusted: Option<Bundle>, text| {
             let next = match &trusted {
                 None => Bundle::verify(&text, Some(pinned)).ok(),
-                Some(trusted) => (Bundle::verify(&text, None).ok())
+                Some(trusted) => Bundle::verify(&text, None)
+                    .ok()
                     .filter(|next| next.check_succeeds(trusted).is_ok()),
             };
             next.or(trusted)

@@ -167,7 +167,10 @@ impl MemberFolder {
     }
 
     fn verify(&self, text: &str) -> anyhow::Result<Bundle> {
-        let key = (self.node.organisation).context("run `bailiwick node join` first")?;
+        let key = self
+            .node
+            .organisation
+            .context("run `bailiwick node join` first")?;
         Ok(accepted_bundle::verify(&self.paths().unpacked, key, text)?)
     }
 
@@ -221,7 +224,10 @@ impl MemberFolder {
             member.card.kind
         );
         let paths = self.paths();
-        let key = (self.node.kind.has_encryption_key())
+        let key = self
+            .node
+            .kind
+            .has_encryption_key()
             .then(|| files::read_secret(&paths.encryption_key))
             .transpose()?
             .map(|seed| DecapsulationKey::from_bytes(&seed));
@@ -348,7 +354,9 @@ pub fn complete(text: &str, base: &Path) -> anyhow::Result<String> {
     // Wait for any installation in progress, so that the result is not older than the trust file.
     let _lock = File::open(joined.paths().unpacked)
         .and_then(|folder| folder.lock_shared().map(|()| folder));
-    let bundle = (joined.accepted()).map_err(|error| refused.unwrap_or(error))?;
+    let bundle = joined
+        .accepted()
+        .map_err(|error| refused.unwrap_or(error))?;
     Ok(toml::to_string(&joined.configuration(&bundle, own_keys)?)?)
 }
 

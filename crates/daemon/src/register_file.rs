@@ -68,7 +68,8 @@ fn load(path: &Path, now: Instant) -> io::Result<CachedFile> {
         None => Instant::now(),
     };
     let mut bytes = Vec::new();
-    (file.take(REGISTER_BYTES as u64 + 1)).read_to_end(&mut bytes)?;
+    file.take(REGISTER_BYTES as u64 + 1)
+        .read_to_end(&mut bytes)?;
     let digest = sha256(&bytes);
     let register = match cached.filter(|cached| cached.digest == digest) {
         Some(same) => same.register.clone(),
@@ -91,7 +92,9 @@ fn parse(bytes: &[u8]) -> Result<Arc<Register>, String> {
         return Err(format!("it has more than {REGISTER_BYTES} bytes"));
     }
     let text = str::from_utf8(bytes).map_err(|error| error.to_string())?;
-    (Register::parse(text).map(Arc::new)).map_err(|error| error.to_string())
+    Register::parse(text)
+        .map(Arc::new)
+        .map_err(|error| error.to_string())
 }
 
 #[cfg(test)]

@@ -195,10 +195,9 @@ impl TrustSource {
         obstacles: impl Fn(&T) -> Vec<String>,
     ) -> anyhow::Result<TrustInUse<T>> {
         let version = |text: &str| {
-            (self
-                .signer
-                .map(|_| Number::of(text, &self.lock_state().signers)))
-            .transpose()
+            self.signer
+                .map(|_| Number::of(text, &self.lock_state().signers))
+                .transpose()
         };
         let TrustInUse {
             trust: (trust, number),
@@ -253,7 +252,8 @@ impl TrustSource {
     pub(crate) fn offer_new_version(&self, is_asked: bool) {
         if self.is_signed() {
             let offer = self.new_version_on_disk();
-            (self.offers).send_replace(offer.map(|version| (version, is_asked)));
+            self.offers
+                .send_replace(offer.map(|version| (version, is_asked)));
         }
     }
 

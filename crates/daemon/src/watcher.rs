@@ -214,7 +214,8 @@ impl BundleWatch {
 
     /// Reads the accepted bundle if any process has replaced it, and returns whether it has.
     fn load_accepted(&mut self) -> bool {
-        let stamp = (std::fs::metadata(self.member.accepted_path()).ok())
+        let stamp = std::fs::metadata(self.member.accepted_path())
+            .ok()
             .and_then(|file| Some((file.ino(), file.modified().ok()?)));
         if stamp == self.stamp {
             return false;
@@ -249,7 +250,8 @@ impl BundleWatch {
         let is_in_force = source
             .filter(|source| source.is_signed() && source.path().starts_with(&folder))
             .is_none_or(|source| source.version_in_use() == Some(bundle.own.bundle_version()));
-        let lists = (tls.filter(|_| bundle.confirmation_limit().is_some()))
+        let lists = tls
+            .filter(|_| bundle.confirmation_limit().is_some())
             .map(TlsIdentity::kept_lists_as_pem)
             .unwrap_or_default();
         if is_in_force && self.lists.as_ref() != Some(&lists) {

@@ -79,7 +79,9 @@ impl Announced {
             emergency: work.iter().any(|it| it.is_emergency),
         };
         let has_paused = |it: &Announcement| {
-            (self.last.get(&it.audience)).is_none_or(|at| at.plus(pause) <= now)
+            self.last
+                .get(&it.audience)
+                .is_none_or(|at| at.plus(pause) <= now)
         };
         let announcements = new.into_iter().map(announcement);
         announcements
@@ -258,7 +260,9 @@ mod tests {
             for announcement in &due {
                 announced.note(announcement, &waiting, now);
             }
-            (due.iter().map(|it| (it.audience, it.count, it.emergency))).collect()
+            due.iter()
+                .map(|it| (it.audience, it.count, it.emergency))
+                .collect()
         };
         let [clerks, panel] = [Audience::Clerks, Audience::Panel];
         assert_eq!(

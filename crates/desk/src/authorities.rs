@@ -95,7 +95,9 @@ pub(super) async fn read_register(
     };
     let mut page = read.await?;
     // If more pages follow, this page's last authority begins the next one.
-    let count = (page.authorities.len())
+    let count = page
+        .authorities
+        .len()
         .saturating_sub(usize::from(page.more))
         .min(asked.limit.map_or(usize::MAX, |limit| limit as usize));
     let mut detail = RegisterDetail::default();

@@ -83,7 +83,9 @@ pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Pr
     entries.truncate(MAX_WAITING);
     let wanted: Vec<_> = entries.iter().map(|it| (it.jurisdiction, it.id)).collect();
     let views = desk.read_all(wanted.into_iter()).await?;
-    let waiting = (entries.into_iter().zip(views))
+    let waiting = entries
+        .into_iter()
+        .zip(views)
         .filter(|(_, view)| desk.contact_to_call(view).as_ref() == Some(&contact))
         .map(|(entry, _)| WaitingCall {
             jurisdiction: entry.jurisdiction,

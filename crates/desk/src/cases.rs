@@ -146,7 +146,10 @@ pub(super) async fn read_history(desk: Call<Desk>, of: OfRequest) -> Result<Case
         .inbox
         .sent((jurisdiction, of.request))
         .map(|(at, by)| CaseEvent::new(at, "sent", Some(by)));
-    let typed = (desk.inbox.part((jurisdiction, of.request)).typed_by)
+    let typed = desk
+        .inbox
+        .part((jurisdiction, of.request))
+        .typed_by
         .zip(logged.first())
         .map(|(program, entry)| CaseEvent::new(entry.at.0, "typed", Some(program)));
     let mut history = CaseHistory::default();

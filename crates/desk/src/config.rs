@@ -242,7 +242,11 @@ impl DeskConfig {
         }
         if let Some(mail) = &mut config.mail {
             rebase(&base, [&mut mail.socket]);
-            if (config.console.as_ref()).is_some_and(|it| it.socket == mail.socket) {
+            if config
+                .console
+                .as_ref()
+                .is_some_and(|it| it.socket == mail.socket)
+            {
                 return Err(refuse(path, "mail.socket", "it is the console's socket"));
             }
         }

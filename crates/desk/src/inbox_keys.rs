@@ -100,7 +100,9 @@ impl InboxKeys {
 
     fn open(&self, copy: &str) -> Option<Zeroizing<Vec<u8>>> {
         let sealed = hex::decode(copy).ok()?;
-        (self.own.iter()).find_map(|key| hpke::open(key, FILE_LABEL, &sealed).ok())
+        self.own
+            .iter()
+            .find_map(|key| hpke::open(key, FILE_LABEL, &sealed).ok())
     }
 
     /// Returns all keys. The first encrypts new data.
@@ -130,7 +132,8 @@ impl InboxKeys {
 }
 
 fn decapsulation_keys(seeds: &[Seed]) -> Vec<DecapsulationKey> {
-    (seeds.iter())
+    seeds
+        .iter()
         .map(|seed| DecapsulationKey::from_bytes(seed))
         .collect()
 }

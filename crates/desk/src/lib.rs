@@ -263,7 +263,10 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         beside.spawn(reminders::watch(current.clone(), sender, metrics));
         mail::socket::serve(&current, stop.clone());
         if let Some(section) = config.notices.clone() {
-            let webhook = (config.reminders.as_ref().filter(|_| section.webhook))
+            let webhook = config
+                .reminders
+                .as_ref()
+                .filter(|_| section.webhook)
                 .map(|reminders| reminders::Webhook::new(reminders, &config.tls))
                 .transpose()?;
             beside.spawn(announcements::watch(current.clone(), section, webhook));

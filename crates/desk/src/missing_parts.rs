@@ -103,7 +103,9 @@ impl EntryPlaces {
     /// Returns the other jurisdictions that the order may need, for all that is known before the look-ups.
     pub(super) fn possible_needs(&self) -> Vec<Jurisdiction> {
         let others = self.others.iter().filter(|_| !self.accounts.is_empty());
-        (others.chain(&self.searchable).copied())
+        others
+            .chain(&self.searchable)
+            .copied()
             .filter(|place| *place != self.here && !self.refusing.contains(place))
             .collect()
     }
@@ -348,7 +350,8 @@ impl Desk {
         let mut parts = PartStanding::of_others(others, &order.targets, now);
         let mut needs = self.inbox.part((place, view.id)).needs;
         needs.retain(|place| {
-            !(parts.iter())
+            !parts
+                .iter()
                 .any(|part| (part.jurisdiction, part.is_search) == (*place, own.is_search))
         });
         let mut has_mail = false;
@@ -411,7 +414,10 @@ pub(super) async fn settle(
     }
     // A jurisdiction with a request can be left out only if that was taken back.
     let mut views = Vec::new();
-    if (case.current_entries()).any(|entry| choice.leave_out.contains(&entry.jurisdiction)) {
+    if case
+        .current_entries()
+        .any(|entry| choice.leave_out.contains(&entry.jurisdiction))
+    {
         for entry in case.current_entries() {
             views.push(read_request(&desk.cluster, entry.jurisdiction, entry.request).await?);
         }
@@ -429,7 +435,9 @@ pub(super) async fn settle(
             let reason = format!("the order lacks no request in {place}");
             return Err(Problem::input("leave_out", "not_missing", &reason));
         }
-        (versions.missing).retain(|(place, _)| !choice.leave_out.contains(place));
+        versions
+            .missing
+            .retain(|(place, _)| !choice.leave_out.contains(place));
         versions.whereabouts.left_out.extend(choice.leave_out);
         Ok(())
     })

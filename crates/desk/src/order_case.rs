@@ -71,7 +71,8 @@ impl Desk {
 
     /// Returns the paragraphs about addresses for which a search found only users of other ports.
     pub(super) fn other_users(&self, search: OfRequest, language: Language) -> Vec<String> {
-        (self.inbox.of_request(search.jurisdiction, search.request))
+        self.inbox
+            .of_request(search.jurisdiction, search.request)
             .iter()
             .flat_map(|(_, arrival, _)| &arrival.searches)
             .filter(|summary| summary.request == search.request)

@@ -76,7 +76,10 @@ impl SearchIndex {
     fn new(register: Arc<Register>) -> Self {
         let text = |entry: &AuthorityEntry| {
             let id = entry.name.as_str();
-            let title = (register.titles().get(&entry.name)).map_or(id, String::as_str);
+            let title = register
+                .titles()
+                .get(&entry.name)
+                .map_or(id, String::as_str);
             let parts = [title, id, entry.forum.as_str()].map(unaccented);
             (parts.join(" "), entry.name.clone())
         };
@@ -88,7 +91,8 @@ impl SearchIndex {
     /// Returns the authorities whose texts have all the words of `query`.
     fn find(&self, query: &str) -> impl Iterator<Item = &AuthorityEntry> + use<'_> {
         let words: Vec<String> = query.split_whitespace().map(unaccented).collect();
-        (self.texts.iter())
+        self.texts
+            .iter()
             .filter(move |(text, _)| words.iter().all(|word| text.contains(word)))
             .filter_map(|(_, name)| self.register.authority(name))
     }
@@ -97,7 +101,9 @@ impl SearchIndex {
 fn card(register: &Register, entry: &AuthorityEntry) -> AuthorityCard {
     let kind = entry.kind.as_str().to_owned();
     let mut card = AuthorityCard::new(entry.name.clone(), entry.forum, kind);
-    card.officers = (entry.officers.iter())
+    card.officers = entry
+        .officers
+        .iter()
         .filter(|officer| officer.status == AuthorityStatus::Active)
         .map(|officer| officer.name.clone())
         .collect();
@@ -136,7 +142,8 @@ fn select(
 /// policy `custody`. That is so if both policies accept the authority, and not both list it.
 fn needs_logged_entry(entry: &AuthorityEntry, forum: &Policy, custody: &Policy) -> bool {
     let reaches = [forum.reach(), custody.reach()];
-    let mut unlisted = (reaches.into_iter())
+    let mut unlisted = reaches
+        .into_iter()
         .filter(|reach| !reach.authorities.contains(&entry.name))
         .peekable();
     custody.reach().forums.contains(&entry.forum)
@@ -152,17 +159,24 @@ impl Desk {
     /// Returns the jurisdictions whose approvers would refuse an authority only because its entry has
     /// not taken effect there. It leaves out those that do not answer, because it only guides the clerk.
     async fn awaited_in(&self, entry: &AuthorityEntry) -> Vec<Jurisdiction> {
-        let places: Vec<Jurisdiction> = (self.custodies.keys().copied())
+        let places: Vec<Jurisdiction> = self
+            .custodies
+            .keys()
+            .copied()
             .filter(|place| {
-                (self.own_policy(entry.forum).zip(self.own_policy(*place)))
+                self.own_policy(entry.forum)
+                    .zip(self.own_policy(*place))
                     .is_some_and(|(forum, custody)| needs_logged_entry(entry, forum, custody))
             })
             .collect();
-        let reads: Vec<_> = (places.iter())
+        let reads: Vec<_> = places
+            .iter()
             .map(|place| read_register_from(&self.cluster, *place, &entry.name))
             .collect();
         let own = entry.to_bytes();
-        (places.into_iter().zip(join_all(reads).await))
+        places
+            .into_iter()
+            .zip(join_all(reads).await)
             .filter_map(|(place, page)| {
                 let first = page.ok()?.authorities.into_iter().next();
                 first.is_none_or(|it| it.entry != own).then_some(place)
@@ -184,7 +198,10 @@ pub(super) async fn search(desk: Call<Desk>, asked: CardSearch) -> Result<Author
     });
     if let Some(name) = &asked.authority
         && let Some(entry) = index.register.authority(name)
-        && let Some(card) = (cards.authorities.iter_mut()).find(|it| it.authority == *name)
+        && let Some(card) = cards
+            .authorities
+            .iter_mut()
+            .find(|it| it.authority == *name)
     {
         card.awaited_in = desk.awaited_in(entry).await;
     }

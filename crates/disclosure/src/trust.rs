@@ -331,7 +331,9 @@ impl JurisdictionTrust {
     /// because answers would not mark the thief's records, and the thief's endings would count.
     pub fn undeclared_theft(&self, declared: &[DeclaredTheft]) -> Option<&Theft> {
         self.edge_thefts.iter().find(|theft| {
-            !(declared.iter()).any(|known| known.theft.covers(&theft.name, None, theft.since))
+            !declared
+                .iter()
+                .any(|known| known.theft.covers(&theft.name, None, theft.since))
         })
     }
 

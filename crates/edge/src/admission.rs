@@ -55,7 +55,9 @@ impl ValidRecord {
                 Category::Ip => "ip.seen_at",
             },
             at,
-            due_at: (terms.get(&custody)).map(|terms| terms.due_at(category, at.minute())),
+            due_at: terms
+                .get(&custody)
+                .map(|terms| terms.due_at(category, at.minute())),
         }
     }
 
@@ -159,7 +161,7 @@ impl Admissions {
             .iter()
             .enumerate()
             .filter_map(|(index, admission)| Some((index, &admission.as_ref().ok()?.record)));
-        let are_concealed = (admitted.records.iter().flatten()).any(|valid| {
+        let are_concealed = admitted.records.iter().flatten().any(|valid| {
             valid.is_concealed && valid.record.plaintext.category() == Category::Phone
         });
         for (index, error) in replaced_numbers_if(accepted, terms, now, are_concealed) {
@@ -271,7 +273,9 @@ impl Edge {
         let now = clock::now();
         for admission in &mut records {
             if let Ok(valid) = admission
-                && let Err(error) = (self.stolen.check(valid.record.custody, backend))
+                && let Err(error) = self
+                    .stolen
+                    .check(valid.record.custody, backend)
                     .and_then(|()| self.check_not_awaited(valid.record.custody))
             {
                 *admission = Err(error);

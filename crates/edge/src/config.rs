@@ -156,7 +156,11 @@ impl EdgeConfig {
                 return Err(refuse(path, "territories", &reason));
             }
         }
-        if let Some(earlier) = (config.earlier_custody.iter()).find(|it| !writes_to(&it.kept_in)) {
+        if let Some(earlier) = config
+            .earlier_custody
+            .iter()
+            .find(|it| !writes_to(&it.kept_in))
+        {
             let reason = format!("{} has no entry in `pseudonym_keys`", earlier.kept_in);
             return Err(refuse(path, "earlier_custody", &reason));
         }

@@ -73,7 +73,8 @@ fn kept_until(
     ending: &NormalisedEnding,
     keeper: Jurisdiction,
 ) -> Option<Minute> {
-    let until = (all_earlier.iter())
+    let until = all_earlier
+        .iter()
         .filter(|earlier| earlier.kept_in == keeper && applies(earlier, ending))
         .try_fold(0, |latest, earlier| Some(earlier.until?.max(latest)))?;
     Some(Timestamp::from_seconds(until.saturating_add(59)).minute())
@@ -96,7 +97,8 @@ fn copies(
     for (place, ending) in endings.iter().enumerate() {
         let Ok(ending) = ending else { continue };
         let successor = successors.get(place).copied().flatten();
-        let keepers: BTreeSet<Jurisdiction> = (all_earlier.iter())
+        let keepers: BTreeSet<Jurisdiction> = all_earlier
+            .iter()
             .filter(|earlier| applies(earlier, ending))
             .map(|earlier| earlier.kept_in)
             .filter(|keeper| *keeper != ending.custody && Some(*keeper) != successor)
@@ -119,7 +121,10 @@ fn combine(own: &mut RecordResult, of_copy: RecordResult) {
         matches!(
             result.status,
             RecordStatus::Stored | RecordStatus::Duplicate
-        ) || (result.error.iter()).any(|error| error.code.as_str() == FieldErrorCode::NO_NUMBER)
+        ) || result
+            .error
+            .iter()
+            .any(|error| error.code.as_str() == FieldErrorCode::NO_NUMBER)
     };
     if !is_done(&of_copy) && (is_done(own) || of_copy.status == RecordStatus::Unknown) {
         (own.status, own.error) = (of_copy.status, of_copy.error);

@@ -147,7 +147,9 @@ impl Edge {
         let mut groups = BTreeMap::<ShardId, Group>::new();
         let mut copied = BTreeMap::<usize, CopiedEnding>::new();
         let mut results = Vec::with_capacity(endings.len());
-        let events: Vec<_> = (endings.iter().flatten())
+        let events: Vec<_> = endings
+            .iter()
+            .flatten()
             .map(|ending| Event {
                 custody: ending.custody,
                 account: &ending.account,
@@ -257,8 +259,9 @@ impl Edge {
     ) -> Option<CopiedEnding> {
         let key = &self.custodies.get(&ending.custody)?.pseudonym_key;
         let convert = |account: &str, number: u16| {
-            let tag = (ending.digits.as_ref()).map(|digits| {
-                (self.record_key).tag_of_number(&key.private_name(number, account), digits)
+            let tag = ending.digits.as_ref().map(|digits| {
+                self.record_key
+                    .tag_of_number(&key.private_name(number, account), digits)
             });
             let kind = match (tag, ending.record, ending.kept_until) {
                 (None, Some(id), _) => EndingKind::Record(id),

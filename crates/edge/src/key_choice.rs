@@ -68,7 +68,8 @@ pub(super) struct Schedules(RwLock<BTreeMap<Jurisdiction, Reading>>);
 impl Schedules {
     /// Returns whether a jurisdiction is known to have a later key.
     pub(super) fn any(&self, jurisdiction: Jurisdiction) -> bool {
-        (self.get(jurisdiction)).is_some_and(|(_, schedule)| !schedule.is_empty())
+        self.get(jurisdiction)
+            .is_some_and(|(_, schedule)| !schedule.is_empty())
     }
 
     fn get(&self, jurisdiction: Jurisdiction) -> Option<Reading> {
@@ -81,7 +82,9 @@ impl Schedules {
 pub(super) async fn follow(current: Arc<Current<Edge>>) {
     loop {
         let edge = current.get();
-        let questions: Vec<_> = (edge.custodies.keys())
+        let questions: Vec<_> = edge
+            .custodies
+            .keys()
             .map(|jurisdiction| edge.ask_for_schedule(*jurisdiction))
             .collect();
         join_all(questions).await;
@@ -100,7 +103,11 @@ impl Edge {
             .await
             .map_err(|failure| unreachable(jurisdiction, &failure))?
             .into();
-        let mut known = (self.schedules.0.write()).unwrap_or_else(PoisonError::into_inner);
+        let mut known = self
+            .schedules
+            .0
+            .write()
+            .unwrap_or_else(PoisonError::into_inner);
         known.insert(jurisdiction, (asked_at, schedule.clone()));
         Ok(schedule)
     }
@@ -117,7 +124,9 @@ impl Edge {
         ends_records: bool,
     ) -> Result<Arc<[ScheduledKey]>, FieldError> {
         let now = clock::now();
-        let has_later_keys = (self.custodies.get(&jurisdiction))
+        let has_later_keys = self
+            .custodies
+            .get(&jurisdiction)
             .is_some_and(|served| served.pseudonym_key.count() > 1);
         let schedule = match self.schedules.get(jurisdiction) {
             Some((asked_at, known)) if !ends_records || now < asked_at.plus(VALID_FOR) => known,
@@ -160,7 +169,8 @@ impl Edge {
         patience: &Patience<'_>,
     ) -> Vec<Result<KeyChoice, FieldError>> {
         // Addresses are a group of their own, so that they do not fail with a batch's numbers.
-        let groups: BTreeSet<_> = (events.iter())
+        let groups: BTreeSet<_> = events
+            .iter()
             .map(|event| (event.custody, event.is_number))
             .collect();
         let questions: Vec<_> = groups
@@ -192,7 +202,8 @@ impl Edge {
             .await;
         match keys.unwrap_or_else(|| Err(leaderless(custody))) {
             Ok(numbers) => own.into_iter().zip(numbers.into_iter().map(Ok)).collect(),
-            Err(error) => (own.into_iter())
+            Err(error) => own
+                .into_iter()
                 .map(|index| (index, Err(error.clone())))
                 .collect(),
         }
@@ -208,7 +219,8 @@ impl Edge {
         let schedule = self
             .checked_schedule(custody, latest.unwrap_or_default(), has_numbers)
             .await?;
-        let mut numbers: Vec<KeyChoice> = (events.iter())
+        let mut numbers: Vec<KeyChoice> = events
+            .iter()
             .map(|event| KeyChoice::new(key_at(&schedule, event.at.minute())))
             .collect();
         let Some(served) = self.custodies.get(&custody) else {

@@ -282,7 +282,9 @@ impl Edge {
     ) -> anyhow::Result<Vec<&'a PlaceUpdate>> {
         let places: Vec<Place> = updates.iter().map(PlaceUpdate::destination).collect();
         let known = self.ask_about(Topic::Endable, &places).await?;
-        Ok((updates.iter().zip(known))
+        Ok(updates
+            .iter()
+            .zip(known)
             .filter_map(|(update, is_known)| is_known.then_some(update))
             .collect())
     }

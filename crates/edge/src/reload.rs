@@ -160,7 +160,9 @@ impl Edge {
             tracing::info!(%jurisdiction, "serving a new jurisdiction");
         }
         // Other edges may already serve an awaited jurisdiction, so its records must not go elsewhere.
-        let reserved = (awaited.keys()).filter(|_| config.unserved == Unserved::Unknown);
+        let reserved = awaited
+            .keys()
+            .filter(|_| config.unserved == Unserved::Unknown);
         let served: BTreeSet<Jurisdiction> = custodies.keys().chain(reserved).copied().collect();
         // While a jurisdiction is awaited, a territory may still need the state that it had before.
         let before = self

@@ -53,7 +53,10 @@ impl Edge {
         now: Timestamp,
         dated: impl Fn(&T) -> Dated,
     ) {
-        let doubted: BTreeSet<Jurisdiction> = (events.iter().flatten().map(&dated))
+        let doubted: BTreeSet<Jurisdiction> = events
+            .iter()
+            .flatten()
+            .map(&dated)
             .filter(|event| event.is_doubtful(now))
             .map(|event| event.custody)
             .collect();

@@ -93,7 +93,8 @@ impl FakeEdge {
     /// Like a real edge, this numbers the different values of one call that derive the same id.
     fn take_call(&self, records: Vec<RecordInput>) -> Vec<RecordResult> {
         let now = Timestamp::parse_rfc3339("2026-12-22T12:00:00Z").unwrap();
-        let mut records: Vec<_> = (records.into_iter())
+        let mut records: Vec<_> = records
+            .into_iter()
             .map(|record| identify(record, &self.rules, now, &self.key))
             .collect();
         let mut values = BTreeMap::<RecordId, Vec<_>>::new();

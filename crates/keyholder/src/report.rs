@@ -106,7 +106,9 @@ impl Reporting for Approver {
     }
 
     fn warnings(&self) -> Vec<String> {
-        (self.config.jurisdictions.iter())
+        self.config
+            .jurisdictions
+            .iter()
             .filter_map(|jurisdiction| self.jurisdiction_trust(*jurisdiction).ok())
             .filter(|trust| {
                 let register = read_register(&self.config, trust).unwrap_or_default();

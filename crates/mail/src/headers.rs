@@ -90,7 +90,7 @@ impl<'a> Headers<'a> {
 
     /// Returns whether the e-mail is an automatic reply, a report or mail from a list.
     pub(crate) fn is_automatic(&self) -> bool {
-        (self.fields.iter()).any(|(name, value)| match name.as_str() {
+        self.fields.iter().any(|(name, value)| match name.as_str() {
             "auto-submitted" => keyword(value) != "no",
             "precedence" => ["bulk", "junk", "list", "auto_reply"].contains(&value.trim()),
             "return-path" => value.trim() == "<>",

@@ -120,7 +120,9 @@ fn parse(file: &[u8], written: Timestamp, server: Option<&str>) -> Option<Incomi
             && mail.left_out == 0,
         is_bounce,
         is_urgent: headers.has_priority()
-            || (lower_subject.split(|letter: char| !letter.is_alphabetic())).any(is_urgent),
+            || lower_subject
+                .split(|letter: char| !letter.is_alphabetic())
+                .any(is_urgent),
         message_id: headers.message_id(),
         references,
         thread: ["in-reply-to", "references"]

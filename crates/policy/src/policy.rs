@@ -118,7 +118,10 @@ impl Reach {
     /// authority for drills must always be listed.
     pub fn admits(&self, authority: &Name, forum: Jurisdiction, kind: IssuerKind) -> bool {
         authority.as_str() != DRILL
-            && (self.registered.get(&forum)).is_some_and(|kinds| kinds.contains(&kind))
+            && self
+                .registered
+                .get(&forum)
+                .is_some_and(|kinds| kinds.contains(&kind))
     }
 }
 

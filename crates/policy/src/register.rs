@@ -395,7 +395,8 @@ fn parse_in_pieces(text: &str) -> Result<Vec<AuthorityFile>, RegisterError> {
     let mut authorities = Vec::new();
     let mut start = 0;
     while start < text.len() {
-        let end = (text[start..].match_indices("\n[[authorities]]"))
+        let end = text[start..]
+            .match_indices("\n[[authorities]]")
             .find(|(offset, _)| *offset >= PIECE_BYTES)
             .map_or(text.len(), |(offset, _)| start + offset + 1);
         let Ok(piece) = toml::from_str::<RegisterFile>(&text[start..end]) else {

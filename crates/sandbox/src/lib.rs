@@ -98,10 +98,13 @@ pub fn open_message(file: &[u8]) -> Option<(Option<Mail>, Vec<Attachment>)> {
 fn parse_message(file: &[u8]) -> MessageAnswer {
     let mut mail = Mail::parse(file);
     let files = match &mut mail {
-        Some(mail) => (mail.attachments.drain(..))
+        Some(mail) => mail
+            .attachments
+            .drain(..)
             .map(|attachment| (attachment.name, attachment.contents.into()))
             .collect(),
-        None => (bailiwick_intake::read(file).into_iter())
+        None => bailiwick_intake::read(file)
+            .into_iter()
             .flat_map(|message| message.documents)
             .map(|document| (document.name.unwrap_or_default(), document.contents.into()))
             .collect(),

@@ -133,7 +133,8 @@ impl PseudonymKey {
 
     /// Returns the first key of `schedule` that has started by `minute` and is not among these keys.
     pub fn first_missing(&self, schedule: &[ScheduledKey], minute: Minute) -> Option<u16> {
-        (schedule.iter())
+        schedule
+            .iter()
             .take_while(|entry| entry.starts <= minute)
             .find(|entry| self.successors().all(|own| own != entry.key))
             .map(|entry| entry.key.number)

@@ -94,7 +94,9 @@ pub async fn read_lists(
 ) -> Result<Vec<String>, ExchangeError> {
     let reading = async {
         let (mut stream, _) = connect(tls, address, expected).await?;
-        let without_lists: Editions = (tls.editions().into_keys())
+        let without_lists: Editions = tls
+            .editions()
+            .into_keys()
             .map(|authority| (authority, Edition::default()))
             .collect();
         send(&mut stream, &without_lists).await?;

@@ -291,7 +291,9 @@ impl Outline {
         };
         match &part.status {
             Status::Open => true,
-            Status::Searched(report) if !report.is_closed => (report.matches.iter())
+            Status::Searched(report) if !report.is_closed => report
+                .matches
+                .iter()
                 .any(|(position, matches)| matches.names_somebody() && !has_request(position)),
             _ => false,
         }

@@ -166,7 +166,8 @@ impl TargetInOrder<'_> {
         }
         if outcomes.is_empty() {
             // The clerk enters an order's accounts only after its search.
-            let is_early = (parts.iter())
+            let is_early = parts
+                .iter()
                 .any(|part| self.outline.is_unfinished(part) && !part.is_unmentioned());
             outcomes.insert(if is_early {
                 Outcome::Open
@@ -409,7 +410,8 @@ impl TargetInOrder<'_> {
 
     /// Returns whether an annex leaves out an account because its opened logins have other ports. The annex says so itself.
     fn has_withheld_logins(&self) -> bool {
-        (self.enclosures.iter())
+        self.enclosures
+            .iter()
             .flat_map(|enclosure| &enclosure.cover.addresses)
             .any(|search| {
                 search.address.to_string() == self.target.name && !search.other_logins.is_empty()
@@ -519,8 +521,12 @@ fn is_exact_match(enclosure: &Enclosure, address: &str) -> bool {
     };
     let (accounts, uses) = (&search.accounts, &search.ordered);
     (1..=uses.len()).contains(&accounts.len())
-        && (uses.iter()).all(|used| accounts.iter().any(|account| has_login(account, used)))
-        && (accounts.iter()).all(|account| uses.iter().any(|used| has_login(account, used)))
+        && uses
+            .iter()
+            .all(|used| accounts.iter().any(|account| has_login(account, used)))
+        && accounts
+            .iter()
+            .all(|account| uses.iter().any(|used| has_login(account, used)))
 }
 
 /// Returns whether a record may be of one of these kinds and of this period.

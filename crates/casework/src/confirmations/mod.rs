@@ -267,7 +267,9 @@ impl<'a> ConfirmationLookup<'a> {
     /// for its cover note, and has each account under the spelling that the answer uses.
     pub(crate) async fn for_request(self, entered: &Entered) -> BTreeMap<String, Confirmations> {
         let request = &entered.request;
-        let is_own_data = (entered.ticket.as_ref())
+        let is_own_data = entered
+            .ticket
+            .as_ref()
             .is_some_and(|ticket| ticket.instrument.as_str() == SUBJECT_ACCESS);
         let asks_for_numbers = |line: &ScopeLine| line.categories.contains(&Category::Phone);
         let mut names = entered.document.accounts.clone();

@@ -249,7 +249,8 @@ fn is_narrower(line: &ScopeLine, order: &OrderScope, is_search: bool) -> bool {
 pub(crate) fn is_covered_by(view: &RequestView, lines: &[&ScopeLine], order: &OrderScope) -> bool {
     let (from, to) = order.minutes();
     let covers = |subject: &SubjectPseudonym, kind: &Category| {
-        let mut windows: Vec<_> = (lines.iter())
+        let mut windows: Vec<_> = lines
+            .iter()
             .filter(|line| line.subject == *subject && line.categories.contains(kind))
             .map(|line| (line.from, line.to))
             .collect();
@@ -263,7 +264,9 @@ pub(crate) fn is_covered_by(view: &RequestView, lines: &[&ScopeLine], order: &Or
         });
         !windows.is_empty() && (order.is_current || reached >= to)
     };
-    (subjects(view).iter()).all(|subject| order.kinds.iter().all(|kind| covers(subject, kind)))
+    subjects(view)
+        .iter()
+        .all(|subject| order.kinds.iter().all(|kind| covers(subject, kind)))
 }
 
 /// Says what another request for the same order means for a letter about `view`.

@@ -327,7 +327,8 @@ impl Answer {
             opens_matched_logins: note.opens_matched_logins,
             logins: view.selection.count.saturating_sub(view.selection.phones) as usize,
             scope,
-            aliases: (aliases.iter())
+            aliases: aliases
+                .iter()
                 .map(|(alias, first)| (unnamed(alias), unnamed(first)))
                 .collect(),
             has_unmatched_aliases: subjects.len() > view.request.subject_count(),

@@ -63,7 +63,9 @@ impl FoundPerson {
             .iter()
             .find(rules_out)?;
         // A repetition ends a confirmation too, but the account kept the number until that one ended.
-        while let Some(later) = (self.confirmations.iter())
+        while let Some(later) = self
+            .confirmations
+            .iter()
             .filter(|next| (next.at..=next.at.saturating_add(1)).contains(&found.minute.0))
             .filter_map(|next| next.ends.iter().find(rules_out))
             .find(|later| found.minute < later.minute)

@@ -223,7 +223,9 @@ described_for_the_console!(ChangeStatement);
 pub fn is_address(text: &str) -> bool {
     let is_plain = |part: &str| {
         part.starts_with(|first: char| first.is_ascii_alphanumeric())
-            && (part.bytes()).all(|byte| byte.is_ascii_alphanumeric() || b"._+-'".contains(&byte))
+            && part
+                .bytes()
+                .all(|byte| byte.is_ascii_alphanumeric() || b"._+-'".contains(&byte))
     };
     let parts = text.split_once('@');
     text.len() <= 254 && parts.is_some_and(|(local, domain)| is_plain(local) && is_plain(domain))

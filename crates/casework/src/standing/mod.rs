@@ -112,7 +112,11 @@ impl Standing {
     /// Adds the parts that [`PartStanding::taken_back`] has found to the missing ones.
     pub fn add_taken_back(&mut self, parts: &[PartStanding]) {
         for part in parts {
-            if !(self.missing.iter()).any(|known| known.jurisdiction == part.jurisdiction) {
+            if !self
+                .missing
+                .iter()
+                .any(|known| known.jurisdiction == part.jurisdiction)
+            {
                 self.missing.push(MissingPart {
                     jurisdiction: part.jurisdiction,
                     is_search: part.is_search,

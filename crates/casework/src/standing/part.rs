@@ -99,7 +99,10 @@ fn repeats(later: &RequestView, earlier: &RequestView) -> bool {
                 other.subject == line.subject
                     && other.from <= line.from
                     && line.to <= other.to
-                    && (line.categories.iter()).all(|kind| other.categories.contains(kind))
+                    && line
+                        .categories
+                        .iter()
+                        .all(|kind| other.categories.contains(kind))
             })
         })
 }
@@ -107,11 +110,14 @@ fn repeats(later: &RequestView, earlier: &RequestView) -> bool {
 /// Returns whether `others` ask the same jurisdiction about all subjects of `request`.
 fn has_successor(request: &DisclosureRequest, others: &[&RequestView]) -> bool {
     let is_search = |request: &DisclosureRequest| request.purpose == Purpose::Search;
-    let others = (others.iter().map(|view| &view.request)).filter(|other| {
+    let others = others.iter().map(|view| &view.request).filter(|other| {
         other.jurisdiction == request.jurisdiction && is_search(other) == is_search(request)
     });
     let lines = others.flat_map(|other| &other.scope);
-    (request.scope.iter()).all(|line| lines.clone().any(|other| other.subject == line.subject))
+    request
+        .scope
+        .iter()
+        .all(|line| lines.clone().any(|other| other.subject == line.subject))
 }
 
 /// One request of an order, or one that is known to be missing.
@@ -145,9 +151,10 @@ impl PartStanding {
         let describe = |view| Some((view, Self::of(view, targets, false, now)?));
         let all: Vec<(&RequestView, Self)> = views.iter().filter_map(describe).collect();
         let is_replaced = |view: &RequestView| {
-            (all.iter()).any(|(later, part)| part.stage.has_result() && repeats(later, view))
+            all.iter()
+                .any(|(later, part)| part.stage.has_result() && repeats(later, view))
         };
-        (all.iter())
+        all.iter()
             .filter(|(view, part)| part.stage.has_result() || !is_replaced(view))
             .map(|(_, part)| *part)
             .collect()
@@ -158,9 +165,11 @@ impl PartStanding {
     pub fn taken_back(views: &[RequestView], now: Timestamp) -> Vec<Self> {
         let standing = Self::of_others(views, &[], now);
         let has_result = standing.iter().any(|part| part.stage.has_result());
-        let (others, taken_back): (Vec<&RequestView>, Vec<&RequestView>) =
-            (views.iter()).partition(|view| Stage::of(view, &[], false, now).is_some());
-        (taken_back.iter())
+        let (others, taken_back): (Vec<&RequestView>, Vec<&RequestView>) = views
+            .iter()
+            .partition(|view| Stage::of(view, &[], false, now).is_some());
+        taken_back
+            .iter()
             .filter(|view| has_result && view.selection.count > 0)
             .map(|view| &view.request)
             .filter(|request| !has_successor(request, &others))
@@ -179,14 +188,19 @@ impl PartStanding {
 
     /// Describes a request by its part of an outline. Returns `None` if the letter leaves it out.
     pub fn in_outline(outline: &Outline, request: RequestId) -> Option<Self> {
-        let position = (outline.parts.iter()).position(|part| part.request == request)?;
+        let position = outline
+            .parts
+            .iter()
+            .position(|part| part.request == request)?;
         Self::all_of(outline).get(position).copied()
     }
 
     /// Describes each part of an outline.
     pub(super) fn all_of(outline: &Outline) -> Vec<Self> {
         // The letter needs no comparison for a denial that it hides, or whose targets another part has too.
-        let is_partial = (outcomes(outline, &[]).iter()).any(|said| said.contains(&Outcome::Open));
+        let is_partial = outcomes(outline, &[])
+            .iter()
+            .any(|said| said.contains(&Outcome::Open));
         let stage = |part: &Part| match part.status {
             _ if outline.missing().any(|missing| missing == part) => Stage::Missing,
             _ if outline.is_unfinished(part) => Stage::Waiting,

@@ -46,7 +46,9 @@ struct Dice(u64);
 
 impl Dice {
     fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
-        self.0 = (self.0.wrapping_mul(6_364_136_223_846_793_005))
+        self.0 = self
+            .0
+            .wrapping_mul(6_364_136_223_846_793_005)
             .wrapping_add(1_442_695_040_888_963_407);
         choices[(self.0 >> 33) as usize % choices.len()]
     }
@@ -133,7 +135,9 @@ fn heading() -> Heading {
 /// Returns an order's standing, and the outline of its answer.
 fn answer(order: &OrderSaid, views: &[RequestView], known: &Whereabouts) -> (Standing, Outline) {
     let key = key();
-    let requests: Vec<OrderRequest<'_>> = (views.iter().cloned())
+    let requests: Vec<OrderRequest<'_>> = views
+        .iter()
+        .cloned()
         .map(|view| OrderRequest {
             view,
             key: &key,
@@ -370,7 +374,10 @@ fn a_withdrawn_request_with_records_is_missing_beside_a_result() {
     ] {
         let mut views = vec![request(fr, "ada", Withdrawn), request(de, "ada", NoData)];
         views[0].selection.count = 1;
-        (views[0].request.scope).extend(request(fr, "bob", Withdrawn).request.scope);
+        views[0]
+            .request
+            .scope
+            .extend(request(fr, "bob", Withdrawn).request.scope);
         for target in targets {
             let mut later = request(fr, target, InReview);
             (later.request.purpose, later.request.generation) = (purpose, 2);
@@ -577,7 +584,8 @@ fn an_uncleared_order_gets_the_same_letters_with_and_without_records() {
         }
         // The clerks still learn of every missing part.
         assert_eq!(with.missing().count(), 3 - count, "seed {seed}");
-        (with.parts).retain(|part| part.request != RequestId([0; 32]) || !part.targets.is_empty());
+        with.parts
+            .retain(|part| part.request != RequestId([0; 32]) || !part.targets.is_empty());
         assert_eq!(without, with, "seed {seed}");
     }
 }

@@ -146,7 +146,9 @@ impl Whereabouts {
     /// Lists the requests that the order needs besides the `entered` ones.
     pub(super) fn needs(&self, entered: &[PartStanding]) -> impl Iterator<Item = MissingPart> {
         let searches = self.searchable.difference(&self.refusing).filter(|place| {
-            !(entered.iter()).any(|part| part.is_search && part.jurisdiction == **place)
+            !entered
+                .iter()
+                .any(|part| part.is_search && part.jurisdiction == **place)
         });
         let requests = self.accounts.iter().filter_map(|(place, findings)| {
             let open = findings.values().filter(|it| **it != Finding::Requested);

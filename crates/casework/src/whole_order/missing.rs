@@ -95,7 +95,9 @@ pub async fn find_whereabouts(
         };
         if entered.is_search {
             let admitting = remaining(&policies, request.forum, &[]);
-            (whereabouts.searchable).extend(allowing_search(admitting, &order.targets));
+            whereabouts
+                .searchable
+                .extend(allowing_search(admitting, &order.targets));
         } else if let Some(part) = OrderPart::new(order, view, &pseudonym_key(profile, place)?) {
             parts.push((place, part));
         }
@@ -179,7 +181,9 @@ fn any_time(kinds: Vec<Category>) -> ScopeLine {
 
 /// Returns each spelling of the accounts that an order names.
 fn accounts_of(order: &OrderSaid) -> Vec<String> {
-    (order.targets.iter())
+    order
+        .targets
+        .iter()
         .filter(|target| number_or_address(target).is_none())
         .flat_map(|target| named(target).unwrap_or_default())
         .collect()

@@ -135,7 +135,8 @@ impl SearchSummary {
 
     /// Returns whether a letter that says that the search has found nobody would be false.
     pub fn fits_somebody(&self) -> bool {
-        (self.people.values())
+        self.people
+            .values()
             .any(|(people, found)| !people.is_empty() && found.unfitting_users == 0)
     }
 
@@ -257,7 +258,9 @@ impl WholeOrder<'_> {
         // A clerk can enter an order's kinds of record or its period in several requests.
         let completed = |(position, (part, view)): (usize, &(Part, &RequestView))| {
             let is_whole = |skips_repeated: bool| {
-                let lines: Vec<_> = (parts.iter().enumerate())
+                let lines: Vec<_> = parts
+                    .iter()
+                    .enumerate()
                     .filter(|(_, (other, _))| {
                         !other.is_search && other.jurisdiction == part.jurisdiction
                     })
@@ -281,7 +284,8 @@ impl WholeOrder<'_> {
     /// Returns whether the later request leaves out a subject that a search found and the earlier request names.
     fn leaves_out_people(&self, later: &RequestView, earlier: &RequestView) -> bool {
         let (later, earlier) = (subjects(later), subjects(earlier));
-        (self.searches.iter())
+        self.searches
+            .iter()
             .flat_map(|search| search.people.values())
             .flat_map(|(people, _)| people)
             .any(|person| earlier.contains(person) && !later.contains(person))
@@ -312,10 +316,13 @@ impl WholeOrder<'_> {
         let scope = subjects(view);
         // A request that follows a search names the people found, and not what was searched for.
         let is_covered = |subject: &String| {
-            let found = (self.searches.iter())
+            let found = self
+                .searches
+                .iter()
                 .filter_map(|search| search.people.get(&number_or_address(subject)?.1))
                 .flat_map(|(people, _)| people.iter().copied());
-            (pseudonyms(request.key, subject).into_iter())
+            pseudonyms(request.key, subject)
+                .into_iter()
                 .chain(found)
                 .any(|pseudonym| scope.contains(&pseudonym))
         };
@@ -397,7 +404,9 @@ impl WholeOrder<'_> {
         summary: Option<&SearchSummary>,
         targets: &[Target],
     ) -> Status {
-        let matches = (targets.iter().enumerate())
+        let matches = targets
+            .iter()
+            .enumerate()
             .filter(|(_, target)| target.kind.is_some())
             .filter_map(|(position, target)| {
                 let (people, matches) = summary?.people.get(&target.name)?;
@@ -429,11 +438,18 @@ impl WholeOrder<'_> {
         people: &[SubjectPseudonym],
     ) -> usize {
         // The records of a person to whom another target leads may have been opened for that target alone.
-        let of_other_targets: BTreeSet<SubjectPseudonym> = (self.searches.iter())
+        let of_other_targets: BTreeSet<SubjectPseudonym> = self
+            .searches
+            .iter()
             .flat_map(|summary| &summary.people)
             .filter(|(target, _)| *target != name)
             .flat_map(|(_, (people, _))| people.iter().copied())
-            .chain((self.order.targets.iter()).flat_map(|target| pseudonyms(search.key, target)))
+            .chain(
+                self.order
+                    .targets
+                    .iter()
+                    .flat_map(|target| pseudonyms(search.key, target)),
+            )
             .collect();
         let mut answered = Vec::new();
         for request in self.requests {
@@ -462,7 +478,7 @@ impl WholeOrder<'_> {
             // another asks for more about only some of its people, because the letter would claim that for all of them.
             if !Coverage::within_order(view, self.order, None).is_narrowed {
                 in_full.extend(requested);
-            } else if (answered.iter()).all(|(other, its_people)| {
+            } else if answered.iter().all(|(other, its_people)| {
                 requested.is_subset(its_people) || !asks_for_more(other, view)
             }) {
                 most_at_once = most_at_once.max(requested.len());
@@ -522,7 +538,10 @@ fn asks_for_more(first: &RequestView, second: &RequestView) -> bool {
         !second.request.scope.iter().any(|other| {
             other.from <= line.from
                 && line.to <= other.to
-                && (line.categories.iter()).all(|kind| other.categories.contains(kind))
+                && line
+                    .categories
+                    .iter()
+                    .all(|kind| other.categories.contains(kind))
         })
     })
 }
@@ -534,7 +553,10 @@ fn overlaps(first: &RequestView, second: &RequestView) -> bool {
             line.subject == other.subject
                 && line.from < other.to
                 && other.from < line.to
-                && (line.categories.iter()).any(|kind| other.categories.contains(kind))
+                && line
+                    .categories
+                    .iter()
+                    .any(|kind| other.categories.contains(kind))
         })
     })
 }

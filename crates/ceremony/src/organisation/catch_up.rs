@@ -49,7 +49,10 @@ impl Organisation {
 
     /// Returns the encoded name of the authority that has issued this state's certificates.
     fn authority_name(&self) -> Option<Vec<u8>> {
-        (self.state.issued.iter().rev())
+        self.state
+            .issued
+            .iter()
+            .rev()
             .find_map(|issued| CertificateName::parse(&issued.certificate))
             .map(|certificate| certificate.issuer)
     }
@@ -94,7 +97,9 @@ impl Organisation {
             authority: self.roster().authority.clone(),
             ..bundle.own.clone()
         };
-        let has_newer_peer = (self.peer()).is_some_and(|peer| peer.is_newer_than(&bundle.peer));
+        let has_newer_peer = self
+            .peer()
+            .is_some_and(|peer| peer.is_newer_than(&bundle.peer));
         let has_same_file = self.state.peer_file.is_some() && self.peer() == Some(&bundle.peer);
         if !has_newer_peer && !has_same_file {
             self.state.peer = Some(bundle.peer.clone());
@@ -119,7 +124,9 @@ impl Organisation {
         for (jurisdiction, digest) in &bundle.own.pseudonym_keys {
             require!(
                 keys.key(digest).is_ok()
-                    && (bundle.own.pseudonym_successors_of(*jurisdiction))
+                    && bundle
+                        .own
+                        .pseudonym_successors_of(*jurisdiction)
                         .all(|key| keys.key(&key.digest).is_ok()),
                 "the folder lacks the pseudonym key of {jurisdiction}: give an edge's file \
                  keys/pseudonym-{jurisdiction}.key with --pseudonym-key"
@@ -142,7 +149,9 @@ impl Organisation {
         let lists = new.lists();
         let is_listed = |serial| lists.iter().any(|list| list.revoked.contains_key(serial));
         require!(
-            (self.state.issued.iter())
+            self.state
+                .issued
+                .iter()
                 .filter(|issued| issued.revoked_at.is_some() && now <= issued.not_after)
                 .all(|issued| is_listed(&issued.serial)),
             "the bundle lacks a revocation that this folder or the vaults have: {REMEDY}"

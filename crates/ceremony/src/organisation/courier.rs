@@ -49,9 +49,11 @@ impl Courier {
     /// # Errors
     /// Fails if the file is of another kind, incomplete or damaged.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, CeremonyError> {
-        let rest = (bytes.strip_prefix(HEADER))
+        let rest = bytes
+            .strip_prefix(HEADER)
             .ok_or_else(|| invalid_input_error("this is not a courier's file of this release"))?;
-        let (_, body) = (rest.split_first_chunk::<32>())
+        let (_, body) = rest
+            .split_first_chunk::<32>()
             .filter(|(digest, body)| bailiwick_envelope::sha256(body).0 == **digest)
             .ok_or_else(|| invalid_input_error("the courier's file is incomplete or damaged"))?;
         codec::decode_file(body).map_err(invalid_input_error)
@@ -77,7 +79,9 @@ impl Courier {
 
     /// Returns the time from which the courier has no new list.
     pub fn ends(&self) -> Timestamp {
-        (self.lists.last()).map_or(Timestamp::default(), |(date, _)| date.plus(days(1)))
+        self.lists
+            .last()
+            .map_or(Timestamp::default(), |(date, _)| date.plus(days(1)))
     }
 
     /// Returns the revocation list that is due, as PEM.
@@ -87,7 +91,11 @@ impl Courier {
     pub fn list(&self, now: Timestamp) -> Result<&str, CeremonyError> {
         let ends = self.ends();
         // The signer's clock may be a little ahead, so the first list is always due.
-        let due = (self.lists.iter().rfind(|(date, _)| *date <= now)).or(self.lists.first());
+        let due = self
+            .lists
+            .iter()
+            .rfind(|(date, _)| *date <= now)
+            .or(self.lists.first());
         let (_, list) = due
             .filter(|_| now < ends)
             .ok_or_else(|| invalid_input_error(format!("the courier's lists ran out at {ends}")))?;
@@ -125,7 +133,11 @@ impl Organisation {
         now: Timestamp,
         rng: &mut impl CryptoRng,
     ) -> Result<Option<Courier>, CeremonyError> {
-        let Some(authority) = (self.keys.authority.as_ref()).filter(|_| self.state.is_offline)
+        let Some(authority) = self
+            .keys
+            .authority
+            .as_ref()
+            .filter(|_| self.state.is_offline)
         else {
             return Ok(None);
         };
@@ -156,7 +168,8 @@ impl Organisation {
         for date in std::iter::once(now).chain(dates) {
             lists.extend(self.sign_list(now, date)?.map(|list| (date, list)));
         }
-        let sealed = (Bundle::verify(bundle, Some(self.roster().key))?.has_published())
+        let sealed = Bundle::verify(bundle, Some(self.roster().key))?
+            .has_published()
             .then(|| SealedBundle::seal(bundle, &self.keys.signing, rng))
             .transpose()?;
         Ok(Some(Courier {

@@ -122,7 +122,9 @@ impl Organisation {
             former_lists: roster.revocations.clone().unwrap_or_default(),
             certificates: bundle.certificates.clone(),
         };
-        (changeover.certificates).retain(|name, _| roster.member(name) == bundle.own.member(name));
+        changeover
+            .certificates
+            .retain(|name, _| roster.member(name) == bundle.own.member(name));
         roster.authority.insert_str(0, &changeover.authority);
         self.keys.authority = Some(authority);
         self.state.has_own_issuer = false;
@@ -172,7 +174,8 @@ impl Organisation {
             let digest = provider.pseudonym_keys.get(&served.code);
             require!(
                 digest.is_some_and(|digest| keys.key(digest).is_ok())
-                    && (provider.pseudonym_successors_of(served.code))
+                    && provider
+                        .pseudonym_successors_of(served.code)
                         .all(|key| keys.key(&key.digest).is_ok()),
                 "no consent has the pseudonym key of {}",
                 served.code
@@ -180,15 +183,21 @@ impl Organisation {
         }
         let roster = &mut self.state.roster;
         // The key of a removed jurisdiction is gone if the other organisation never received it.
-        (roster.pseudonym_keys).retain(|_, digest| keys.key(digest).is_ok());
+        roster
+            .pseudonym_keys
+            .retain(|_, digest| keys.key(digest).is_ok());
         for key in &roster.pseudonym_successors {
             if keys.key(&key.digest).is_err() {
                 roster.pseudonym_keys.remove(&key.jurisdiction);
             }
         }
-        (roster.pseudonym_successors)
+        roster
+            .pseudonym_successors
             .retain(|key| roster.pseudonym_keys.contains_key(&key.jurisdiction));
-        if (roster.record_key).is_some_and(|digest| keys.key(&digest).is_err()) {
+        if roster
+            .record_key
+            .is_some_and(|digest| keys.key(&digest).is_err())
+        {
             require!(
                 new_record_key,
                 "no consent has the record key: add the consent of an edge, or --new-record-key if \
@@ -258,7 +267,8 @@ impl Organisation {
     pub(crate) fn follow_changeover(&mut self, bundle: &Bundle) {
         let state = &mut self.state;
         if let Some(changeover) = &mut state.changeover {
-            (changeover.certificates)
+            changeover
+                .certificates
                 .retain(|name, former| bundle.certificates.get(name) == Some(former));
             if bundle.own.authority == changeover.authority {
                 state.roster.authority.clone_from(&bundle.own.authority);
@@ -297,7 +307,7 @@ impl Organisation {
 
     fn changeover(&mut self) -> Result<&mut Changeover, CeremonyError> {
         self.check_in_office()?;
-        (self.state.changeover.as_mut()).ok_or_else(|| {
+        self.state.changeover.as_mut().ok_or_else(|| {
             invalid_input_error("no change of the certificate authority is under way")
         })
     }
@@ -307,7 +317,10 @@ impl Roster {
     /// Returns the highest number that a vault has had. Each admitted vault took the next number, and
     /// is either a member or has departed.
     pub(crate) fn last_node(&self) -> u64 {
-        let departed = (self.departed.iter()).filter(|member| member.kind == Kind::Vault);
+        let departed = self
+            .departed
+            .iter()
+            .filter(|member| member.kind == Kind::Vault);
         (self.all(Kind::Vault).count() + departed.count()) as u64
     }
 }

@@ -119,9 +119,10 @@ fn every_change_of_a_countrys_custody_is_found() {
     ] {
         let [old, new] = [before, after].map(|(codes, settings)| bundle(codes, settings).unwrap());
         let left = new.custodies_left_since(&old);
-        let found: Vec<String> = (left.iter())
+        let found: Vec<String> = left
+            .iter()
             .map(|earlier| {
-                let country = (earlier.country).map_or("*".to_owned(), |it| it.to_string());
+                let country = earlier.country.map_or("*".to_owned(), |it| it.to_string());
                 format!("{country}:{}", earlier.kept_in)
             })
             .collect();

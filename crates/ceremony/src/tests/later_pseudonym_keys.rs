@@ -6,7 +6,9 @@ use crate::validity::days;
 const FILE: &str = "keys/pseudonym-FR.key";
 
 fn replace(side: &mut TestOrganisation, delay: Duration) -> Result<String, CeremonyError> {
-    let start = (side.organisation).replace_pseudonym_keys(now(), delay, &mut side.rng)?;
+    let start = side
+        .organisation
+        .replace_pseudonym_keys(now(), delay, &mut side.rng)?;
     Ok(start.to_string())
 }
 

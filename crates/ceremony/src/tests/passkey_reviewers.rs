@@ -17,14 +17,18 @@ fn identity(device: &str) -> IdentityKey {
 }
 
 fn admit(side: &mut TestOrganisation, person: &str, approver: &str) -> Result<(), CeremonyError> {
-    (side.organisation).admit_passkey_reviewer(&name(person), &name(approver), now(), &mut side.rng)
+    side.organisation
+        .admit_passkey_reviewer(&name(person), &name(approver), now(), &mut side.rng)
 }
 
 /// Returns both organisations after counsel has made dora the only reviewer of `legal-1`.
 fn set_up_with_dora() -> (TestOrganisation, TestOrganisation) {
     let (provider, mut counsel) = set_up_both_organisations();
     counsel.remove("legal-1-person", Departure::Retired);
-    (counsel.organisation.admit_passkey(passkey("dora", "phone"))).unwrap();
+    counsel
+        .organisation
+        .admit_passkey(passkey("dora", "phone"))
+        .unwrap();
     admit(&mut counsel, "dora", "legal-1").unwrap();
     (provider, counsel)
 }
@@ -33,7 +37,9 @@ fn set_up_with_dora() -> (TestOrganisation, TestOrganisation) {
 fn deciding_keys(bundle: &Bundle) -> Vec<(IdentityKey, bool)> {
     let trust = TrustFile::parse(&bundle.trust).unwrap();
     let france = trust.jurisdictions().next().unwrap();
-    (france.roster().legal_review.members[0].reviewers.iter())
+    france.roster().legal_review.members[0]
+        .reviewers
+        .iter()
         .map(|reviewer| (reviewer.key, trust.is_passkey(&reviewer.key)))
         .collect()
 }
@@ -65,7 +71,10 @@ fn the_other_organisation_sees_the_choice_once() {
 #[test]
 fn admission_needs_the_choice_a_passkey_and_a_free_name() {
     let (_, mut counsel) = set_up_with_dora();
-    (counsel.organisation.admit_passkey(passkey("emil", "token"))).unwrap();
+    counsel
+        .organisation
+        .admit_passkey(passkey("emil", "token"))
+        .unwrap();
     let refused = counsel.publish().unwrap_err().to_string();
     assert!(
         refused.contains("emil has a passkey, but is not"),
@@ -115,13 +124,21 @@ fn a_card_without_a_request_must_stand_for_its_owners_passkey() {
 fn a_replaced_passkey_stops_deciding_and_cannot_come_back() {
     let (mut provider, mut counsel) = set_up_with_dora();
     let before = counsel.publish_bundle();
-    (counsel.organisation.admit_passkey(passkey("dora", "token"))).unwrap();
+    counsel
+        .organisation
+        .admit_passkey(passkey("dora", "token"))
+        .unwrap();
     let after = counsel.publish_bundle();
     provider.accept(&counsel.publish_roster());
     assert_eq!(deciding_keys(&after), [(identity("token"), true)]);
     after.own.check_continues(&before.own).unwrap();
     assert!(before.own.check_continues(&after.own).is_err());
-    assert!((counsel.organisation.admit_passkey(passkey("dora", "phone"))).is_err());
+    assert!(
+        counsel
+            .organisation
+            .admit_passkey(passkey("dora", "phone"))
+            .is_err()
+    );
 }
 
 #[test]

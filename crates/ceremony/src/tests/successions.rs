@@ -35,7 +35,7 @@ impl Candidate {
         let wait = Wait::start(&self.request, now());
         let keys = (&identity_key(id), &encryption_key(id));
         let rng = &mut StdRng::seed_from_u64(0);
-        (self.base).consent(
+        self.base.consent(
             &self.request,
             &wait,
             &name(id),
@@ -51,7 +51,8 @@ impl Candidate {
         sides: &[&TestOrganisation],
     ) -> Result<(), CeremonyError> {
         let rng = &mut StdRng::seed_from_u64(0);
-        let files = (members.iter())
+        let files = members
+            .iter()
             .map(|id| self.ask_member(id, days(RECOVERY_DAYS)))
             .chain(
                 sides
@@ -307,7 +308,8 @@ fn neither_organisation_can_take_over_the_others_committee() {
     let candidate = Candidate::new(counsel.publish_bundle(), None, 3);
     let terms = candidate.request.terms;
     let with_provider = |ids: &[&str]| -> Vec<SigningKey> {
-        (ids.iter().map(|id| identity_key(id)))
+        ids.iter()
+            .map(|id| identity_key(id))
             .chain([signing_key(&provider)])
             .collect()
     };
@@ -519,7 +521,9 @@ fn a_wait_counts_only_for_its_own_request() {
     assert!(!wait.is_for(&first.request, now().minus(days(1))));
     let keys = (&identity_key("legal-1"), &encryption_key("legal-1"));
     let (id, later) = (name("legal-1"), wait.ends());
-    let outcome = (second.base).consent(&second.request, &wait, &id, keys, later, &mut counsel.rng);
+    let outcome = second
+        .base
+        .consent(&second.request, &wait, &id, keys, later, &mut counsel.rng);
     assert_refused(outcome, "has not begun to wait");
 }
 
@@ -554,10 +558,10 @@ fn a_restored_new_key_catches_up_with_each_step() {
     let finished = incoming.publish_bundle();
     for bundle in [&finished, &switched, &taken_over] {
         incoming.organisation.state = copy.clone();
-        (incoming
+        incoming
             .organisation
-            .catch_up(bundle, [], now(), &mut incoming.rng))
-        .unwrap();
+            .catch_up(bundle, [], now(), &mut incoming.rng)
+            .unwrap();
         let next = incoming.publish_bundle();
         assert_eq!(
             (&next.certificates, &next.own.authority),
@@ -578,7 +582,9 @@ fn a_provider_without_any_edge_can_make_a_new_record_key() {
     let files = ["workflow-1", "workflow-2", "workflow-3"]
         .map(|id| candidate.ask_member(id, days(RECOVERY_DAYS)))
         .into_iter()
-        .chain([(counsel.organisation).consent(&candidate.request, &mut counsel.rng)])
+        .chain([counsel
+            .organisation
+            .consent(&candidate.request, &mut counsel.rng)])
         .map(|text| ConsentFile::verify(&text.unwrap()).unwrap())
         .collect();
     let side = &mut candidate.side;
@@ -595,7 +601,11 @@ fn a_provider_without_any_edge_can_make_a_new_record_key() {
 #[test]
 fn a_new_key_keeps_its_organisations_own_issuer() {
     let mut counsel = TestOrganisation::counsel();
-    let cards = (counsel.organisation.roster().members.iter())
+    let cards = counsel
+        .organisation
+        .roster()
+        .members
+        .iter()
         .map(|member| member.card.clone())
         .collect();
     let validity = now()..now().plus(days(30));

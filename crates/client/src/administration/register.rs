@@ -106,7 +106,11 @@ fn predecessor(name: &Name) -> Option<Name> {
     let mut text = name.to_string();
     let last = text.pop()?;
     let is_allowed = |letter: &char| !text.is_empty() || letter.is_ascii_alphanumeric();
-    if let Some(lower) = (CHARACTERS.chars().filter(is_allowed)).rfind(|letter| *letter < last) {
+    if let Some(lower) = CHARACTERS
+        .chars()
+        .filter(is_allowed)
+        .rfind(|letter| *letter < last)
+    {
         text.push(lower);
         text += &"z".repeat(Name::LIMIT - text.len());
     }

@@ -247,7 +247,10 @@ pub fn make_receipt<'a>(
         let until = Instant::now() + PATIENCE;
         while form == ReceiptForm::Subject
             && has_notice(&view)
-            && !(log.leaves.iter()).any(|(_, leaf)| settles_notice(id, leaf, known))
+            && !log
+                .leaves
+                .iter()
+                .any(|(_, leaf)| settles_notice(id, leaf, known))
             && Instant::now() < until
         {
             sleep(LOOK).await;

@@ -454,7 +454,8 @@ pub(crate) fn progress(draft: &CertificateDraft) -> String {
         "offered"
     };
     let all = draft.call.workflow.members.len() + draft.call.legal_review.members.len();
-    let missing: Vec<&str> = (missing_members(draft).into_iter())
+    let missing: Vec<&str> = missing_members(draft)
+        .into_iter()
         .map(|(_, member)| member.name.as_str())
         .collect();
     let count = format!("{} of {all} {step}", all - missing.len());

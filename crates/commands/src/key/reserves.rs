@@ -106,10 +106,12 @@ impl<'a> Renewal<'a> {
                 if silent.is_empty() {
                     return Err(failure);
                 }
-                (self.check_reserves(call, &silent, &needed).await).map_err(|obstacle| {
-                    failure.why = format!("{}; {}", failure.why, obstacle.why);
-                    failure
-                })?
+                self.check_reserves(call, &silent, &needed)
+                    .await
+                    .map_err(|obstacle| {
+                        failure.why = format!("{}; {}", failure.why, obstacle.why);
+                        failure
+                    })?
             }
         };
         self.use_reserves(call, absence).await
@@ -117,7 +119,9 @@ impl<'a> Renewal<'a> {
 
     async fn read_certificates(&self) -> Result<Certificates, Failure> {
         let jurisdiction = self.trust.jurisdiction;
-        (self.operator.certificates(jurisdiction).await)
+        self.operator
+            .certificates(jurisdiction)
+            .await
             .or_fail(format!("could not read the certificates of {jurisdiction}"))
     }
 
@@ -134,7 +138,11 @@ impl<'a> Renewal<'a> {
     fn members(&self) -> impl Iterator<Item = (Role, &'a TrustedMember)> {
         let roster = &self.trust.roster;
         Role::ALL.into_iter().flat_map(move |role| {
-            (roster.committee(role).members.iter()).map(move |member| (role, member))
+            roster
+                .committee(role)
+                .members
+                .iter()
+                .map(move |member| (role, member))
         })
     }
 
@@ -156,7 +164,8 @@ impl<'a> Renewal<'a> {
         needed: &Range<Timestamp>,
     ) -> Option<Absence> {
         let services = self.operator.services().await?;
-        let disconnected: Vec<(Role, Slot)> = (self.members())
+        let disconnected: Vec<(Role, Slot)> = self
+            .members()
             .filter(|(role, member)| find_service(&services.connected, *role, member).is_none())
             .map(|(role, member)| (role, member.slot))
             .collect();
@@ -172,12 +181,14 @@ impl<'a> Renewal<'a> {
         let Ok(certificates) = self.read_certificates().await else {
             return Vec::new();
         };
-        let missing: Vec<(Role, Slot)> = (find_draft(&certificates, call).into_iter())
+        let missing: Vec<(Role, Slot)> = find_draft(&certificates, call)
+            .into_iter()
             .flat_map(missing_members)
             .map(|(role, member)| (role, member.slot))
             .collect();
         let services = self.operator.services().await.unwrap_or_default();
-        let is_refused = (self.members())
+        let is_refused = self
+            .members()
             .filter(|(role, member)| missing.contains(&(*role, member.slot)))
             .filter_map(|(role, member)| find_service(&services.connected, role, member))
             .filter_map(|service| service.in_jurisdiction(self.trust.jurisdiction))
@@ -205,7 +216,10 @@ impl<'a> Renewal<'a> {
                 "start the absent approvers",
             )
         };
-        let kind = (call.certificate_periods().first().map(PeriodKind::of))
+        let kind = call
+            .certificate_periods()
+            .first()
+            .map(PeriodKind::of)
             .ok_or_else(|| refused("the request has no periods".to_owned()))?;
         for (role, plan) in [
             (Role::Workflow, &call.workflow),
@@ -287,22 +301,25 @@ impl<'a> Renewal<'a> {
                 key: command_key()?,
                 not_before,
                 not_after,
-                periods: (kind.run_at(from).iter())
+                periods: kind
+                    .run_at(from)
+                    .iter()
                     .map(|period| (period.not_before, period.not_after, period.erase_by))
                     .collect(),
                 ..call.clone()
             };
             let is_same = |draft: &&CertificateDraft| {
                 is_for(draft, &run)
-                    && (members.iter())
+                    && members
+                        .iter()
                         .all(|member| draft.signed.contains(&(member.role, member.slot)))
             };
             let draft = match certificates.drafts.iter().find(is_same) {
                 Some(draft) => draft.draft,
-                None => (self
+                None => self
                     .operator
                     .call_with_reserves(run.clone(), members.clone())
-                    .await)
+                    .await
                     .or_fail(&what)?,
             };
             watch(
@@ -342,7 +359,8 @@ fn find_service<'a>(
     role: Role,
     member: &TrustedMember,
 ) -> Option<&'a ConnectedService> {
-    (connected.iter())
+    connected
+        .iter()
         .find(|service| service.role == PeerRole::approver(role) && service.name == member.name)
 }
 
@@ -351,11 +369,17 @@ pub(crate) fn find_reserve<'a>(
     reserves: &'a [ReserveSummary],
     member: &TrustedMember,
 ) -> Option<&'a ReserveSummary> {
-    (reserves.iter()).find(|reserve| reserve.member.identity == member.identity)
+    reserves
+        .iter()
+        .find(|reserve| reserve.member.identity == member.identity)
 }
 
 fn is_in_newest(certificates: &Certificates, member: &TrustedMember) -> bool {
     certificates.valid.last().is_some_and(|newest| {
-        (newest.certificate.body.members()).any(|(_, entry)| entry.identity == member.identity)
+        newest
+            .certificate
+            .body
+            .members()
+            .any(|(_, entry)| entry.identity == member.identity)
     })
 }

@@ -91,7 +91,10 @@ pub(super) fn run(options: &ConsentOptions, output: Output) -> Result<(), Failur
             &mut bailiwick_random::rng(),
         )
         .map_err(refusal(NO_CONSENT))?;
-    let out = (options.out.clone()).unwrap_or_else(|| format!("{name}.consent").into());
+    let out = options
+        .out
+        .clone()
+        .unwrap_or_else(|| format!("{name}.consent").into());
     write_public(&out, &text)?;
     output.fields(&[("consent", out.display().to_string())]);
     Ok(())

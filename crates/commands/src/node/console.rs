@@ -39,7 +39,11 @@ pub(super) fn add_before_bundle(
     settings: Option<&Path>,
 ) -> Result<PathBuf, Failure> {
     let settings = match settings {
-        Some(path) => (toml::from_str::<SettingsFile>(&read(path)?).for_file(path)?).console,
+        Some(path) => {
+            toml::from_str::<SettingsFile>(&read(path)?)
+                .for_file(path)?
+                .console
+        }
         None => None,
     };
     let path = write_config(&MemberFolder::open(folder)?, origin)?.config;
@@ -70,7 +74,11 @@ pub(super) fn add_console(
 ) -> Result<PathBuf, Failure> {
     let place = write_config(joined, origin)?;
     let mut text = read(config)?;
-    if !(text.parse::<toml::Table>().for_file(config)?).contains_key("console") {
+    if !text
+        .parse::<toml::Table>()
+        .for_file(config)?
+        .contains_key("console")
+    {
         text += &format!("\n[console]\nsocket = \"{}\"\n", place.socket);
         text.extend(place.user.map(|user| format!("user = {user}\n")));
         write_public(config, &text)?;

@@ -133,7 +133,8 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
         encryption,
         request: with_bundle_key(request(&paths.tls_key, name)?, *kind, &paths.encryption_key)?,
     };
-    let text = (card.sign(&key))
+    let text = card
+        .sign(&key)
         .map_err(|error| Failure::usage(WHAT, error.to_string(), "correct the options"))?;
     let node = NodeFile {
         name: name.clone(),
@@ -144,10 +145,15 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
     };
     let node = toml::to_string(&node).for_file(&folder)?;
     write_public(&folder.join(NODE_FILE), &node)?;
-    let console = (options.console.as_deref())
+    let console = options
+        .console
+        .as_deref()
         .map(|origin| console::add_before_bundle(&folder, origin, options.settings.as_deref()))
         .transpose()?;
-    let out = (options.out.clone()).unwrap_or_else(|| format!("{name}.card").into());
+    let out = options
+        .out
+        .clone()
+        .unwrap_or_else(|| format!("{name}.card").into());
     if out == Path::new("-") {
         print(text.trim_end());
         return Ok(());

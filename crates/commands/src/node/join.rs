@@ -73,7 +73,7 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
         None => Bundle::verify(&text, None),
     }
     .map_err(refusal(&what))?;
-    let member = (bundle.member(&joined.node.name, joined.node.identity)).or_refused(
+    let member = bundle.member(&joined.node.name, joined.node.identity).or_refused(
         &what,
         "use your own organisation's bundle; if it is, have your card admitted and ask for the new bundle",
     )?;
@@ -87,7 +87,9 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
     if has_lost_bundle || joined.node.organisation.is_none() {
         check_encloses_roster(&bundle, options, &what)?;
     }
-    (bundle.check_dates(None, bailiwick_client::now())).map_err(refusal(&what))?;
+    bundle
+        .check_dates(None, bailiwick_client::now())
+        .map_err(refusal(&what))?;
     // The bundle must follow the accepted one, which may be signed by the former key.
     joined.node.organisation.get_or_insert(bundle.own.key);
     joined
@@ -168,11 +170,13 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
 pub(super) fn open(named: Option<&Path>) -> Result<MemberFolder, Failure> {
     let candidates: Vec<PathBuf> = match named {
         Some(folder) => vec![folder.to_owned()],
-        None => (personal_folder().into_iter())
+        None => personal_folder()
+            .into_iter()
             .chain([PathBuf::from(CONFIGURATION)])
             .collect(),
     };
-    let found: Vec<&PathBuf> = (candidates.iter())
+    let found: Vec<&PathBuf> = candidates
+        .iter()
         .filter(|folder| folder.join(NODE_FILE).exists())
         .collect();
     let what = "no bundle was accepted";

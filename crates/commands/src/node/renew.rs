@@ -58,8 +58,12 @@ pub(super) fn run(options: &RenewOptions, output: Output) -> Result<(), Failure>
     // A key that already waits for its certificate is kept, because its request may be under way.
     let accepted = joined.accepted()?;
     let certified = [Some(card), accepted.own.member(name).map(|it| &it.card)];
-    let is_certified =
-        |key: &str| (certified.iter().flatten()).any(|card| is_request_for(&card.request, key));
+    let is_certified = |key: &str| {
+        certified
+            .iter()
+            .flatten()
+            .any(|card| is_request_for(&card.request, key))
+    };
     if keys.iter().all(|key| is_certified(key)) {
         keys.push(new_tls_key().map_err(refusal(WHAT))?);
     }

@@ -48,7 +48,10 @@ fn create_open_folder(path: &Path) -> Result<(), Failure> {
     if path.exists() {
         return Ok(());
     }
-    (DirBuilder::new().recursive(true).mode(0o755).create(path))
+    DirBuilder::new()
+        .recursive(true)
+        .mode(0o755)
+        .create(path)
         .and_then(|()| std::fs::set_permissions(path, Permissions::from_mode(0o755)))
         .for_file(path)
 }

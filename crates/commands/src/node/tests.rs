@@ -266,7 +266,9 @@ fn a_list_that_services_cannot_load_reaches_no_bundle() {
     // Its own command would refuse the list, so the roster is signed without that command.
     let mut counsel = OrgFolder::open(&root.join("c")).unwrap();
     let now = bailiwick_client::now();
-    let published = (counsel.organisation).publish(&counsel.own, now, &mut bailiwick_random::rng());
+    let published = counsel
+        .organisation
+        .publish(&counsel.own, now, &mut bailiwick_random::rng());
     write("c/c.roster", &published.unwrap().roster);
     drop(counsel);
 
@@ -612,7 +614,8 @@ fn the_signer_notices_a_jump_of_its_clock_and_machines_refuse_an_expired_list() 
     );
     assert!(warning(now.minus(days(1))).unwrap().contains("is dated"));
 
-    let published = (provider.organisation)
+    let published = provider
+        .organisation
         .publish(
             &provider.own,
             now.minus(days(31)),
@@ -637,7 +640,8 @@ fn what_a_fast_clock_has_signed_is_refused_and_the_machine_keeps_its_bundle() {
 
     let mut provider = OrgFolder::open(&root.join("p")).unwrap();
     let next_year = bailiwick_client::now().plus(std::time::Duration::from_secs(365 * 86_400));
-    let published = (provider.organisation)
+    let published = provider
+        .organisation
         .publish(&provider.own, next_year, &mut bailiwick_random::rng())
         .unwrap();
     let key = &provider.organisation.keys().signing;

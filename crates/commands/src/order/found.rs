@@ -293,7 +293,10 @@ async fn look_up(
     let request = &entered.request;
     let asked = AskedAccounts {
         accounts,
-        line: (request.scope.first()).expect("an order without accounts is refused"),
+        line: request
+            .scope
+            .first()
+            .expect("an order without accounts is refused"),
         case: &request.reference,
     };
     let mut holdings = custody::look(&caller.profile, &caller.cluster, asked).await?;

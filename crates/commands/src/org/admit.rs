@@ -80,8 +80,9 @@ pub struct AdmitOptions {
 }
 
 fn person_and_approver(text: &str) -> Result<(Name, Name), String> {
-    let (person, approver) =
-        (text.split_once('=')).ok_or("expected a person and an approver, as in dora=legal-1")?;
+    let (person, approver) = text
+        .split_once('=')
+        .ok_or("expected a person and an approver, as in dora=legal-1")?;
     let name = |part: &str| part.parse::<Name>().map_err(|error| error.to_string());
     Ok((name(person)?, name(approver)?))
 }
@@ -166,7 +167,9 @@ fn change(
 ) -> Result<Vec<Newcomer>, Failure> {
     let now = bailiwick_client::now();
     if let Some(name) = &options.replaces {
-        (organisation.remove(name, options.departure.into(), now)).map_err(refusal(WHAT))?;
+        organisation
+            .remove(name, options.departure.into(), now)
+            .map_err(refusal(WHAT))?;
         options.theft.apply(organisation, name, WHAT)?;
     }
     for clerk in &options.clerks {
@@ -199,7 +202,9 @@ fn change(
             cards.push(card);
         }
     }
-    (organisation.admit(cards, now, &mut bailiwick_random::rng())).map_err(refusal(WHAT))?;
+    organisation
+        .admit(cards, now, &mut bailiwick_random::rng())
+        .map_err(refusal(WHAT))?;
     for (person, approver) in &options.passkey_only {
         organisation
             .admit_passkey_reviewer(person, approver, now, &mut bailiwick_random::rng())
@@ -227,7 +232,9 @@ fn change_jurisdictions(
     organisation: &mut Organisation,
     options: &AdmitOptions,
 ) -> Result<(), Failure> {
-    let policies: Vec<_> = (options.policies.iter())
+    let policies: Vec<_> = options
+        .policies
+        .iter()
         .map(|path| read_policy(path))
         .collect::<Result<_, _>>()?;
     let admitted: Vec<Jurisdiction> = policies.iter().map(|(code, _)| *code).collect();
@@ -242,7 +249,8 @@ fn change_jurisdictions(
     for entry in served {
         if let Some(regions) = assigned.remove(&entry.code) {
             let entry = ServedJurisdiction { regions, ..entry };
-            (organisation.serve(entry, None, &mut bailiwick_random::rng()))
+            organisation
+                .serve(entry, None, &mut bailiwick_random::rng())
                 .map_err(refusal(WHAT))?;
         }
     }
@@ -270,7 +278,9 @@ fn serve(
         .jurisdictions
         .iter()
         .find(|entry| entry.code == jurisdiction);
-    let present: BTreeSet<Region> = (roster.vaults().into_iter())
+    let present: BTreeSet<Region> = roster
+        .vaults()
+        .into_iter()
         .map(|vault| vault.region)
         .collect();
     let regions = match regions.or_else(|| known.map(|entry| entry.regions.clone())) {
@@ -287,13 +297,22 @@ fn serve(
     let served = ServedJurisdiction {
         code: jurisdiction,
         regions,
-        replicas: (options.replicas.or(known.map(|it| it.replicas))).unwrap_or(3),
-        partitions: (options.partitions.or(known.map(|it| it.partitions))).unwrap_or(1),
+        replicas: options
+            .replicas
+            .or(known.map(|it| it.replicas))
+            .unwrap_or(3),
+        partitions: options
+            .partitions
+            .or(known.map(|it| it.partitions))
+            .unwrap_or(1),
         policy: text,
     };
-    let key = (options.pseudonym_key.as_deref())
+    let key = options
+        .pseudonym_key
+        .as_deref()
         .map(|path| read_secret(path).for_file(path))
         .transpose()?;
-    (organisation.serve(served, key.as_deref(), &mut bailiwick_random::rng()))
+    organisation
+        .serve(served, key.as_deref(), &mut bailiwick_random::rng())
         .map_err(refusal(WHAT))
 }

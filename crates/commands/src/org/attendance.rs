@@ -28,7 +28,12 @@ impl RemainingApprovers {
     pub(super) fn between(before: &Roster, after: &Roster) -> Self {
         let names = before
             .all(Kind::Approver)
-            .filter(|old| (after.members.iter()).any(|new| new.card.identity == old.card.identity))
+            .filter(|old| {
+                after
+                    .members
+                    .iter()
+                    .any(|new| new.card.identity == old.card.identity)
+            })
             .map(|approver| approver.card.name.clone())
             .collect();
         Self {
@@ -40,7 +45,9 @@ impl RemainingApprovers {
 
     /// Returns an outage if fewer than a quorum of them are among the `running` approvers.
     pub(super) fn outage(&self, running: &[(PeerRole, Name)]) -> Option<Finding> {
-        let absent: Vec<&Name> = (self.names.iter())
+        let absent: Vec<&Name> = self
+            .names
+            .iter()
             .filter(|name| !running.contains(&(self.role, (*name).clone())))
             .collect();
         let (present, needed) = (self.names.len() - absent.len(), self.needed);
@@ -72,7 +79,8 @@ pub(super) fn running_approvers(folder: &OrgFolder) -> Option<Vec<(PeerRole, Nam
     let (tls, vaults) = (publisher.identity(list).ok()?, publisher.vaults());
     let replies = block_on(async {
         let cluster = publishing::client(tls);
-        let calls = (vaults.iter())
+        let calls = vaults
+            .iter()
             .map(|address| cluster.send_to_node_within(address, LIST_APPROVERS, &(), ASK_TIMEOUT));
         Ok(join_all(calls).await)
     });

@@ -44,7 +44,9 @@ impl TheftTimeOptions {
             return Ok(());
         };
         let since = instant("stolen-since", text)?;
-        (organisation.date_theft(name, since, bailiwick_client::now())).map_err(refusal(what))
+        organisation
+            .date_theft(name, since, bailiwick_client::now())
+            .map_err(refusal(what))
     }
 }
 
@@ -69,7 +71,9 @@ impl Consequences {
         before: &Roster,
         after: &Roster,
     ) -> Result<Self, Failure> {
-        (after.check_continues(before)).map_err(refusal("nothing was changed"))?;
+        after
+            .check_continues(before)
+            .map_err(refusal("nothing was changed"))?;
         let mut found = Self::of_edges_and_jurisdictions(before, after);
         // There is no cluster before the organisations have accepted each other.
         if folder.organisation.peer().is_none() {
@@ -78,7 +82,10 @@ impl Consequences {
         let path = folder.private().join(DEPARTURES);
         let now = bailiwick_client::now();
         found.departures = RecentDepartures::with_change(&path, (before, after), now)?;
-        let lost_keys = (found.departures.as_ref()).and_then(|recent| recent.lost_keys(before));
+        let lost_keys = found
+            .departures
+            .as_ref()
+            .and_then(|recent| recent.lost_keys(before));
         if found.departures.is_some() && lost_keys.is_none() {
             let remaining = RemainingApprovers::between(before, after);
             match running_approvers(folder) {
@@ -88,13 +95,17 @@ impl Consequences {
         }
         found.outages.extend(lost_keys);
         found.outages.extend(outages::missing_roles(before, after));
-        (found.outages).extend(outages::undeclared_thefts(before, after));
+        found
+            .outages
+            .extend(outages::undeclared_thefts(before, after));
         let lost_vaults = outages::lost_vaults(before, after);
         if after.key == folder.organisation.roster().key {
             found.outages.extend(lost_vaults);
         } else {
             // The provider has already revoked those vaults, and a restore needs the new roster.
-            (found.warnings).extend(lost_vaults.into_iter().map(|(_, sentence)| sentence));
+            found
+                .warnings
+                .extend(lost_vaults.into_iter().map(|(_, sentence)| sentence));
         }
         Ok(found)
     }
@@ -131,7 +142,9 @@ impl Consequences {
         }
         for theft in before.edge_thefts() {
             let name = &theft.name;
-            let is_covered = (after.edge_thefts()).any(|new| new.covers(name, None, theft.since));
+            let is_covered = after
+                .edge_thefts()
+                .any(|new| new.covers(name, None, theft.since));
             if !is_covered && !found.closed.contains(name) {
                 found.warnings.push(format!(
                     "{name} will no longer count as stolen since {}. Unless the operators have \
@@ -166,7 +179,11 @@ impl Consequences {
         options: &AcceptOptions,
         what: &str,
     ) -> Result<(), Failure> {
-        match (self.outages.iter()).find(|(outage, _)| !options.accept.contains(outage)) {
+        match self
+            .outages
+            .iter()
+            .find(|(outage, _)| !options.accept.contains(outage))
+        {
             None => Ok(()),
             Some((outage, sentence)) => {
                 let remedy = format!("if you intend this, add --accept {}", outage.word());
@@ -177,7 +194,9 @@ impl Consequences {
 
     /// Remembers the approvers that leave with this change.
     pub(super) fn save(&self) -> Result<(), Failure> {
-        (self.departures.as_ref()).map_or(Ok(()), RecentDepartures::write)
+        self.departures
+            .as_ref()
+            .map_or(Ok(()), RecentDepartures::write)
     }
 
     /// Returns a sentence for each edge whose records close, to put before a question.

@@ -287,8 +287,10 @@ impl OrgFolder {
             }
             let text = bundle.sign(key).map_err(refusal(what))?;
             let (now, rng) = (bailiwick_client::now(), &mut bailiwick_random::rng());
-            signed.courier =
-                (self.organisation.make_courier(&text, now, rng)).map_err(refusal(what))?;
+            signed.courier = self
+                .organisation
+                .make_courier(&text, now, rng)
+                .map_err(refusal(what))?;
             signed.bundle = Some(text);
         }
         Ok(signed)
@@ -388,7 +390,11 @@ fn check_public_log(bundle: &Bundle) -> anyhow::Result<()> {
     let suffix = format!(":{port}");
     anyhow::ensure!(
         port != VAULT_HEALTH_PORT
-            && !(bundle.own.vaults().iter()).any(|vault| vault.address.ends_with(&suffix)),
+            && !bundle
+                .own
+                .vaults()
+                .iter()
+                .any(|vault| vault.address.ends_with(&suffix)),
         "public.listen: a vault already listens on port {port}"
     );
     Ok(())

@@ -210,8 +210,10 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
     let what = format!("{} was not accepted", options.roster.display());
     let remedy = "swap the newest rosters again; if the digests still differ, somebody is changing \
                   the files on their way";
-    let proposal =
-        (folder.organisation.examine(&read(&options.roster)?)).map_err(refusal(&what))?;
+    let proposal = folder
+        .organisation
+        .examine(&read(&options.roster)?)
+        .map_err(refusal(&what))?;
     let digest = proposal.digest.clone();
     let changes = [&proposal.changes[..], &proposal.details].concat();
     let before = folder.organisation.peer().cloned();
@@ -222,7 +224,9 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
             .check_dates(bailiwick_client::now())
             .map_err(refusal(&what))?;
     }
-    let consequences = (before.as_ref().zip(after))
+    let consequences = before
+        .as_ref()
+        .zip(after)
         .map(|(before, after)| Consequences::between(&folder, before, after))
         .transpose()?
         .unwrap_or_default();
@@ -282,8 +286,16 @@ fn show(organisation: &Organisation, output: Output) {
         fields.push(("accepted", title(peer)));
         fields.extend(peer.lines().into_iter().map(|line| ("other", line)));
     }
-    fields.extend((organisation.rosters()).map(|both| ("digest", both.digest().to_string())));
-    fields.extend((organisation.next_succession_step()).map(|step| ("next", step.to_owned())));
+    fields.extend(
+        organisation
+            .rosters()
+            .map(|both| ("digest", both.digest().to_string())),
+    );
+    fields.extend(
+        organisation
+            .next_succession_step()
+            .map(|step| ("next", step.to_owned())),
+    );
     output.fields(&fields);
 }
 

@@ -84,7 +84,8 @@ pub(super) fn missing_roles(before: &Roster, after: &Roster) -> Vec<Finding> {
     ];
     let count =
         |roster: &Roster, kinds: &[Kind]| kinds.iter().flat_map(|kind| roster.all(*kind)).count();
-    (rules.into_iter())
+    rules
+        .into_iter()
         .filter(|(_, kinds, least, _)| {
             count(before, kinds) >= *least && count(after, kinds) < *least
         })
@@ -97,9 +98,12 @@ pub(super) fn lost_vaults(before: &Roster, after: &Roster) -> Vec<Finding> {
     let remaining = after.vaults();
     let mut gone = before.vaults();
     gone.retain(|vault| remaining.iter().all(|other| other.id != vault.id));
-    (after.jurisdictions.iter())
+    after
+        .jurisdictions
+        .iter()
         .filter_map(|served| {
-            let names: Vec<&Name> = (gone.iter())
+            let names: Vec<&Name> = gone
+                .iter()
                 .filter(|vault| served.regions.contains(&vault.region))
                 .map(|vault| &vault.name)
                 .collect();
@@ -117,7 +121,7 @@ pub(super) fn lost_vaults(before: &Roster, after: &Roster) -> Vec<Finding> {
 
 /// Returns an outage for each new theft of an edge whose records still open.
 pub(super) fn undeclared_thefts(before: &Roster, after: &Roster) -> Vec<Finding> {
-    (after.edge_thefts())
+    after.edge_thefts()
         .filter(|theft| before.edge_thefts().all(|known| known != *theft))
         .map(|theft| {
             let (name, since) = (theft.name, theft.since);
@@ -157,8 +161,14 @@ impl RecentDepartures {
         (before, after): (&Roster, &Roster),
         now: Timestamp,
     ) -> Result<Option<Self>, Failure> {
-        let leaving: Vec<ApproverDeparture> = (before.all(Kind::Approver))
-            .filter(|old| (after.members.iter()).all(|new| new.card.identity != old.card.identity))
+        let leaving: Vec<ApproverDeparture> = before
+            .all(Kind::Approver)
+            .filter(|old| {
+                after
+                    .members
+                    .iter()
+                    .all(|new| new.card.identity != old.card.identity)
+            })
             .map(|old| ApproverDeparture {
                 committee: before.committee,
                 slot: old.slot,
@@ -177,7 +187,8 @@ impl RecentDepartures {
         // A slot counts once, however often its approver is replaced.
         recent.approvers.retain(|old| {
             now < old.at.plus(RESUPPLY)
-                && (leaving.iter())
+                && leaving
+                    .iter()
                     .all(|new| (new.committee, new.slot) != (old.committee, old.slot))
         });
         recent.approvers.extend(leaving);
@@ -189,7 +200,9 @@ impl RecentDepartures {
     pub(super) fn lost_keys(&self, before: &Roster) -> Option<Finding> {
         let (needed, size) = before.quorum();
         let committee = before.committee;
-        let names: Vec<&Name> = (self.approvers.iter())
+        let names: Vec<&Name> = self
+            .approvers
+            .iter()
             .filter(|departure| departure.committee == committee)
             .map(|departure| &departure.name)
             .collect();

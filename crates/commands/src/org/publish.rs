@@ -28,7 +28,8 @@ pub(super) fn run(path: &Path, output: Output) -> Result<(), Failure> {
     if let Some(courier) = courier::find(path)? {
         let bundle = courier.bundle().map_err(refusal(WHAT))?;
         let sealed = courier.sealed_bundle().ok_or_else(publishing_is_off)?;
-        let list = (courier.list(bailiwick_client::now()))
+        let list = courier
+            .list(bailiwick_client::now())
             .map_err(|error| Failure::refused(WHAT, error.to_string(), courier::REMEDY))?;
         let publisher = Publisher::from_courier(&courier, path, WHAT)?;
         return publish(&publisher, list, &bundle, sealed, output);
@@ -53,7 +54,9 @@ fn publish(
 ) -> Result<(), Failure> {
     let (tls, vaults) = (publisher.identity(list)?, publisher.vaults());
     let outcomes = block_on(async {
-        let lists: Vec<String> = (read_from_all(&tls, &vaults).await.into_iter())
+        let lists: Vec<String> = read_from_all(&tls, &vaults)
+            .await
+            .into_iter()
             .flat_map(|(_, lists)| lists.unwrap_or_default())
             .collect();
         if bundle.is_outdated_by(&lists) {
@@ -71,7 +74,9 @@ fn publish(
         if sealed.is_plain() {
             ensure_upgraded(&cluster, &vaults).await?;
         }
-        let uploads = (vaults.iter()).map(|address| upload(&cluster, address, sealed));
+        let uploads = vaults
+            .iter()
+            .map(|address| upload(&cluster, address, sealed));
         Ok(join_all(uploads).await)
     })?;
     publisher.give_kept_lists_to_owner()?;
@@ -91,7 +96,10 @@ fn publish(
             "fix the causes that are listed and run the command again, or copy the bundle by hand",
         ));
     }
-    if (bundle.confirmation_limit()).is_some_and(|limit| limit < DAILY_LIMIT) {
+    if bundle
+        .confirmation_limit()
+        .is_some_and(|limit| limit < DAILY_LIMIT)
+    {
         note(
             "warning: `confirm_within` is too short for one list a day: run `bailiwick org \
              revocations` more often, or your services will accept no decisions",
@@ -109,7 +117,10 @@ fn publish(
         let can_read = sealed.is_plain() || card.bundle_key().is_some();
         card.kind.fetches_bundles() && sealed.is_offered_to(role) && can_read
     };
-    let by_hand: Vec<_> = (bundle.own.members.iter())
+    let by_hand: Vec<_> = bundle
+        .own
+        .members
+        .iter()
         .filter(|member| !is_fetched_by(&member.card) && !member.card.has_only_passkeys())
         .map(|member| &member.card.name)
         .collect();

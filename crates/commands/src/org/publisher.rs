@@ -101,7 +101,7 @@ impl Publisher {
 }
 
 fn peer_with_list(peer: Option<&Roster>, what: &str) -> Result<Roster, Failure> {
-    (peer.filter(|peer| peer.revocations.is_some()).cloned()).ok_or_else(|| {
+    peer.filter(|peer| peer.revocations.is_some()).cloned().ok_or_else(|| {
         Failure::usage(
             what,
             "services check lists only once both organisations have one",

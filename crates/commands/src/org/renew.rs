@@ -53,7 +53,9 @@ pub(super) fn run(
     let now = bailiwick_client::now();
     let organisation = &mut folder.organisation;
     if options.offline || options.online {
-        (organisation.set_offline(options.offline)).map_err(refusal("nothing was changed"))?;
+        organisation
+            .set_offline(options.offline)
+            .map_err(refusal("nothing was changed"))?;
     }
     let mut names = Vec::new();
     for path in &options.requests {

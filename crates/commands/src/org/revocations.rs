@@ -38,7 +38,8 @@ pub(super) fn run(folder: &Path, output: Output) -> Result<(), Failure> {
 
 fn give_due_list(courier: &Courier, folder: &Path, output: Output) -> Result<(), Failure> {
     let now = bailiwick_client::now();
-    let list = (courier.list(now))
+    let list = courier
+        .list(now)
         .map_err(|error| Failure::refused(WHAT, error.to_string(), courier::REMEDY))?;
     let publisher = Publisher::from_courier(courier, folder, WHAT)?;
     let outcomes = give_list(&publisher, list, &publisher.vaults())?;
@@ -89,7 +90,10 @@ fn sign_next_list(mut folder: OrgFolder, output: Output) -> Result<(), Failure> 
         folder.mark_outdated()?;
     }
     folder.warn_if_outdated();
-    let list = (folder.organisation.revocation_list(now)).map_err(refusal(WHAT))?;
+    let list = folder
+        .organisation
+        .revocation_list(now)
+        .map_err(refusal(WHAT))?;
     // The list's number is saved first, so that it is never used twice.
     folder.save()?;
     outcomes.extend(give_list(&publisher, &list.unwrap_or_default(), &answered)?);
@@ -154,7 +158,9 @@ pub(super) async fn read_from_all(
     vaults: &[String],
 ) -> Vec<(String, Result<Vec<String>, ExchangeError>)> {
     let expected = ExpectedPeer::vault();
-    let readings = (vaults.iter()).map(|address| read_lists(tls, address, &expected));
+    let readings = vaults
+        .iter()
+        .map(|address| read_lists(tls, address, &expected));
     let replies = join_all(readings).await;
     vaults.iter().cloned().zip(replies).collect()
 }

@@ -187,7 +187,8 @@ pub(super) fn consent(
 ) -> Result<(), Failure> {
     let request = options.read()?;
     let organisation = &folder.organisation;
-    let text = (organisation.consent(&request, &mut bailiwick_random::rng()))
+    let text = organisation
+        .consent(&request, &mut bailiwick_random::rng())
         .map_err(refusal(NO_CONSENT))?;
     let other = organisation.peer().filter(|peer| request.replaces(peer));
     let replaced = other.unwrap_or(organisation.roster());

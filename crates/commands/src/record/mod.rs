@@ -157,7 +157,9 @@ async fn put(profile: &Profile, options: &PutOptions, output: Output) -> Result<
             Err(Failure::refused("the record was refused", why, remedy))
         }
         RecordStatus::Unknown => {
-            let id = (result.id).map_or_else(String::new, |id| format!(" with --id {id}"));
+            let id = result
+                .id
+                .map_or_else(String::new, |id| format!(" with --id {id}"));
             let lost = || "its jurisdiction's group lost its leader in the meantime".to_owned();
             Err(Failure::new(
                 FailureKind::Unknown,
@@ -249,10 +251,11 @@ async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Resul
         .await
         .or_fail("could not list the records")?;
     let intake = Intake::new(cluster.clone());
-    let case = (options.case.as_deref()).map(|case| logged_case(&key, case));
+    let case = options.case.as_deref().map(|case| logged_case(&key, case));
     let mut labels = Vec::new();
     let mut more = false;
-    let subjects: Vec<_> = (all_spellings(&options.subject).iter())
+    let subjects: Vec<_> = all_spellings(&options.subject)
+        .iter()
         .flat_map(|account| key.all_pseudonyms(pseudonym(&key, account)))
         .collect();
     for subject in subjects {

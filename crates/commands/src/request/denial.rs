@@ -38,7 +38,10 @@ pub(super) async fn check(
 ) -> Result<(), Failure> {
     let (profile, cluster) = (&caller.profile, &caller.cluster);
     if let Some(file) = &options.order
-        && (options.searches(profile, file)?.iter()).any(SearchSummary::fits_somebody)
+        && options
+            .searches(profile, file)?
+            .iter()
+            .any(SearchSummary::fits_somebody)
     {
         let remedy = "enter the order with the same --found files";
         return Err(Failure::refused(
@@ -118,7 +121,10 @@ async fn check_without_request(
         let found = find_requests(cluster, place, subjects, None).await;
         let uncleared = found.or_fail(failed)?.requests.into_iter().find(|it| {
             !matches!(it.state, RequestState::NoData | RequestState::Withdrawn)
-                && (order.reference.iter()).all(|own| is_same_reference(own, &it.reference))
+                && order
+                    .reference
+                    .iter()
+                    .all(|own| is_same_reference(own, &it.reference))
         });
         if let Some(request) = uncleared {
             let id = &request.id.to_string()[..8];

@@ -100,7 +100,10 @@ pub(super) async fn run(
             }),
         });
     }
-    let policies: Vec<Policy> = (keys.keys().copied().chain([view.request.forum]))
+    let policies: Vec<Policy> = keys
+        .keys()
+        .copied()
+        .chain([view.request.forum])
         .filter_map(|jurisdiction| profile.policy(jurisdiction, None).ok())
         .collect();
     let mut heading = said.heading(profile, views.first())?;
@@ -121,7 +124,8 @@ pub(super) async fn run(
     let mut whereabouts =
         Box::pin(find_whereabouts(profile, &caller.cluster, &said, &views)).await?;
     whereabouts.left_out = options.left_out(caller).await?;
-    let mut parts: Vec<PartStanding> = (requests.iter())
+    let mut parts: Vec<PartStanding> = requests
+        .iter()
         .filter_map(|it| PartStanding::of(&it.view, &said.targets, it.is_unread, now()))
         .collect();
     for place in silent {
@@ -134,7 +138,9 @@ pub(super) async fn run(
             parts.push(PartStanding::missing(place, false));
         }
     }
-    let is_pdf = (out.extension()).is_some_and(|ending| ending.eq_ignore_ascii_case("pdf"));
+    let is_pdf = out
+        .extension()
+        .is_some_and(|ending| ending.eq_ignore_ascii_case("pdf"));
     // The recipient asks the desk itself before it adds records to an outline.
     let has_mail =
         (is_pdf || outline.opened().next().is_none()) && has_unread_mail(profile, view).await?;

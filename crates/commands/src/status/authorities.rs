@@ -19,7 +19,10 @@ pub(super) async fn judge(document: &mut Document, cluster: &Cluster, bundle: &B
     };
     let rosters = bundle.rosters();
     for row in &mut system.jurisdictions {
-        let policy = (rosters.provider.jurisdictions.iter())
+        let policy = rosters
+            .provider
+            .jurisdictions
+            .iter()
             .find(|served| served.code == row.jurisdiction)
             .and_then(|served| served.parsed_policy().ok());
         let Some(policy) = policy.filter(|policy| policy.law().is_some()) else {
@@ -47,7 +50,9 @@ async fn has_authority(cluster: &Cluster, bundle: &Bundle, policy: &Policy) -> O
     if page.more {
         return None;
     }
-    let logged: Vec<AuthorityEntry> = (page.authorities.iter())
+    let logged: Vec<AuthorityEntry> = page
+        .authorities
+        .iter()
         .map(|registered| AuthorityEntry::from_bytes(&registered.entry).ok())
         .collect::<Option<_>>()?;
     let find = |name: &Name| logged.iter().find(|entry| entry.name == *name);

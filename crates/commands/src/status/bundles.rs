@@ -35,7 +35,7 @@ impl BundleRow {
             return Vec::new();
         }
         let vaults = vault_addresses(own);
-        let calls = (vaults.iter()).map(|address| {
+        let calls = vaults.iter().map(|address| {
             cluster.send_to_node_within(address, READ_BUNDLE_HOLDERS, &(), ASK_TIMEOUT)
         });
         let (manifests, replies) = tokio::join!(
@@ -44,7 +44,9 @@ impl BundleRow {
         );
         let holders: Vec<BundleHolder> = replies.into_iter().flatten().flatten().collect();
         let row = |roster: &Roster| {
-            let newest = (manifests.iter().map(|(_, manifest)| manifest))
+            let newest = manifests
+                .iter()
+                .map(|(_, manifest)| manifest)
                 .filter(|manifest| manifest.is_signed_by(roster))
                 .max_by_key(|manifest| manifest.version)?;
             (!newest.is_last).then(|| Self::new(roster, newest.version, &holders))
@@ -53,11 +55,15 @@ impl BundleRow {
     }
 
     fn new(roster: &Roster, published: BundleVersion, holders: &[BundleHolder]) -> Self {
-        let behind = (roster.members.iter().map(|member| &member.card))
+        let behind = roster
+            .members
+            .iter()
+            .map(|member| &member.card)
             .filter(|card| card.kind != Kind::Backend && !card.has_only_passkeys())
             .filter_map(|card| {
                 let role = card.kind.peer_role(roster.committee);
-                let reported = (holders.iter())
+                let reported = holders
+                    .iter()
                     .filter(|holder| holder.role == role && holder.name == card.name)
                     .map(|holder| holder.version)
                     .max();
@@ -90,7 +96,7 @@ impl BundleRow {
 
     /// Returns a problem for each service that is behind.
     pub(super) fn problems(&self) -> impl Iterator<Item = String> {
-        (self.behind.iter().filter(|member| member.is_service)).map(|member| {
+        self.behind.iter().filter(|member| member.is_service).map(|member| {
             format!(
                 "{} has not fetched version {} of its bundle: if this lasts, copy the bundle by hand",
                 member.name, self.version

@@ -293,7 +293,9 @@ impl Document {
     }
 
     fn ability_to_answer(&self) -> Ability {
-        let mut unknown: BTreeSet<Jurisdiction> = (self.system.iter())
+        let mut unknown: BTreeSet<Jurisdiction> = self
+            .system
+            .iter()
             .flat_map(|system| system.older_records.unknown.iter().copied())
             .collect();
         let mut waiting: BTreeSet<Jurisdiction> = self.thefts.waiting().collect();
@@ -396,7 +398,8 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
         let joined = MemberFolder::from_config(&global.profile_path()?)?;
         let refused_bundle = joined.as_ref().and_then(|joined| joined.refresh().err());
         let bundle = joined.as_ref().map(MemberFolder::accepted).transpose()?;
-        let thefts: Vec<Theft> = (bundle.iter())
+        let thefts: Vec<Theft> = bundle
+            .iter()
             .flat_map(|bundle| bundle.rosters().provider.edge_thefts())
             .collect();
         let until = Instant::now() + MAX_ELECTION_TIME;
@@ -422,8 +425,12 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
             document.missing_for_production = Some(missing);
             document.custody = CustodyRules::of(bundle);
         }
-        (document.problems).extend(document.bundles.iter().flat_map(BundleRow::problems));
-        (document.problems).extend(refused_bundle.map(|error| format!("this profile: {error:#}")));
+        document
+            .problems
+            .extend(document.bundles.iter().flat_map(BundleRow::problems));
+        document
+            .problems
+            .extend(refused_bundle.map(|error| format!("this profile: {error:#}")));
         if caller.output.is_json() {
             caller.output.document(&document, String::new);
         } else {
@@ -542,7 +549,9 @@ async fn read_status(
         down,
     };
     if let Some(system) = &mut document.system {
-        let working = (system.jurisdictions.iter_mut())
+        let working = system
+            .jurisdictions
+            .iter_mut()
             .filter(|row| !document.stopped.contains(&row.jurisdiction));
         system.older_records = OlderRecords::read(cluster, trust, &nodes, working).await;
     }
@@ -559,16 +568,17 @@ async fn read_status(
         .filter_map(|group| group.shard)
         .filter(|shard| only.is_none_or(|jurisdiction| shard.jurisdiction == jurisdiction))
         .collect();
-    let homes = (shards.iter())
+    let homes = shards
+        .iter()
         .filter(|shard| shard.partition == 0 && !document.stopped.contains(&shard.jurisdiction))
         .map(|shard| shard.jurisdiction)
         .collect();
-    let reported = (document
+    let reported = document
         .system
         .iter()
-        .flat_map(|system| &system.jurisdictions))
-    .filter(|row| !document.stopped.contains(&row.jurisdiction))
-    .collect();
+        .flat_map(|system| &system.jurisdictions)
+        .filter(|row| !document.stopped.contains(&row.jurisdiction))
+        .collect();
     let (key_reserves, pseudonym_keys, without_root, losses, thefts) = tokio::join!(
         Box::pin(ReserveRow::read(&operator, trust, reported)),
         pseudonym_keys::KeyRow::read(cluster, homes),

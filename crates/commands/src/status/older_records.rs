@@ -75,7 +75,9 @@ impl OlderRecords {
         nodes: &[NodeStatus],
         rows: impl Iterator<Item = &'a mut JurisdictionRow>,
     ) -> Self {
-        let with_records: BTreeSet<Jurisdiction> = (nodes.iter().flat_map(|node| &node.groups))
+        let with_records: BTreeSet<Jurisdiction> = nodes
+            .iter()
+            .flat_map(|node| &node.groups)
             .filter(|group| group.records > 0)
             .filter_map(|group| Some(group.shard?.jurisdiction))
             .collect();
@@ -199,7 +201,8 @@ impl OlderRecords {
 impl<'a> Margin<'a> {
     /// Returns the first coming time from which a request has enough approvers.
     fn quorum_from(&self) -> Option<Timestamp> {
-        (self.coming.iter())
+        self.coming
+            .iter()
             .find(|(_, approvers)| approvers.len() >= self.needed)
             .map(|(from, _)| *from)
     }
@@ -221,7 +224,9 @@ impl<'a> Margin<'a> {
         let Self {
             role, from, needed, ..
         } = self;
-        let approvers: Vec<String> = (self.approvers.iter())
+        let approvers: Vec<String> = self
+            .approvers
+            .iter()
             .map(|(approver, people)| {
                 let people: Vec<&str> = people.iter().map(|person| person.as_str()).collect();
                 format!("{approver} ({})", people.join(" or "))
@@ -252,7 +257,9 @@ async fn read_margins<'a>(
     let periods = read_erasures(cluster, jurisdiction).await?;
     let updates = read_updates(cluster, jurisdiction).await?;
     let versions = cluster.send(None, calls::READ_VERSIONS, &()).await?;
-    let kept: BTreeSet<_> = (periods.iter().filter(|period| keeps_records(period, now)))
+    let kept: BTreeSet<_> = periods
+        .iter()
+        .filter(|period| keeps_records(period, now))
         .map(|period| period.certificate)
         .collect();
     // Each certificate, with the time at which it is a day old.
@@ -263,10 +270,15 @@ async fn read_margins<'a>(
     }
     let seated_now = |certificate| roster(certificate, &updates).seated_at(now);
     let newest = certificates.last().map(|(_, newest)| seated_now(newest));
-    let admitting = (certificates.iter()).filter(|_| crate::compat::has_later_reviewers(&versions));
-    let day_old = (admitting.clone().rfind(|(from, _)| *from <= now))
+    let admitting = certificates
+        .iter()
+        .filter(|_| crate::compat::has_later_reviewers(&versions));
+    let day_old = admitting
+        .clone()
+        .rfind(|(from, _)| *from <= now)
         .map(|(_, certificate)| seated_now(certificate));
-    let younger: Vec<_> = (admitting.filter(|(from, _)| *from > now))
+    let younger: Vec<_> = admitting
+        .filter(|(from, _)| *from > now)
         .map(|(from, certificate)| (*from, seated_now(certificate)))
         .collect();
     let margins = certificates
@@ -287,7 +299,8 @@ async fn read_margins<'a>(
                 from: seated.body().not_before,
                 needed: seated.body().committee(role).threshold.needed().into(),
                 approvers: approvers(role, day_old.as_ref()),
-                coming: (younger.iter())
+                coming: younger
+                    .iter()
                     .map(|(from, later)| (*from, approvers(role, Some(later))))
                     .collect(),
             })
@@ -295,7 +308,8 @@ async fn read_margins<'a>(
         .collect();
     Ok(Margins {
         margins,
-        uncertified: (newest.iter())
+        uncertified: newest
+            .iter()
             .flat_map(|newest| uncertified_reviewers(newest, in_office))
             .collect(),
         unclosed_since: unclosed_since(&periods, now),
@@ -306,7 +320,8 @@ async fn read_margins<'a>(
 /// request selects the records of such a period, but approvers release none of that request's records
 /// until a closing says that it keeps the keys.
 fn unclosed_since(periods: &[PeriodEnd], now: Timestamp) -> Option<Timestamp> {
-    (periods.iter())
+    periods
+        .iter()
         .filter(|period| period.closed.is_none() && period.shredded.is_none())
         .map(|period| period.erase_by)
         .filter(|due| now.since(*due) > CLOSING_TIME)
@@ -318,8 +333,14 @@ fn uncertified_reviewers<'a>(
     certificate: &VerifiedCertificate,
     in_office: &'a TrustRoster,
 ) -> Vec<&'a Name> {
-    let is_named = |key| (certificate.body().members()).any(|(_, it)| it.reviewers.contains(key));
-    (Role::ALL.into_iter())
+    let is_named = |key| {
+        certificate
+            .body()
+            .members()
+            .any(|(_, it)| it.reviewers.contains(key))
+    };
+    Role::ALL
+        .into_iter()
         .flat_map(|role| &in_office.committee(role).members)
         .flat_map(|approver| &approver.reviewers)
         .filter(|reviewer| !is_named(&reviewer.key))
@@ -353,7 +374,8 @@ mod tests {
             role: Role::LegalReview,
             from: Timestamp::from_seconds(from),
             needed: 3,
-            approvers: (names[4 - count..].iter())
+            approvers: names[4 - count..]
+                .iter()
                 .map(|name| (name, BTreeSet::from([&person])))
                 .collect(),
             coming: Vec::new(),

@@ -26,11 +26,15 @@ impl KeyRow {
     pub(super) async fn read(cluster: &Cluster, jurisdictions: Vec<Jurisdiction>) -> Vec<Self> {
         let asked = jurisdictions.into_iter().map(|jurisdiction| async move {
             let reply = timeout(MAX_ELECTION_TIME, read_schedule(cluster, jurisdiction)).await;
-            (reply.into_iter().flatten().flatten()).map(move |entry| Self {
-                jurisdiction,
-                number: entry.key.number,
-                starts: entry.starts.min(LAST_DATE).to_string(),
-            })
+            reply
+                .into_iter()
+                .flatten()
+                .flatten()
+                .map(move |entry| Self {
+                    jurisdiction,
+                    number: entry.key.number,
+                    starts: entry.starts.min(LAST_DATE).to_string(),
+                })
         });
         join_all(asked).await.into_iter().flatten().collect()
     }

@@ -52,33 +52,34 @@ impl ReserveRow {
         now: Timestamp,
     ) -> Vec<Self> {
         // The approvers that run have reserves of the kinds that today's policy needs.
-        let kinds: Vec<PeriodKind> = (reserves.iter())
+        let kinds: Vec<PeriodKind> = reserves
+            .iter()
             .max_by_key(|reserve| row.ready_approvers.contains(&reserve.member.name))
             .into_iter()
             .flat_map(|reserve| &reserve.runs)
             .filter_map(|run| run.first().map(PeriodKind::of))
             .collect();
-        (Role::ALL
+        Role::ALL
             .iter()
-            .flat_map(|role| &roster.committee(*role).members))
-        .map(|member| {
-            let until = find_reserve(reserves, member)
-                .and_then(|reserve| {
-                    kinds
-                        .iter()
-                        .map(|kind| reserve.covers_until(*kind, now))
-                        .min()
-                })
-                .filter(|until| *until > now);
-            Self {
-                jurisdiction: row.jurisdiction,
-                approver: member.name.clone(),
-                is_ready: row.ready_approvers.contains(&member.name),
-                until: until.map(|until| until.to_string()),
-                days_left: until.map_or(0, |until| days_left(until, now)),
-            }
-        })
-        .collect()
+            .flat_map(|role| &roster.committee(*role).members)
+            .map(|member| {
+                let until = find_reserve(reserves, member)
+                    .and_then(|reserve| {
+                        kinds
+                            .iter()
+                            .map(|kind| reserve.covers_until(*kind, now))
+                            .min()
+                    })
+                    .filter(|until| *until > now);
+                Self {
+                    jurisdiction: row.jurisdiction,
+                    approver: member.name.clone(),
+                    is_ready: row.ready_approvers.contains(&member.name),
+                    until: until.map(|until| until.to_string()),
+                    days_left: until.map_or(0, |until| days_left(until, now)),
+                }
+            })
+            .collect()
     }
 
     /// Returns the line for an approver that is not ready.

@@ -195,8 +195,9 @@ impl Overview {
         };
         let unregistered = self.find_empty_registers(jurisdiction, connected);
         let has_register = |role, count: &Headcount| {
-            let without =
-                (unregistered.iter()).filter(|member| member.role == PeerRole::approver(role));
+            let without = unregistered
+                .iter()
+                .filter(|member| member.role == PeerRole::approver(role));
             count.ready >= count.needed + without.count()
         };
         let works = !needs.frozen && workflow.is_enough() && legal_review.is_enough();
@@ -233,7 +234,12 @@ impl Overview {
         let found: Vec<&ConnectedService> = connected
             .iter()
             .filter(|member| is_ready(member, jurisdiction))
-            .filter(|member| (member.report.iter()).any(|report| report.degraded.contains(&line)))
+            .filter(|member| {
+                member
+                    .report
+                    .iter()
+                    .any(|report| report.degraded.contains(&line))
+            })
             .collect();
         if !found.is_empty() {
             let names: Vec<&str> = found.iter().map(|member| member.name.as_str()).collect();

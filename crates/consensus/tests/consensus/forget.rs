@@ -22,7 +22,8 @@ async fn snapshot_after_absence(keep_for_absent: Duration) -> u64 {
     for _ in 0..10 {
         cluster.propose(b"meanwhile").await;
     }
-    let forgetting = ([1, 2, 3].into_iter())
+    let forgetting = [1, 2, 3]
+        .into_iter()
         .filter(|id| *id != away)
         .map(|id| cluster.host(id).clone())
         .map(|host| tokio::spawn(async move { host.forget_applied(GROUP, u64::MAX).await }))

@@ -139,7 +139,10 @@ pub(crate) async fn begin(
         let problem = language.of(enrol::UNKNOWN_CODE);
         return Ok(first_page(&console, language, Some(problem)));
     };
-    let can_sign = (console.people.now().iter())
+    let can_sign = console
+        .people
+        .now()
+        .iter()
         .any(|enrolled| enrolled.person == invited.person && !enrolled.decide.is_empty());
     let enrolment = Enrolment {
         code: form.code,

@@ -102,11 +102,13 @@ impl NextStep {
         let seat = reader
             .seat
             .filter(|_| duty == Duty::Panel && request.is_some() && !has_entered);
-        let has_decided = (request.and_then(|request| request.case.as_ref())).is_some_and(|case| {
-            case.panel
-                .iter()
-                .any(|decision| Some(decision.seat) == seat)
-        });
+        let has_decided = request
+            .and_then(|request| request.case.as_ref())
+            .is_some_and(|case| {
+                case.panel
+                    .iter()
+                    .any(|decision| Some(decision.seat) == seat)
+            });
         let is_yours = match duty {
             Duty::Panel => seat.is_some() && !has_decided,
             Duty::Open => reader.is_clerk && reader.has_answers,

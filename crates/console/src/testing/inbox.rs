@@ -74,8 +74,9 @@ async fn register(
     ]
     .concat();
     let words = asked.q.unwrap_or_default();
-    let mut matches =
-        (all.iter()).filter(|it| it.title.as_deref().unwrap_or_default().contains(&words));
+    let mut matches = all
+        .iter()
+        .filter(|it| it.title.as_deref().unwrap_or_default().contains(&words));
     let limit = asked
         .limit
         .expect("the console never asks for the whole register");
@@ -83,7 +84,9 @@ async fn register(
         .authorities
         .extend(matches.by_ref().take(limit as usize).cloned());
     cards.more = matches.next().is_some();
-    let named = (all.iter()).find(|it| Some(&it.authority) == asked.authority.as_ref());
+    let named = all
+        .iter()
+        .find(|it| Some(&it.authority) == asked.authority.as_ref());
     let unlisted = named.filter(|it| !cards.authorities.contains(it)).cloned();
     cards.authorities.extend(unlisted);
     Json(cards)

@@ -67,7 +67,7 @@ impl PseudonymSecrets {
     /// Returns the keys in the form that computes pseudonyms.
     pub fn to_key(&self) -> PseudonymKey {
         let first = PseudonymKey::new(PSEUDONYM_VERSION, *self.first);
-        (self.successors.iter()).fold(first, |key, (secret, start)| {
+        self.successors.iter().fold(first, |key, (secret, start)| {
             key.with_successor(secret, *start)
         })
     }

@@ -34,8 +34,9 @@ impl MemberFolder {
         // If the key file cannot be read, no bundle is better than another.
         let keys = read_tls_keys(&self.paths().tls_key).unwrap_or_default();
         let has_key = |bundle: &Bundle| {
-            (bundle.own.member(name)).is_some_and(|member| {
-                (keys.iter()).any(|key| is_request_for(&member.card.request, key))
+            bundle.own.member(name).is_some_and(|member| {
+                keys.iter()
+                    .any(|key| is_request_for(&member.card.request, key))
             })
         };
         if bundle.certificates.contains_key(name)

@@ -34,7 +34,8 @@ impl Confirmation {
     /// Returns the confirmation that is saved in a bundle's folder, or `None` if the bundle needs none.
     pub fn saved(folder: &Path, bundle: &Bundle, now: Timestamp) -> Option<Self> {
         let limit = bundle.confirmation_limit()?;
-        let at = (std::fs::read_to_string(folder.join(CONFIRMED_FILE)).ok())
+        let at = std::fs::read_to_string(folder.join(CONFIRMED_FILE))
+            .ok()
             .and_then(|text| Timestamp::parse_rfc3339(text.trim()).ok())
             // A time that was saved while the clock was ahead would count for too long.
             .filter(|at| *at <= now.plus(CLOCK_TOLERANCE))

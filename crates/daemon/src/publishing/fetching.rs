@@ -55,9 +55,14 @@ impl Fetcher {
         let vaults = vault_addresses(accepted);
         let listed = list_manifests(&self.cluster, &vaults, held, enough).await;
         let offers = newer_offers(listed, accepted);
-        (self.failures).retain(|address, _| offers.iter().any(|(vault, _)| vault == address));
+        self.failures
+            .retain(|address, _| offers.iter().any(|(vault, _)| vault == address));
         for (address, manifest) in offers {
-            if (self.failures.get(&address)).is_some_and(|(at, _)| at.elapsed() < RETRY_PAUSE) {
+            if self
+                .failures
+                .get(&address)
+                .is_some_and(|(at, _)| at.elapsed() < RETRY_PAUSE)
+            {
                 continue;
             }
             let version = manifest.version;
@@ -81,7 +86,10 @@ impl Fetcher {
 
     /// Returns the reason that a newer bundle is not used, if a vault offers one.
     pub fn fault(&self) -> Option<String> {
-        (self.failures.values().next()).map(|(_, reason)| reason.clone())
+        self.failures
+            .values()
+            .next()
+            .map(|(_, reason)| reason.clone())
     }
 
     async fn install(

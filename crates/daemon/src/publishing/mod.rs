@@ -78,7 +78,11 @@ pub fn is_in_use(tls: &TlsIdentity) -> bool {
 
 /// Returns the addresses of the vaults that a bundle lists.
 pub fn vault_addresses(bundle: &Bundle) -> Vec<String> {
-    (bundle.rosters().provider.vaults().into_iter())
+    bundle
+        .rosters()
+        .provider
+        .vaults()
+        .into_iter()
         .map(|vault| vault.address)
         .collect()
 }
@@ -116,7 +120,10 @@ pub async fn list_manifests(
             until = Instant::now() + STRAGGLER_TIMEOUT;
         }
         // A vault has one bundle of each organisation.
-        let possible = (listed.into_iter().take(2)).filter(BundleManifest::is_within_limits);
+        let possible = listed
+            .into_iter()
+            .take(2)
+            .filter(BundleManifest::is_within_limits);
         manifests.extend(possible.map(|manifest| (address.clone(), manifest)));
     }
     manifests

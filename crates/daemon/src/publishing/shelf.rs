@@ -43,7 +43,10 @@ impl Shelf {
             let bytes = std::fs::read(folder.as_ref()?.join(file_name(committee))).ok()?;
             let sealed: SealedBundle = codec::decode_file(&bytes).ok()?;
             let bundle = accepted.borrow().clone()?;
-            let is_signed = (bundle.rosters().both().into_iter())
+            let is_signed = bundle
+                .rosters()
+                .both()
+                .into_iter()
                 .any(|roster| sealed.manifest.is_signed_by(roster));
             (is_signed && sealed.is_whole()).then(|| (sealed.manifest.committee, Arc::new(sealed)))
         };
@@ -66,7 +69,8 @@ impl Shelf {
                 holders.insert(key, version);
             }
         }
-        (lock(&self.stored).values())
+        lock(&self.stored)
+            .values()
             .filter(|sealed| sealed.is_offered_to(caller.role))
             .map(|sealed| sealed.manifest.clone())
             .collect()
@@ -90,7 +94,8 @@ impl Shelf {
 
     /// Returns the versions that members have reported since the vault started.
     pub fn holders(&self) -> Vec<BundleHolder> {
-        (lock(&self.holders).iter())
+        lock(&self.holders)
+            .iter()
             .map(|((role, name), version)| BundleHolder {
                 role: *role,
                 name: name.clone(),
@@ -114,7 +119,8 @@ impl Shelf {
             let (manifest, parts) = (manifest.clone(), Vec::new());
             uploads.insert(committee, SealedBundle { manifest, parts });
         }
-        let Some(upload) = (uploads.get_mut(&committee))
+        let Some(upload) = uploads
+            .get_mut(&committee)
             .filter(|upload| upload.manifest == manifest && upload.parts.len() == index)
         else {
             return refusal("the upload was interrupted");
@@ -132,7 +138,12 @@ impl Shelf {
         let Some(bundle) = self.accepted.borrow().clone() else {
             return Some(refusal("it was not set up with a bundle"));
         };
-        if !(bundle.rosters().both().into_iter()).any(|roster| manifest.is_signed_by(roster)) {
+        if !bundle
+            .rosters()
+            .both()
+            .into_iter()
+            .any(|roster| manifest.is_signed_by(roster))
+        {
             return Some(refusal(
                 "its own bundle does not name the key that has signed",
             ));

@@ -103,7 +103,9 @@ impl CasePart<'_> {
             let request = &view.request;
             let is_own = request.purpose == Purpose::Search
                 || self.order.instrument.as_str() == DRILL
-                || (self.law).is_some_and(|law| law.is_own_office(&request.authority));
+                || self
+                    .law
+                    .is_some_and(|law| law.is_own_office(&request.authority));
             // These are the states in which vaults accept `notice-settled` for a disclosure.
             let is_recalled = view.state == RequestState::Recalled && !view.releases.is_empty();
             !is_own && (view.state.is_disclosed() || is_recalled)
@@ -121,7 +123,7 @@ impl CasePart<'_> {
         let (agreeing, others): (Vec<_>, Vec<_>) = assessments
             .map(|it| it.notice.authority_informs)
             .partition(|informs| *informs);
-        let by_policy = (self.law).map(|law| law.informs(&self.order.instrument));
+        let by_policy = self.law.map(|law| law.informs(&self.order.instrument));
         by_policy == Some(Party::IssuingAuthority)
             || view.awaited.contains(&Awaited::AuthorityNotice)
             || agreeing.len() >= others.len().max(1)
@@ -197,7 +199,10 @@ impl Users {
             let accounts = key(place).map(|key| accounts_by_pseudonym(&part.order, key));
             let scope = &view.request.scope;
             let aliases = key(place).map_or_else(BTreeMap::new, |key| key.aliases_in(scope));
-            for line in (scope.iter()).filter(|line| !aliases.contains_key(&line.subject)) {
+            for line in scope
+                .iter()
+                .filter(|line| !aliases.contains_key(&line.subject))
+            {
                 let kinds = match accounts.as_ref().and_then(|it| it.get(&line.subject)) {
                     Some(account) => users.named.entry(account.clone()).or_default(),
                     None => users.unnamed.entry((place, line.subject)).or_default(),

@@ -68,7 +68,8 @@ pub(crate) fn secret() -> Problem {
 impl NoticeRecord {
     /// Returns the end of the latest extension that has not been cancelled.
     pub(crate) fn extended_until(&self) -> Option<Timestamp> {
-        (self.extensions.iter())
+        self.extensions
+            .iter()
             .filter(|extension| extension.cancelled_by.is_none())
             .map(|extension| extension.until.0)
             .max()
@@ -87,7 +88,10 @@ impl NoticeRecord {
 
 impl Case {
     pub(crate) fn findings(&self) -> Option<&Findings> {
-        (self.notice.findings.as_ref()).filter(|it| it.entries == self.entries.len())
+        self.notice
+            .findings
+            .as_ref()
+            .filter(|it| it.entries == self.entries.len())
     }
 
     pub(crate) fn secret_until(&self) -> Option<Timestamp> {
@@ -138,7 +142,10 @@ impl Case {
     pub(crate) fn is_notice_over(&self, now: Timestamp) -> bool {
         use NoticeStage::{ByAuthority, NotOwed, Settled};
         matches!(self.notice_stage(now), NotOwed | ByAuthority | Settled)
-            && (self.notice.extended_until()).is_none_or(|until| until <= now)
+            && self
+                .notice
+                .extended_until()
+                .is_none_or(|until| until <= now)
     }
 
     /// Returns whether the vaults may have news that affects the case's notice or its files.
@@ -154,7 +161,9 @@ impl Case {
     pub(crate) fn note_findings(&mut self, findings: Findings, now: Timestamp) {
         if findings.entries == self.entries.len() {
             self.notice.findings = Some(findings);
-            self.closed_at = (self.is_notice_over(now)).then(|| self.closed_at.unwrap_or(now));
+            self.closed_at = self
+                .is_notice_over(now)
+                .then(|| self.closed_at.unwrap_or(now));
         }
     }
 
@@ -192,7 +201,10 @@ impl Case {
 
     /// Cancels an extension. This shortens the secrecy, so it takes a second person.
     pub(crate) fn cancel_extension(&mut self, place: usize, by: Name) -> Result<(), Problem> {
-        let extension = (self.notice.extensions.get_mut(place))
+        let extension = self
+            .notice
+            .extensions
+            .get_mut(place)
             .ok_or_else(|| Problem::missing("extension", "the case does not have it"))?;
         if extension.by == by {
             let reason = "you recorded this extension, so a colleague has to cancel it";
@@ -261,7 +273,9 @@ impl Case {
 
     /// Returns the notices that the backend may see now.
     pub(crate) fn offered(&self, now: Timestamp) -> Option<&Confirmation> {
-        (self.notice.confirmation.as_ref())
+        self.notice
+            .confirmation
+            .as_ref()
             .filter(|_| self.notice_stage(now) == NoticeStage::Confirmed)
     }
 

@@ -160,7 +160,9 @@ impl Case {
             is_search: entry.is_search,
             stage: Stage::Waiting,
         });
-        let announced = (versions.missing.iter())
+        let announced = versions
+            .missing
+            .iter()
             .map(|(place, is_search)| PartStanding::missing(*place, *is_search));
         let parts: Vec<PartStanding> = entered.chain(announced).collect();
         standing(&versions.whereabouts, &parts, false)

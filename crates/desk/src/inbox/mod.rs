@@ -339,7 +339,9 @@ impl Inbox {
         change(&mut changed);
         // A clerk who compared an e-mail with an untyped order could not recognise it.
         if !known.has_typed_reference() && changed.has_typed_reference() {
-            let compared: Vec<(Digest, Case)> = (contents.cases().iter())
+            let compared: Vec<(Digest, Case)> = contents
+                .cases()
+                .iter()
                 .filter(|(_, mail)| mail.is_compared_with(id) && !mail.is_in(id))
                 .map(|(other, mail)| (*other, mail.clone()))
                 .collect();

@@ -104,7 +104,9 @@ async fn is_logged(desk: &Desk, entry: &AuthorityEntry, arrival: &Case) -> Resul
 /// Returns the arrival of a request, if the caller is a clerk wherever its order was entered.
 fn case_of(desk: &Call<Desk>, of: OfRequest) -> Result<(Digest, Case), Problem> {
     check_connected(desk)?;
-    let (id, arrival, _) = (desk.inbox.of_request(of.jurisdiction, of.request))
+    let (id, arrival, _) = desk
+        .inbox
+        .of_request(of.jurisdiction, of.request)
         .ok_or_else(|| Problem::missing("request", "the desk's inbox does not have its order"))?;
     if !covers(&desk.reach(&desk.caller, Post::Clerk)?, &arrival) {
         return Err(forbidden(
@@ -189,7 +191,9 @@ pub(crate) async fn send(
     if !is_logged(&desk, authority, &arrival).await? {
         return Err(not_logged(authority));
     }
-    let file = (BASE64_STANDARD.decode(&new.file).ok())
+    let file = BASE64_STANDARD
+        .decode(&new.file)
+        .ok()
         .filter(|file| file.len() <= MAILED_FILE_BYTES && new.kind.fits(file))
         .ok_or_else(|| {
             let reason = "neither a letter as a PDF nor an encrypted answer, of at most 16 MiB";
@@ -203,7 +207,11 @@ pub(crate) async fn send(
     let language = mail_language(&register, authority);
     let denies = |view: &_| is_denial(view) || Reply::nobody_found(view, language).is_some();
     let (mut completes, mut has_denial) = (Vec::new(), false);
-    for entry in (arrival.entries.iter()).filter(|it| new.requests.contains(&it.request)) {
+    for entry in arrival
+        .entries
+        .iter()
+        .filter(|it| new.requests.contains(&it.request))
+    {
         let view = read_request(&desk.cluster, entry.jurisdiction, entry.request).await?;
         has_denial |= denies(&view);
         if let Some(completion) = Completion::of(&view, clock::now()) {
@@ -212,7 +220,10 @@ pub(crate) async fn send(
         }
     }
     let view = read_request(&desk.cluster, of.jurisdiction, of.request).await?;
-    let reference: String = (view.request.reference.chars())
+    let reference: String = view
+        .request
+        .reference
+        .chars()
         .filter(|letter| !letter.is_control())
         .take(MAX_REFERENCE_CHARS)
         .collect();

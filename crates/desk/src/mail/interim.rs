@@ -35,8 +35,9 @@ fn conflict(field: &str, code: &'static str, reason: &str) -> Problem {
 
 /// Returns the address and the language of an active authority.
 fn addressee<'a>(register: &'a Register, authority: &Name) -> Option<(&'a str, Language)> {
-    let entry =
-        (register.authority(authority)).filter(|it| it.status == AuthorityStatus::Active)?;
+    let entry = register
+        .authority(authority)
+        .filter(|it| it.status == AuthorityStatus::Active)?;
     let address = addresses(&entry.callback_contact).next()?;
     Some((address, mail_language(register, entry)))
 }
@@ -77,7 +78,9 @@ pub(super) fn check(
             let reason = "it is not the address of an active authority in the desk's register";
             conflict("shown_address", "other_address", reason)
         })?;
-    (BASE64_STANDARD.decode(&new.file).ok())
+    BASE64_STANDARD
+        .decode(&new.file)
+        .ok()
         .filter(|file| file.len() <= MAILED_FILE_BYTES && MailKind::Letter.fits(file))
         .map(|file| (language, file))
         .ok_or_else(|| Problem::input("file", "malformed", "not a PDF of at most 16 MiB"))

@@ -55,7 +55,10 @@ impl Inbox {
             let orders = case.entered_orders().into_iter().filter(|_| has_note);
             mail.could_change(&order).then(|| EarlierCase {
                 id,
-                name: (order.references.first().cloned())
+                name: order
+                    .references
+                    .first()
+                    .cloned()
                     .unwrap_or_else(|| case.subject().to_owned()),
                 at: case.received_at,
                 is_open: order.is_open,

@@ -237,8 +237,11 @@ impl Mailroom {
         now: Timestamp,
     ) -> io::Result<()> {
         let stored = self.inbox.get(arrival).ok_or(io::ErrorKind::NotFound)?;
-        let (own, others): (Vec<Dispatch>, Vec<Dispatch>) =
-            (stored.mail.dispatches.into_iter()).partition(|it| it.mail.id == id);
+        let (own, others): (Vec<Dispatch>, Vec<Dispatch>) = stored
+            .mail
+            .dispatches
+            .into_iter()
+            .partition(|it| it.mail.id == id);
         let Some(own) = own.first().filter(|it| it.mail.delivery < delivery) else {
             return Ok(());
         };

@@ -58,7 +58,9 @@ async fn receive(
     State(current): State<Arc<Current<Desk>>>,
     Json(mail): Json<Incoming>,
 ) -> Result<Json<Nothing>, Problem> {
-    let files: Vec<Vec<u8>> = (mail.files.iter())
+    let files: Vec<Vec<u8>> = mail
+        .files
+        .iter()
         .map(|file| BASE64_STANDARD.decode(file))
         .collect::<Result<_, _>>()
         .map_err(|_| Problem::input("files", "malformed", "not base64"))?;
@@ -75,10 +77,13 @@ async fn receive(
     }
     let desk = current.get();
     let own = desk.clone();
-    desk.in_inbox(move |_| (own.mailroom).receive(&mail, &files, &own.register.get(), clock::now()))
-        .await?
-        .map(|()| Json(Nothing {}))
-        .map_err(|NoRoom(reason)| Problem::new(StatusCode::CONFLICT, "files", "inbox_full", reason))
+    desk.in_inbox(move |_| {
+        own.mailroom
+            .receive(&mail, &files, &own.register.get(), clock::now())
+    })
+    .await?
+    .map(|()| Json(Nothing {}))
+    .map_err(|NoRoom(reason)| Problem::new(StatusCode::CONFLICT, "files", "inbox_full", reason))
 }
 
 async fn exchange(

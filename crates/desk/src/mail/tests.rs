@@ -52,7 +52,9 @@ fn deliver(room: &Mailroom, mail: &Incoming) -> Digest {
     let files = [bailiwick_random::bytes::<16>().to_vec()];
     let stored = room.receive(mail, &files, &register(), MONDAY);
     assert_eq!(stored.expect("a disk"), Ok(()));
-    let found = (room.inbox).select(|it| it.mail.fingerprint == Some(mail.fingerprint));
+    let found = room
+        .inbox
+        .select(|it| it.mail.fingerprint == Some(mail.fingerprint));
     assert_eq!(found.len(), 1);
     found[0].0
 }

@@ -26,15 +26,19 @@ impl Mailroom {
     /// Returns the case of the desk's e-mail that `mail` confirms or refers to, and records a
     /// confirmation or a bounce there. Only that e-mail's readers know its random id and its code.
     pub(super) fn join_case(&self, mail: &Incoming, now: Timestamp) -> io::Result<Option<Digest>> {
-        let confirmed = (mail.receipts.iter())
+        let confirmed = mail
+            .receipts
+            .iter()
             .filter_map(|code| self.find_dispatch(|it| it.receipt == Some(*code)));
         let mut case = None;
         for (arrival, dispatch) in confirmed {
             self.advance(arrival, dispatch.mail.id, Delivery::Confirmed, now)?;
             case = case.or(Some(arrival));
         }
-        let referred =
-            (mail.references.iter()).find_map(|id| self.find_dispatch(|it| it.mail.id == *id));
+        let referred = mail
+            .references
+            .iter()
+            .find_map(|id| self.find_dispatch(|it| it.mail.id == *id));
         if let Some((arrival, dispatch)) = referred.as_ref().filter(|_| mail.is_bounce) {
             self.advance(*arrival, dispatch.mail.id, Delivery::Bounced, now)?;
         }

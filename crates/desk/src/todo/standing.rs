@@ -148,7 +148,9 @@ impl Listing<'_> {
             standing.is_unchecked |= is_held;
             let mut listed = self.listed(&standing, parts, case.received_at);
             // Later mail becomes the case's task only when its records are about to be used or denied.
-            let denies = (parts.iter()).any(|part| part.standing.state == RequestState::NoData);
+            let denies = parts
+                .iter()
+                .any(|part| part.standing.state == RequestState::NoData);
             let uses_records = |duty| {
                 matches!(duty, Duty::Find | Duty::Open | Duty::Send)
                     || (denies && duty == Duty::Letter)

@@ -51,15 +51,20 @@ fn vaults_not_told(reason: &str) -> Problem {
 }
 
 fn has_request(arrival: &Case, of: OfRequest) -> bool {
-    (arrival.entries.iter())
+    arrival
+        .entries
+        .iter()
         .any(|entry| entry.jurisdiction == of.jurisdiction && entry.request == of.request)
 }
 
 impl Desk {
     /// Returns an arrival with at least one request, if the caller works in all its jurisdictions.
     fn own_case(&self, caller: &Identity, id: Digest) -> Result<Case, Problem> {
-        let arrival =
-            (self.inbox.get(id).filter(|it| !it.entries.is_empty())).ok_or_else(no_case)?;
+        let arrival = self
+            .inbox
+            .get(id)
+            .filter(|it| !it.entries.is_empty())
+            .ok_or_else(no_case)?;
         if covers(&self.reach(caller, Post::Clerk)?, &arrival) {
             return Ok(arrival);
         }
@@ -75,7 +80,10 @@ impl Desk {
         for entry in &arrival.entries {
             let view = find_request(&self.cluster, entry.jurisdiction, entry.request).await?;
             // The id covers the request's subjects, so a vault cannot have another user told.
-            if (view.as_ref()).is_some_and(|view| view.request.id() != entry.request) {
+            if view
+                .as_ref()
+                .is_some_and(|view| view.request.id() != entry.request)
+            {
                 let reason = "the vaults returned another request";
                 return Err(conflict("request", "conflict", reason));
             }
@@ -100,13 +108,15 @@ impl Desk {
             parts.push(part);
         }
         for part in &mut parts {
-            let policy =
-                (part.view.as_ref()).and_then(|view| self.policies.get(&view.request.forum));
+            let policy = part
+                .view
+                .as_ref()
+                .and_then(|view| self.policies.get(&view.request.forum));
             part.law = policy.and_then(|file| file.policy.law());
         }
         let now = clock::now();
         let mut findings = Findings::new(&parts, now);
-        findings.secret_until = (findings.secret_until).max(self.inbox.extended_elsewhere(id));
+        findings.secret_until = findings.secret_until.max(self.inbox.extended_elsewhere(id));
         let users = Users::new(&parts, |place| {
             Some(&self.custodies.get(&place)?.pseudonyms)
         });
@@ -140,7 +150,9 @@ impl Desk {
         };
         let events = history::events(&self.cluster, of, &Signers::default()).await?;
         let settled = Some(Stated::NoticeSettled.as_str());
-        Ok((events.iter()).any(|it| it.what == "stated" && it.outcome.as_deref() == settled))
+        Ok(events
+            .iter()
+            .any(|it| it.what == "stated" && it.outcome.as_deref() == settled))
     }
 
     /// Updates the notice of every case that may have changed, and closes the cases that are over.
@@ -209,7 +221,9 @@ impl Desk {
     }
 
     async fn refresh_where(&self, is_wanted: impl Fn(&Case) -> bool + Send) {
-        let ids = (self.inbox).collect(|id, arrival| is_wanted(arrival).then_some(id));
+        let ids = self
+            .inbox
+            .collect(|id, arrival| is_wanted(arrival).then_some(id));
         let mut failures = 0;
         for id in ids {
             failures += usize::from(self.refresh_notice(id).await.is_err());
@@ -288,7 +302,9 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<NoticeCas
     let mut case = NoticeCase::default();
     case.stage = arrival.notice_stage(now);
     case.assignee.clone_from(&arrival.assignee);
-    case.due = (arrival.notice_due(desk.config.notice_time(), now)).map(Into::into);
+    case.due = arrival
+        .notice_due(desk.config.notice_time(), now)
+        .map(Into::into);
     case.secret_until = arrival.secret_until().map(Into::into);
     case.extensions.clone_from(&record.extensions);
     case.restored_from = desk.inbox.unchecked_since(asked.arrival).map(Into::into);
@@ -297,7 +313,9 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<NoticeCas
     case.delivered = count(reported(Some(true)));
     case.undeliverable = count(reported(Some(false)));
     case.stopped = count(reported(None)).saturating_sub(case.waiting);
-    case.kept_until = (arrival.closed_at).map(|at| at.plus(desk.config.kept_time()).into());
+    case.kept_until = arrival
+        .closed_at
+        .map(|at| at.plus(desk.config.kept_time()).into());
     if let Some(confirmation) = &record.confirmation {
         case.confirmed_by = Some(confirmation.by.clone());
         case.confirmed_at = Some(confirmation.at.into());
@@ -361,7 +379,9 @@ fn name_users(desk: &Desk, mut users: Users, list: &str) -> Result<Users, Proble
         .map_err(|_| Problem::input("list", "malformed", "not base64"))?;
     let places: BTreeSet<_> = users.unnamed.keys().map(|(place, _)| *place).collect();
     for place in places {
-        let wanted = (users.unnamed.keys())
+        let wanted = users
+            .unnamed
+            .keys()
             .filter_map(|(of, subject)| (*of == place).then_some(*subject))
             .collect();
         let looked = look_in(list.clone(), &desk.custody(place)?.pseudonyms, wanted);
@@ -449,7 +469,8 @@ pub(super) async fn report(
     delivery: NoticeDelivery,
 ) -> Result<Nothing, Problem> {
     let notice = asked.notice;
-    let id = (desk.inbox)
+    let id = desk
+        .inbox
         .collect(|id, arrival| arrival.notice.reports.contains_key(&notice).then_some(id))
         .pop()
         .ok_or_else(|| Problem::missing("notice", "the desk does not have it"))?;

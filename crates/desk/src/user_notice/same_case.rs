@@ -23,7 +23,10 @@ struct CaseName {
 }
 
 fn case_names(arrival: &Case) -> impl Iterator<Item = CaseName> {
-    (arrival.entries.iter()).filter_map(|entry| serde_json::from_str(&entry.order).ok())
+    arrival
+        .entries
+        .iter()
+        .filter_map(|entry| serde_json::from_str(&entry.order).ok())
 }
 
 impl Inbox {
@@ -90,7 +93,8 @@ impl Inbox {
     pub(super) fn offered(&self, now: Timestamp) -> Vec<Confirmation> {
         let mut confirmed = self.collect(|id, arrival| Some((id, arrival.offered(now)?.clone())));
         confirmed.sort_by_key(|(_, confirmation)| confirmation.at);
-        (confirmed.into_iter())
+        confirmed
+            .into_iter()
             .filter(|(id, _)| self.extended_elsewhere(*id).is_none_or(|end| end <= now))
             .map(|(_, confirmation)| confirmation)
             .take(NOTICES_AT_ONCE)
@@ -99,7 +103,8 @@ impl Inbox {
 
     /// Stops the notices of the case's other arrivals, and has the desk work out their secrecy again.
     pub(super) fn reopen_same_case(&self, id: Digest) -> io::Result<()> {
-        (self.of_same_case(id, |_| true).into_iter())
+        self.of_same_case(id, |_| true)
+            .into_iter()
             .try_for_each(|(other, _)| self.update(other, |arrival| arrival.notice.reopen()))
     }
 }

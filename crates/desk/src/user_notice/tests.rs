@@ -91,8 +91,10 @@ impl Request {
         match self.fate {
             Fate::Searched => view.request.purpose = Purpose::Search,
             Fate::Annulled => view.releases.push((Role::Workflow, slot(1), 1)),
-            Fate::Answered => (view.awaited).extend(
-                (self.gag.filter(|end| today < *end)).map(|end| Awaited::Secrecy(time(end))),
+            Fate::Answered => view.awaited.extend(
+                self.gag
+                    .filter(|end| today < *end)
+                    .map(|end| Awaited::Secrecy(time(end))),
             ),
             Fate::InReview | Fate::Refused => {}
         }
@@ -144,7 +146,8 @@ impl Model {
 
     /// Returns the accounts that the backend may see.
     fn visible(&self) -> BTreeSet<String> {
-        (self.disclosures().map(|it| it.account.to_owned()))
+        self.disclosures()
+            .map(|it| it.account.to_owned())
             .filter(|it| self.is_confirmed && self.may_tell() && !self.reported.contains(it))
             .collect()
     }
@@ -214,11 +217,17 @@ impl History {
     fn refresh(&mut self, is_hourly: bool) -> Users {
         let (model, key) = (&mut self.model, key());
         let now = time(model.today);
-        let parts: Vec<_> = (model.requests.iter().map(|it| it.part(model.today))).collect();
+        let parts: Vec<_> = model
+            .requests
+            .iter()
+            .map(|it| it.part(model.today))
+            .collect();
         if !is_hourly || self.arrival.needs_findings(now) {
             self.arrival.note_findings(Findings::new(&parts, now), now);
         }
-        model.finished = (model.is_done()).then(|| model.finished.unwrap_or(model.today));
+        model.finished = model
+            .is_done()
+            .then(|| model.finished.unwrap_or(model.today));
         let is_unsettled = model.disclosures().any(|it| !it.is_settled);
         assert_eq!(
             self.arrival.notice_stage(now) == NoticeStage::Due,
@@ -280,7 +289,9 @@ impl History {
             }
             19..=22 => {
                 let users = self.refresh(false);
-                let confirmed = (self.arrival).confirm_notice(ARRIVAL, users, name(clerk), now);
+                let confirmed = self
+                    .arrival
+                    .confirm_notice(ARRIVAL, users, name(clerk), now);
                 let model = &mut self.model;
                 let is_allowed = model.may_tell() && !model.is_confirmed;
                 assert_eq!(confirmed.is_ok(), is_allowed, "confirming: {model:?}");
@@ -315,7 +326,9 @@ impl History {
         }
         assert_eq!(seen, model.visible(), "the backend sees: {model:?}");
         let has_expired = self.arrival.has_expired(DAY * KEPT_DAYS, now);
-        let expected = (model.finished).is_some_and(|day| day + KEPT_DAYS <= model.today);
+        let expected = model
+            .finished
+            .is_some_and(|day| day + KEPT_DAYS <= model.today);
         assert_eq!(has_expired, expected, "the files: {model:?}");
         assert!(!has_expired || model.is_done(), "too early: {model:?}");
         (seen.len(), has_expired)

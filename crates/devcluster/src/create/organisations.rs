@@ -154,7 +154,9 @@ impl Maker {
             (Kind::Backend, BACKEND),
             (Kind::Auditor, AUDITOR),
         ];
-        for (kind, id) in (staff.into_iter()).chain(PANEL.map(|(_, person)| (Kind::Panel, person)))
+        for (kind, id) in staff
+            .into_iter()
+            .chain(PANEL.map(|(_, person)| (Kind::Panel, person)))
         {
             cards.push(self.card(kind, id)?);
         }

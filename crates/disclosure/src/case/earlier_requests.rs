@@ -191,7 +191,9 @@ impl EarlierRequests {
         let Some(own) = self.requests.get(&id).filter(|own| at < own.deleted_at) else {
             return BTreeSet::new();
         };
-        let searches = (self.searches.iter())
+        let searches = self
+            .searches
+            .iter()
             .filter(|search| !self.is_search(id) && place(**search) < place(id))
             .filter_map(|search| self.requests.get(search))
             .filter(|search| {

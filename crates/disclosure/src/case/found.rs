@@ -237,7 +237,8 @@ impl SearchResultSources<'_> {
         let header = record.verify(certificate.body(), edge)?;
         let jurisdiction = self.trust.jurisdiction();
         let kind = identifier.category();
-        let subject = (self.pseudonyms)
+        let subject = self
+            .pseudonyms
             .first_pseudonym(label.pseudonym_version, label.subject)
             .filter(|_| (label.jurisdiction, label.category) == (jurisdiction, kind))
             .ok_or(SearchResultRefusal::Elsewhere)?;

@@ -27,7 +27,9 @@ impl CaseAssembly<'_> {
         };
         let quorum = |id: RequestId| {
             let forum = self.sources.earlier.forum(id);
-            (forum.into_iter().chain([self.request.jurisdiction]))
+            forum
+                .into_iter()
+                .chain([self.request.jurisdiction])
                 .filter_map(|place| self.sources.policies.get(place)?.quorum().rights_panel)
                 .fold(2, u8::max)
         };
@@ -46,7 +48,9 @@ impl CaseAssembly<'_> {
     fn is_approved_before(&self, index: u64) -> bool {
         let trust = self.sources.trust;
         let history = self.sources.follower.facts().request(self.request.id());
-        let seats: BTreeSet<_> = (history.iter().flat_map(|history| history.decisions()))
+        let seats: BTreeSet<_> = history
+            .iter()
+            .flat_map(|history| history.decisions())
             .filter(|logged| logged.place.index < index)
             .filter_map(|logged| {
                 let (approval, said) = (&logged.approval, &logged.approval.statement);
@@ -92,7 +96,10 @@ fn refusal_leaf(
 /// neither ended nor been released. They were assessed without its refusal, so the approver must
 /// look at them again. The list is empty unless that request has ended after a vote against it.
 pub fn entered_meanwhile(follower: &LogFollower, refused: RequestId) -> Vec<RequestId> {
-    let entry = (follower.facts().request(refused)).and_then(|history| history.logged());
+    let entry = follower
+        .facts()
+        .request(refused)
+        .and_then(|history| history.logged());
     let Some((entry, refusal)) = entry.zip(refusal_leaf(follower, refused, || u8::MAX)) else {
         return Vec::new();
     };

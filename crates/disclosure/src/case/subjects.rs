@@ -289,11 +289,14 @@ impl<'a> OpenedOrder<'a> {
             }
         }
         let accounts = &self.document.accounts;
-        let identifiers = (accounts.iter())
+        let identifiers = accounts
+            .iter()
             .filter_map(|account| Identifier::parse(account))
             .flat_map(|identifier| identifier.forms())
             .map(|form| form.pseudonym(pseudonyms));
-        let all_names = (pseudonyms.pseudonyms_by_account(accounts).into_values())
+        let all_names = pseudonyms
+            .pseudonyms_by_account(accounts)
+            .into_values()
             .flatten()
             .chain(identifiers)
             .chain(named_subjects.iter().copied())
@@ -551,7 +554,8 @@ fn check_keys(
     if request.purpose != Purpose::Search && needed != got {
         return Err(SubjectRefusal::Keys { needed, got });
     }
-    let all_subjects = (named_subjects.iter())
+    let all_subjects = named_subjects
+        .iter()
         .flat_map(|first| pseudonyms.all_pseudonyms(*first).take(usize::from(got)))
         .collect();
     check_subjects(&request.scope, &all_subjects)?;

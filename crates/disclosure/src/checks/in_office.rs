@@ -20,15 +20,21 @@ pub fn approvers_in_office<'a>(
     role: Role,
 ) -> Vec<(&'a Name, BTreeSet<&'a Name>)> {
     let seated = certificate.body().committee(role);
-    (trust.committee(role).members.iter())
+    trust
+        .committee(role)
+        .members
+        .iter()
         .filter(|approver| {
-            (seated.member(approver.slot))
+            seated
+                .member(approver.slot)
                 .is_some_and(|member| member.identity == approver.identity)
         })
         .map(|approver| {
             let slot = approver.slot;
             let seat = Seat { role, slot };
-            let people: BTreeSet<&Name> = (approver.reviewers.iter())
+            let people: BTreeSet<&Name> = approver
+                .reviewers
+                .iter()
                 .filter(|person| later.admission(certificate, seat, &person.key).is_some())
                 .map(|reviewer| &reviewer.person)
                 .collect();

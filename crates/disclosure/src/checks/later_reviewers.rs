@@ -61,7 +61,10 @@ impl<'a> LaterReviewers<'a> {
             return Some(Admission::Immediate);
         }
         let names_key = |later: &&VerifiedCertificate| {
-            (later.body().committee(role).member(slot))
+            later
+                .body()
+                .committee(role)
+                .member(slot)
                 .is_some_and(|now| now.identity == member.identity && now.reviewers.contains(key))
         };
         self.newest.filter(names_key)?;
@@ -97,7 +100,9 @@ fn has_signers_in_office(certificate: &VerifiedCertificate, trust: &TrustRoster)
         let signers = certificate.certificate().body.committee(role);
         let in_office = signers.members.iter().filter(|signer| {
             !certificate.was_absent(role, signer.slot)
-                && (trust.committee(role).member(signer.slot))
+                && trust
+                    .committee(role)
+                    .member(signer.slot)
                     .is_some_and(|member| member.identity == signer.identity)
         });
         in_office.count() >= usize::from(signers.threshold.needed())

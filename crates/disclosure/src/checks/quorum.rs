@@ -373,7 +373,10 @@ impl Ballot<'_> {
             if statement.decision != Decision::Approve {
                 refused.insert(seat);
             } else if is_asked && self.now < wait.0 {
-                next = (next.into_iter().chain([wait])).min_by_key(|(until, _)| *until);
+                next = next
+                    .into_iter()
+                    .chain([wait])
+                    .min_by_key(|(until, _)| *until);
             } else if is_asked {
                 counted.entry(seat).or_insert_with(|| CountedDecision {
                     seat,
@@ -411,7 +414,9 @@ impl Ballot<'_> {
     /// member's trust file.
     fn key_owner(&self, seat: Seat, key: &IdentityKey) -> Option<&Name> {
         let person = self.trust.roster().reviewer(seat.role, seat.slot, key)?;
-        let of_slot = (self.certificates.values())
+        let of_slot = self
+            .certificates
+            .values()
             .all(|certificate| self.later.admission(certificate, seat, key).is_some());
         of_slot.then_some(person)
     }

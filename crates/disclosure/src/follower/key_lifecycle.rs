@@ -232,7 +232,9 @@ impl KeyLifecycle {
             .entry(signed.update.certificate)
             .or_default();
         if updates.iter().all(|(known, _)| known != signed) {
-            let logged_at = (updates.last()).map_or(Timestamp(0), |(_, at)| at.plus(ROSTER_DELAY));
+            let logged_at = updates
+                .last()
+                .map_or(Timestamp(0), |(_, at)| at.plus(ROSTER_DELAY));
             updates.push((signed.clone(), logged_at.min(repeated_at)));
         }
     }

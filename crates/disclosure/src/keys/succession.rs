@@ -45,13 +45,18 @@ impl SeenUpdates {
 
     /// Returns whether every logged key certificate has been noted.
     pub fn has_all_certificates(&self, facts: &LogFacts) -> bool {
-        (facts.certificates()).all(|id| self.0.contains_key(&Digest(id.0)))
+        facts
+            .certificates()
+            .all(|id| self.0.contains_key(&Digest(id.0)))
     }
 
     /// Records the key certificates among the first `cosigned` leaves that were not seen before.
     pub fn note_certificates(&mut self, facts: &LogFacts, cosigned: u64, now: Timestamp) {
-        let is_cosigned =
-            |id: &CertificateId| (facts.certificate(*id)).is_some_and(|leaf| leaf.index < cosigned);
+        let is_cosigned = |id: &CertificateId| {
+            facts
+                .certificate(*id)
+                .is_some_and(|leaf| leaf.index < cosigned)
+        };
         for id in facts.certificates().filter(is_cosigned) {
             self.0.entry(Digest(id.0)).or_insert(now);
         }

@@ -378,7 +378,9 @@ fn an_admitted_authority_needs_the_log_and_the_own_register() {
     let invalid = refusing_disposition(1, RefusalCode::InvalidIssuingAuthority);
     let mut story = Story::new();
     story.world.use_policy(|_| {
-        (POLICY.replace("[\"tribunal-paris\", ", "[")).replace("# registered =", "registered =")
+        POLICY
+            .replace("[\"tribunal-paris\", ", "[")
+            .replace("# registered =", "registered =")
     });
     let recipient = &mut story.world.trust.recipients[0];
     (recipient.authorities, recipient.any_authority) = (Vec::new(), true);

@@ -72,7 +72,8 @@ impl Office {
     fn see_log(&mut self) {
         self.world.sync();
         let follower = &self.world.follower;
-        (self.seen).note_certificates(follower.facts(), follower.size(), self.world.now);
+        self.seen
+            .note_certificates(follower.facts(), follower.size(), self.world.now);
     }
 
     fn certify(&mut self) -> VerifiedCertificate {
@@ -256,7 +257,10 @@ fn the_other_committee_certifies_no_reviewer_that_its_trust_file_lacks() {
         .map(|_| DraftKeys::generate(&mut world.rng, 1))
         .collect();
     let body = offered_body(&world.members, &keys, &world.trust, Digest([1; 32]));
-    let refusals: Vec<_> = (world.members.iter().zip(&keys))
+    let refusals: Vec<_> = world
+        .members
+        .iter()
+        .zip(&keys)
         .filter(|(member, _)| member.seat.role == Role::LegalReview)
         .map(|(member, keys)| member.keys.sign_certificate(&body, &unchanged, keys).err())
         .collect();
@@ -278,7 +282,9 @@ fn a_certificate_needs_a_quorum_of_signers_who_are_in_office() {
         let mut displaced = Vec::new();
         for index in 0..replaced {
             let slot = world.trust.roster.legal_review.members[index].slot;
-            let at = (world.members.iter())
+            let at = world
+                .members
+                .iter()
                 .position(|member| member.seat == seat(Role::LegalReview, slot.number()))
                 .unwrap();
             let name = world.members[at].keys.name().clone();
@@ -286,7 +292,9 @@ fn a_certificate_needs_a_quorum_of_signers_who_are_in_office() {
             world.trust.roster.legal_review.members[index].identity = keys.identity();
             displaced.push((at, std::mem::replace(&mut world.members[at].keys, keys)));
             if are_former {
-                (trust.former).push(former(world, Role::LegalReview, index, Departure::Stolen));
+                trust
+                    .former
+                    .push(former(world, Role::LegalReview, index, Departure::Stolen));
             }
         }
         office.log_certificate();
@@ -337,7 +345,10 @@ fn an_absent_member_accepts_no_reviewer_until_it_has_signed() {
         .map(|_| DraftKeys::generate(&mut world.rng, 1))
         .collect();
     let body = offered_body(&world.members, &keys, &world.trust, Digest([1; 32]));
-    let mut signatures: Vec<_> = (world.members.iter().zip(&keys))
+    let mut signatures: Vec<_> = world
+        .members
+        .iter()
+        .zip(&keys)
         .map(|(member, keys)| {
             member
                 .keys

@@ -388,7 +388,9 @@ fn an_approver_that_joins_after_a_restore_knows_the_earlier_successors() {
     sign_and_log_update(&mut world, &mut roster, first, &after);
     world.now = world.now.plus(DAY);
     let [leaving, stays, third, fourth] = signer_seats();
-    let update = (roster.propose((leaving.role, leaving.slot), Departure::Lost, None)).unwrap();
+    let update = roster
+        .propose((leaving.role, leaving.slot), Departure::Lost, None)
+        .unwrap();
     let sign =
         |seat: Seat| update.sign(seat.role, seat.slot, world.member(seat).keys.signing_key());
     let successor = seat(Role::Workflow, 3);

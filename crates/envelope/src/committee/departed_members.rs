@@ -52,7 +52,8 @@ impl FormerMember {
     /// cause. An approver can have several entries, and those for reviewers who left earlier do not
     /// show what became of it afterwards.
     pub fn is_distrusted(&self, former: &[Self]) -> bool {
-        (former.iter())
+        former
+            .iter()
             .any(|entry| entry.identity == self.identity && entry.departure.lowers_the_threshold())
     }
 

@@ -225,7 +225,10 @@ impl KeyReserve {
             .is_ok()
         };
         (1..=RESERVE_RUNS).contains(&self.runs.len())
-            && (self.runs.iter()).all(|run| run.keys.len() == run.periods.len() && is_signed(run))
+            && self
+                .runs
+                .iter()
+                .all(|run| run.keys.len() == run.periods.len() && is_signed(run))
     }
 
     /// Describes the reserve without its keys.

@@ -213,7 +213,10 @@ impl SignedContinuation {
         let departed = former
             .filter(|member| member.role == role)
             .map(|member| (member.slot, member.identity));
-        let slots: BTreeSet<Slot> = (roster.committee(role).members.iter())
+        let slots: BTreeSet<Slot> = roster
+            .committee(role)
+            .members
+            .iter()
             .map(|member| (member.slot, member.identity))
             .chain(departed)
             .filter(has_signed)

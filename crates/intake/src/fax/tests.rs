@@ -52,7 +52,9 @@ fn write(pages: &[Page<'_>], is_big_endian: bool) -> Vec<u8> {
             (Tag::ImageLength, 2),
             (Tag::Compression, 4),
         ];
-        let fields = (changes.iter().chain(&usual))
+        let fields = changes
+            .iter()
+            .chain(&usual)
             .map(|(tag, value)| (*tag, vec![*value as usize]))
             .chain([
                 (Tag::StripOffsets, offsets),

@@ -65,7 +65,8 @@ impl UnreadFormat {
                     file.get(at..)
                         .is_some_and(|rest: &[u8]| rest.starts_with(mark))
                 };
-                let (.., name) = (FORMATS.into_iter())
+                let (.., name) = FORMATS
+                    .into_iter()
                     .map(|(start, name)| (0, start, name))
                     .chain(LATER_MARKS)
                     .find(|(at, mark, _)| has(*at, *mark))?;

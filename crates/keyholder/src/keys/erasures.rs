@@ -185,7 +185,9 @@ impl Erasures {
     ) -> Result<(), FollowerError> {
         let next = self.progress.queue.pop_front();
         let follower = connection.log();
-        let closed = (follower.key_lifecycle().due_periods())
+        let closed = follower
+            .key_lifecycle()
+            .due_periods()
             .find(|closed| Some(closed.kid) == next)
             .cloned();
         if let Some(closed) = closed

@@ -100,7 +100,7 @@ impl Keystore {
         };
         let seeds = match path.extension().and_then(|kind| kind.to_str()) {
             Some(PLAIN) => Some(bytes),
-            Some(SEALED) => (self.wrapping.as_ref()).and_then(|wrapping| {
+            Some(SEALED) => self.wrapping.as_ref().and_then(|wrapping| {
                 wrapping.unseal(&sealing_name(jurisdiction, stem(path)), &bytes)
             }),
             _ => return Ok(None),
@@ -135,7 +135,8 @@ impl Keystore {
         let mut paths = self.reserve_files(body.jurisdiction)?;
         paths.retain(|path| {
             stem(path).starts_with(&run)
-                && (body.members())
+                && body
+                    .members()
                     .any(|(_, member)| stem(path) == file_stem(&body.periods, &member.documents))
         });
         Ok(paths)
@@ -258,7 +259,9 @@ fn file_stem(periods: &[Period], documents: &EncapsulationKey) -> String {
 
 /// Returns a file's name without any of its extensions.
 fn stem(path: &Path) -> &str {
-    (path.file_prefix().and_then(|name| name.to_str())).unwrap_or_default()
+    path.file_prefix()
+        .and_then(|name| name.to_str())
+        .unwrap_or_default()
 }
 
 fn sealing_name(jurisdiction: Jurisdiction, stem: &str) -> String {

@@ -65,7 +65,10 @@ impl Reserve {
     ) {
         let now = clock::now();
         let seen = (certificates.verified().len(), now.seconds() / DAY.as_secs());
-        let is_early = (self.progress.next_attempt).is_some_and(|next| Instant::now() < next);
+        let is_early = self
+            .progress
+            .next_attempt
+            .is_some_and(|next| Instant::now() < next);
         if !certificates.are_keys_active() || (is_early && seen == self.progress.seen) {
             return;
         }
@@ -98,7 +101,9 @@ impl Reserve {
         let member = &self.member;
         let shard = member.shard;
         let keys = member.approver.keys.lock().await;
-        let messages: Vec<SignCertificate> = (certificates.verified().values())
+        let messages: Vec<SignCertificate> = certificates
+            .verified()
+            .values()
             .filter(|certificate| certificate.was_absent(member.seat.role, member.seat.slot))
             .filter(|certificate| !self.progress.signed.contains(&certificate.id()))
             .filter_map(|certificate| {
@@ -130,7 +135,10 @@ impl Reserve {
         let is_member = self
             .newest_certificate(connection.log(), certificates, |_| true)
             .is_some_and(|newest| {
-                (newest.body().members()).any(|(_, member)| member.identity == identity)
+                newest
+                    .body()
+                    .members()
+                    .any(|(_, member)| member.identity == identity)
             });
         let kinds = self.period_kinds(connection.log(), certificates)?;
         if !is_member || kinds.is_empty() {
@@ -139,7 +147,9 @@ impl Reserve {
         let known = connection.link.call(calls::READ_RESERVES, &shard).await?;
         let approver = self.member.approver.clone();
         let runs = run_blocking_in_background(move || {
-            (kinds.iter().flat_map(|kind| kind.runs_ahead(now)))
+            kinds
+                .iter()
+                .flat_map(|kind| kind.runs_ahead(now))
                 .map(|run| {
                     let keys = approver.keystore.reserve_for(shard.jurisdiction, &run)?;
                     Ok((run, keys))
@@ -205,7 +215,9 @@ impl Reserve {
         fits: impl Fn(&VerifiedCertificate) -> bool,
     ) -> Option<&'a VerifiedCertificate> {
         let facts = follower.facts();
-        (certificates.verified().values())
+        certificates
+            .verified()
+            .values()
             .filter(|certificate| fits(certificate))
             .max_by_key(|certificate| facts.certificate(certificate.id()).map(|place| place.index))
     }

@@ -83,7 +83,9 @@ impl ReviewService {
         let day_old = day_old_certificate(log.facts(), view.logged_at);
         let is_named = |key: &IdentityKey| {
             let names_key = |certificate| self.is_certified(jurisdiction, certificate, key);
-            (view.rosters.iter()).all(|roster| names_key(roster.certificate))
+            view.rosters
+                .iter()
+                .all(|roster| names_key(roster.certificate))
                 || day_old.is_some_and(names_key)
         };
         if passkeys.into_iter().any(is_named) {

@@ -106,7 +106,11 @@ fn admission_fault(context: &Context<'_>) -> Option<(Code, Reason)> {
             let fault = (Code::InvalidIssuingAuthority, Reason::AuthorityNotConfirmed);
             return (!entry.is_logged).then_some(fault);
         }
-        _ if (reach.authorities.iter()).any(|known| look_alike(known, asked)) => {
+        _ if reach
+            .authorities
+            .iter()
+            .any(|known| look_alike(known, asked)) =>
+        {
             return Some((Code::Authenticity, Reason::LookAlikeAuthority));
         }
         None if reach.registered.contains_key(&request.forum) => Reason::AuthorityNotRegistered,

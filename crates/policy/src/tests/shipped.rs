@@ -66,7 +66,11 @@ fn the_samples_admit_any_period_of_whole_calendar_months() {
         .chain([("playbook", installed), ("own", own_data)])
     {
         let policy = Policy::parse(text).unwrap();
-        let limits = (policy.law().unwrap().instruments.values())
+        let limits = policy
+            .law()
+            .unwrap()
+            .instruments
+            .values()
             .flat_map(|it| DataCategory::ALL.iter().filter_map(|kind| it.terms(*kind)))
             .map(|terms| terms.max_window_minutes)
             .chain([policy.limits().max_window_minutes]);

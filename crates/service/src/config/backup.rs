@@ -91,7 +91,7 @@ impl BackupSection {
             let reason = format!("must be between 1 and {longest}, which is half of keep_days");
             return Err(refuse(path, "backup.base_every_seconds", &reason));
         }
-        (self.bucket.iter()).try_for_each(|bucket| bucket.check(path))
+        self.bucket.iter().try_for_each(|bucket| bucket.check(path))
     }
 }
 
@@ -119,9 +119,13 @@ impl BucketSection {
     fn check(&self, path: &Path) -> Result<(), ConfigError> {
         let is_plain = |text: &str, marks: &str| {
             !text.is_empty()
-                && (text.chars()).all(|it| it.is_ascii_alphanumeric() || marks.contains(it))
+                && text
+                    .chars()
+                    .all(|it| it.is_ascii_alphanumeric() || marks.contains(it))
         };
-        let host = (self.endpoint.strip_prefix("https://"))
+        let host = self
+            .endpoint
+            .strip_prefix("https://")
             .or_else(|| self.endpoint.strip_prefix("http://"));
         if !host.is_some_and(|host| is_plain(host.trim_end_matches('/'), "-._:[]")) {
             let reason = "must be https://HOST[:PORT], or the same with http:// to do without TLS";

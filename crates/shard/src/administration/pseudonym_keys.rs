@@ -63,7 +63,8 @@ pub(crate) fn bring_forward(machine: &mut Machine<'_>) -> Result<(), StoreError>
         }
     }
     for entry in &mut keys {
-        let allowed = (covered.iter())
+        let allowed = covered
+            .iter()
             .filter(|(named, _)| *named < entry.key.number)
             .map(|(_, end)| *end)
             .fold(earliest.max(entry.key.not_before), Minute::max);

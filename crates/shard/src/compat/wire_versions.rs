@@ -32,7 +32,9 @@ impl CommandBody {
     fn content_feature(&self) -> Option<Feature> {
         Some(match self {
             Self::ReportEndings { endings, .. } | Self::KeepEndings { endings, .. }
-                if (endings.iter()).any(|it| matches!(it.kind, EndingKind::KeptUntil(..))) =>
+                if endings
+                    .iter()
+                    .any(|it| matches!(it.kind, EndingKind::KeptUntil(..))) =>
             {
                 Feature::EarlierCustodies
             }

@@ -62,7 +62,8 @@ pub(crate) fn call_for_keys(
     // A draft that waits for an absent member would otherwise come back to life when it returns.
     let is_replaced = |row: &DraftRow| {
         let has_signed = |member: &AbsentMember| {
-            (row.signatures.iter())
+            row.signatures
+                .iter()
                 .any(|(role, slot, _)| (*role, *slot) == (member.role, member.slot))
         };
         !absent.iter().all(has_signed)
@@ -349,7 +350,11 @@ fn add_late_signature(
     signed: MemberSignature,
 ) -> Result<(), StoreError> {
     let seat = (signed.role, signed.slot);
-    if !(row.certificate.absent_members()).is_ok_and(|absent| absent.contains(&seat)) {
+    if !row
+        .certificate
+        .absent_members()
+        .is_ok_and(|absent| absent.contains(&seat))
+    {
         return Ok(());
     }
     for signature in &mut row.certificate.signatures {

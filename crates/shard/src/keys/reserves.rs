@@ -60,7 +60,11 @@ pub(super) fn fill_draft(
         ..
     } in absent
     {
-        let planned = (draft.plan.committee(role).members.iter())
+        let planned = draft
+            .plan
+            .committee(role)
+            .members
+            .iter()
             .find(|member| member.slot == slot)
             .ok_or(CertificateRejection::NotPlanned { role, slot })?;
         let run = load(machine.reader(), role, slot)?

@@ -138,7 +138,9 @@ pub(crate) fn log_all(machine: &mut Machine<'_>) -> Result<(), StoreError> {
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn approver_count(store: &dyn ReadStore) -> Result<usize, StoreError> {
-    (store.last(PERIODS)?).map_or(Ok(0), |(_, row)| approvers_of_period(&row))
+    store
+        .last(PERIODS)?
+        .map_or(Ok(0), |(_, row)| approvers_of_period(&row))
 }
 
 /// Returns the number of approvers of a key period, given its encoded row.

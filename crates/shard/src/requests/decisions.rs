@@ -193,7 +193,9 @@ pub(super) fn check_reviewer(
     // Returns the slot's member in a later certificate, if that lists the key.
     let listed_for = |number: Option<u32>| -> Result<Option<IdentityKey>, StoreError> {
         let member = number.map(seated).transpose()?.flatten();
-        Ok((member.filter(|member| member.reviewers.contains(key))).map(|member| member.identity))
+        Ok(member
+            .filter(|member| member.reviewers.contains(key))
+            .map(|member| member.identity))
     };
     let newest = listed_for(newest_before(machine, row.leaf_index)?)?;
     let day_old = if machine.has(Feature::LaterReviewers)? {

@@ -20,7 +20,7 @@ use crate::world::*;
 /// Returns the keys of a machine whose bundle has later keys with these earliest starts.
 fn keys(starts: &[Minute]) -> PseudonymKey {
     let first = PseudonymKey::new(1, [1; 32]);
-    (starts.iter().zip(2..)).fold(first, |key, (start, secret)| {
+    starts.iter().zip(2..).fold(first, |key, (start, secret)| {
         key.with_successor(&[secret; 32], *start)
     })
 }
@@ -115,7 +115,8 @@ fn run_history(seed: u64, coverage: &mut Coverage) {
                 assert_eq!(request.subject_count(), 1);
                 outcome = world.submit(&request);
                 if let Outcome::RequestLogged { count, .. } = outcome {
-                    let asked: Vec<_> = (records.iter())
+                    let asked: Vec<_> = records
+                        .iter()
                         .filter(|(of, minute, _)| *of == account && (from..to).contains(minute))
                         .map(|(.., subject)| subject)
                         .collect();
@@ -161,7 +162,8 @@ fn every_accepted_request_and_hold_covers_the_records_under_all_keys() {
     for seed in 0..24 {
         run_history(seed, &mut coverage);
     }
-    let least = (coverage.refusals)
+    let least = coverage
+        .refusals
         .min(coverage.answers_from_several_keys)
         .min(coverage.later_records_held);
     assert!(least >= 10, "{coverage:?}");

@@ -77,7 +77,8 @@ fn with_reserves() -> World {
 }
 
 fn call(world: &mut World, plan: CertificatePlan, absent: &[Seat]) -> Outcome {
-    let absent = (absent.iter())
+    let absent = absent
+        .iter()
         .map(|&(role, slot)| {
             AbsentMember::new(role, slot, vec![IdentityKey::of(&reviewer(role, slot))])
         })

@@ -75,14 +75,18 @@ impl ExpiringBackends {
                 expires,
                 used_at: now,
                 is_renewed: false,
-                is_shared: (self.0.get(name)).is_some_and(|old| old.is_renewed || old.is_shared),
+                is_shared: self
+                    .0
+                    .get(name)
+                    .is_some_and(|old| old.is_renewed || old.is_shared),
             };
             self.0.insert(name.clone(), old);
         }
     }
 
     fn lines(&self, now: Timestamp) -> Vec<String> {
-        (self.0.iter())
+        self.0
+            .iter()
             .filter(|(_, old)| match (old.is_renewed, old.is_shared) {
                 (false, _) => now.since(old.used_at) < NOTICE,
                 (true, true) => now.since(old.used_at) < DAY,

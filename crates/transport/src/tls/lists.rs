@@ -33,15 +33,19 @@ impl Material {
         let now = now();
         let algorithms = provider().signature_verification_algorithms;
         let is_trusted = |list: &List| is_authentic(list, &self.authorities, &algorithms);
-        let in_file: Vec<List> = (self.lists.iter())
+        let in_file: Vec<List> = self
+            .lists
+            .iter()
             .filter(|list| !list.is_postdated(now) && is_trusted(list))
             .cloned()
             .collect();
         let is_superseded = |list: &List| {
-            (in_file.iter())
+            in_file
+                .iter()
                 .any(|other| other.issuer == list.issuer && list.forgets_revocations_of(other))
         };
-        let mut lists: Vec<List> = (before.into_iter())
+        let mut lists: Vec<List> = before
+            .into_iter()
             .filter(|list| is_trusted(list) && !is_superseded(list))
             .collect();
         lists.extend(in_file);
@@ -97,7 +101,10 @@ impl TlsIdentity {
 
     /// Returns the newest authentic revocation list of each authority, each as PEM.
     pub fn kept_lists_as_pem(&self) -> Vec<String> {
-        (self.current.load().kept.iter())
+        self.current
+            .load()
+            .kept
+            .iter()
             .map(|list| to_pem(&list.encoded))
             .collect()
     }
@@ -120,7 +127,10 @@ impl TlsIdentity {
         if list.is_postdated(now()) {
             return Err("it is dated in the future");
         }
-        let mut of_issuer = (current.kept.iter()).filter(|kept| kept.issuer == list.issuer);
+        let mut of_issuer = current
+            .kept
+            .iter()
+            .filter(|kept| kept.issuer == list.issuer);
         if of_issuer.any(|kept| list.forgets_revocations_of(kept)) {
             return Err("it undoes a revocation, and its number is not higher than the last one");
         }

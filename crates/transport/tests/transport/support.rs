@@ -139,7 +139,9 @@ impl Authority {
             .iter()
             .map(|uri| SanType::URI(uri.as_str().try_into().expect("ascii")))
             .chain(
-                (claims.dns.iter())
+                claims
+                    .dns
+                    .iter()
                     .map(|dns| SanType::DnsName(dns.as_str().try_into().expect("ascii"))),
             )
             .collect();

@@ -187,7 +187,9 @@ impl Vault {
             let info = query::shard_info(store)?;
             let (rows, more) = query::authorities(store, read.after.as_ref(), PAGE)?;
             let (count, mut bytes) = (rows.len(), 0);
-            let authorities: Vec<_> = (rows.into_iter().map(registered_authority))
+            let authorities: Vec<_> = rows
+                .into_iter()
+                .map(registered_authority)
                 .take_while(|authority| {
                     bytes += authority.entry.len();
                     bytes <= PAGE_BYTES

@@ -209,7 +209,8 @@ impl Vault {
             "bailiwick_backup_configured",
             None,
             "Whether this node is configured to write the group's backup while it leads",
-            (statuses.iter())
+            statuses
+                .iter()
                 .map(|status| (GroupLabels::of(status.id.0, status.kind), is_configured)),
         )?;
         metrics.gauge(

@@ -72,7 +72,11 @@ impl Source {
     /// Fails if the target cannot be listed.
     pub fn add_region(&mut self, section: BackupSection) -> LocalBoxFuture<'_, anyhow::Result<()>> {
         Box::pin(async move {
-            if (self.sections.iter()).all(|known| known.region != section.region) {
+            if self
+                .sections
+                .iter()
+                .all(|known| known.region != section.region)
+            {
                 Target::open(&section)?.survey().await?;
                 self.sections.push(section);
             }

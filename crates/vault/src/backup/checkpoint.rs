@@ -121,7 +121,9 @@ impl KnownCheckpoints {
     /// Returns a warning if a log has more approvers than checkpoints. A checkpoint does not say which
     /// approver it came from, so they can only be counted.
     pub(super) fn warn_if_too_few(&self, origin: &str, approvers: usize) -> Option<String> {
-        let given = (self.known.iter())
+        let given = self
+            .known
+            .iter()
             .filter(|known| known.origin == origin)
             .count();
         (given < approvers).then(|| {

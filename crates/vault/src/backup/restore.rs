@@ -582,7 +582,10 @@ fn check_stayed_frozen(
             .map_err(|error| StoreError(error.to_string()))
     })
     .map_err(VerifyError::from)?;
-    let cosigned = (snapshot.origin.as_ref()).and_then(|origin| options.checkpoints.of(origin));
+    let cosigned = snapshot
+        .origin
+        .as_ref()
+        .and_then(|origin| options.checkpoints.of(origin));
     let reason = if !audit.finish().is_ok_and(|facts| facts.is_frozen) {
         "it was not frozen when its snapshot was taken"
     } else if !header.linearizable {

@@ -49,7 +49,9 @@ fn photographed(order: &MailedOrder, headers: &str, text: &str) -> String {
 
 fn header<'a>(mail: &'a str, name: &str) -> anyhow::Result<&'a str> {
     let mut lines = mail.lines();
-    (lines.find_map(|line| line.strip_prefix(name)?.strip_prefix(": "))).context(name.to_owned())
+    lines
+        .find_map(|line| line.strip_prefix(name)?.strip_prefix(": "))
+        .context(name.to_owned())
 }
 
 fn save_attachment(mail: &str, path: &Path) -> anyhow::Result<()> {

@@ -643,10 +643,10 @@ fn the_pseudonyms_of_one_person_are_answered_as_one_account() {
     let key =
         bailiwick_threshold::PseudonymKey::new(1, [1; 32]).with_successor(&[2; 32], Minute(0));
     let people = [1, 2].map(|byte| SubjectPseudonym([byte; 16]));
-    let text: String = (key
+    let text: String = key
         .all_pseudonyms(people[0])
-        .map(|subject| line(Some(&subject))))
-    .collect();
+        .map(|subject| line(Some(&subject)))
+        .collect();
     let kept = Kept {
         file: folder,
         text: &text,

@@ -254,7 +254,8 @@ fn check_syntax(text: &str) -> Result<(), String> {
         return Ok(());
     };
     let reason = describe_toml_error(text, &error);
-    let column = (error.span())
+    let column = error
+        .span()
         .and_then(|span| text.get(..span.start)?.rsplit('\n').next())
         .map(|before| format!(" (column {})", before.chars().count() + 1));
     Err(reason + &column.unwrap_or_default())

@@ -439,13 +439,15 @@ impl<'a> Drill<'a> {
 fn load_intake(path: &Path) -> Result<Profile, Failure> {
     let text = std::fs::read_to_string(path).for_file(path)?;
     let base = path.parent().unwrap_or(Path::new("."));
-    let desk = (joined::complete(&text, base).ok())
+    let desk = joined::complete(&text, base)
+        .ok()
         .and_then(|text| text.parse::<toml::Table>().ok())
         .filter(|config| config.contains_key("listen"));
     let Some(config) = desk else {
         return Profile::load(path);
     };
-    let profile: toml::Table = (config.into_iter())
+    let profile: toml::Table = config
+        .into_iter()
         .filter(|(key, _)| DESK_PROFILE_KEYS.contains(&key.as_str()))
         .collect();
     Profile::parse(&profile.to_string(), base).or_usage(
@@ -481,7 +483,9 @@ fn card(recipient: &Profile) -> Result<PathBuf, Failure> {
         .as_ref()
         .ok_or_else(|| bailiwick_casework::profile::missing("recipient_key", "a recipient"))?;
     let beside = RecipientCard::beside(key);
-    let bundled = (recipient.trust.as_ref())
+    let bundled = recipient
+        .trust
+        .as_ref()
         .map(|trust| trust.with_file_name(format!("keys/{}.card.toml", recipient.name)))
         .filter(|bundled| bundled.exists() && !beside.exists());
     Ok(bundled.unwrap_or(beside))

@@ -38,7 +38,9 @@ impl RunningApprover {
 
     fn offer(&self, bundle: &Path) -> Result<(), String> {
         std::fs::copy(bundle, &self.joined.offered).unwrap();
-        (self.joined.refresh()).map_err(|error| format!("{error:#}"))?;
+        self.joined
+            .refresh()
+            .map_err(|error| format!("{error:#}"))?;
         self.tls.reload().unwrap();
         assert_eq!(
             *self.trust.read().unwrap(),

@@ -352,7 +352,10 @@ async fn an_order_that_cannot_be_expressed_leads_to_the_last_address_or_a_questi
 
 /// Returns whether the form hides a field, even without its script.
 fn hides(page: &Page, field: &str) -> bool {
-    let (before, _) = (page.text.split_once(&format!(" id=\"{field}\""))).expect(field);
+    let (before, _) = page
+        .text
+        .split_once(&format!(" id=\"{field}\""))
+        .expect(field);
     let (_, tag) = before.rsplit_once("<div class=\"field").expect("a field");
     tag.split('\n')
         .next()

@@ -30,7 +30,9 @@ impl AssignmentForm {
     /// Builds the form for the case of the arrival `id`.
     pub(super) fn new(visit: &Visit, id: Digest, assignment: Assignment) -> Self {
         let assignee = assignment.assignee.as_ref();
-        let (own, colleagues): (Vec<_>, Vec<_>) = (assignment.clerks.iter())
+        let (own, colleagues): (Vec<_>, Vec<_>) = assignment
+            .clerks
+            .iter()
             .filter(|clerk| Some(*clerk) != assignee)
             .cloned()
             .partition(|clerk| *clerk == visit.person);

@@ -57,8 +57,14 @@ pub(super) async fn notes(visit: &Visit, of: &OfRequest) -> CallNotes {
             .map(|kept| kept.map_or_else(|| case_number(request), |kept| kept.arrival.short()));
         let mut details = Vec::from_iter(number);
         details.push(jurisdiction.to_string());
-        details.extend((call.is_same_order).then(|| visit.say(w::SAME_ORDER).to_owned()));
-        details.extend((call.is_emergency).then(|| visit.say(queue::EMERGENCY).to_owned()));
+        details.extend(
+            call.is_same_order
+                .then(|| visit.say(w::SAME_ORDER).to_owned()),
+        );
+        details.extend(
+            call.is_emergency
+                .then(|| visit.say(queue::EMERGENCY).to_owned()),
+        );
         let label = format!("{} ({})", call.reference, details.join(", "));
         links.push((visit.case_link(jurisdiction, request), label));
     }

@@ -157,12 +157,16 @@ impl DraftStatus {
 
     /// Returns the id of the order's authority, if it is known.
     pub(super) fn authority(&self) -> Option<&str> {
-        (self.whole().map(|order| order.authority.as_str())).or(self.id("authority"))
+        self.whole()
+            .map(|order| order.authority.as_str())
+            .or(self.id("authority"))
     }
 
     /// Returns the value of a field that names an authority, if it is a valid id.
     pub(super) fn id(&self, key: &str) -> Option<&str> {
-        (self.filled.value(key)).filter(|id| id.parse::<Name>().is_ok())
+        self.filled
+            .value(key)
+            .filter(|id| id.parse::<Name>().is_ok())
     }
 
     /// Returns whether the clerk has said that the register does not have the order's authority.
@@ -324,9 +328,13 @@ impl OrderDraft {
 
     /// Lists the typed time zones whose meaning the clerk must choose, or has chosen.
     pub(super) fn abbreviations<'a>(&'a self, stand: &'a DraftStatus) -> Vec<&'a str> {
-        let own = (self.typed_zone())
+        let own = self
+            .typed_zone()
             .filter(|word| is_ambiguous(word, stand.forum()) || self.meaning_of(word).is_some());
-        let of_lines = (stand.targets.iter()).filter_map(|it| it.abbreviation.as_deref());
+        let of_lines = stand
+            .targets
+            .iter()
+            .filter_map(|it| it.abbreviation.as_deref());
         own.into_iter().chain(of_lines).collect()
     }
 

@@ -302,8 +302,12 @@ impl OrderForm<'_> {
 
     /// Returns the title under which a field is folded away.
     fn fold(&self, key: &str) -> Option<&'static str> {
-        let may_act_alone =
-            || (self.draft.lists.terms(&self.stand.filled)).any(|it| self.may_issue(it));
+        let may_act_alone = || {
+            self.draft
+                .lists
+                .terms(&self.stand.filled)
+                .any(|it| self.may_issue(it))
+        };
         let title = match key {
             ANSWER_BY | "valid_until" | GAG => typing::FURTHER_DATES,
             VALIDATOR_NAME | "validator.authority" | "validator.kind" if may_act_alone() => {
@@ -327,7 +331,8 @@ impl OrderForm<'_> {
     fn zone_meaning_field(&self) -> Option<Field> {
         let word = *self.draft.abbreviations(self.stand).first()?;
         let chosen = self.draft.typed_text(ZONE_MEANING);
-        let options = (meanings(word).into_iter())
+        let options = meanings(word)
+            .into_iter()
             .map(|(text, label)| Choice::new(text, label, chosen == Some(text)));
         let is_open = self
             .stand
@@ -515,11 +520,15 @@ impl OrderForm<'_> {
             ("authority" | "validator.authority", ..) if !lists.authorities.is_empty() => {
                 let cards = lists.offered(key, order.value(key)).into_iter();
                 let missing = (key == "authority").then(|| not_listed(waiting::NOT_REGISTERED));
-                (cards.map(|card| (card.authority.to_string(), label(card))))
+                cards
+                    .map(|card| (card.authority.to_string(), label(card)))
                     .chain(missing)
                     .collect()
             }
-            ("officer", Some(card)) => (card.officers.iter().map(in_words))
+            ("officer", Some(card)) => card
+                .officers
+                .iter()
+                .map(in_words)
                 .chain([not_listed(arrival::OTHER_OFFICER)])
                 .collect(),
             ("officer", None) if self.stand.is_unregistered() => {

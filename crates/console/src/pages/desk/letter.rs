@@ -148,7 +148,10 @@ pub(super) async fn as_mail(
     edited: EditorFields,
     requests: Vec<RequestId>,
 ) -> Result<Result<NewMail, Response>, PageError> {
-    let (id, shown_address) = (edited.id.zip(edited.to.clone())).ok_or(PageError::Malformed)?;
+    let (id, shown_address) = edited
+        .id
+        .zip(edited.to.clone())
+        .ok_or(PageError::Malformed)?;
     Ok(print(visit, edited).await?.map(|pdf| NewMail {
         id,
         shown_address,

@@ -94,7 +94,10 @@ impl Lists {
         let Some(matches) = &self.matches else {
             return self.authorities.iter().collect();
         };
-        let others = (matches.get(key).into_iter().flatten())
+        let others = matches
+            .get(key)
+            .into_iter()
+            .flatten()
             .filter(|card| Some(card.authority.as_str()) != chosen);
         self.authority(chosen).into_iter().chain(others).collect()
     }

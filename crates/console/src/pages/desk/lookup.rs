@@ -141,7 +141,9 @@ impl Lookup {
             let places = join_places(&hint.places);
             arrival::lower_case_has_records(language, &hint.account, &hint.lower_case, &places)
         }));
-        let lost: Vec<Jurisdiction> = (self.replies.iter())
+        let lost: Vec<Jurisdiction> = self
+            .replies
+            .iter()
             .filter_map(|(jurisdiction, reply)| reply.may_be_lost.then_some(*jurisdiction))
             .collect();
         lines.extend((!lost.is_empty()).then(|| describe_loss(language, &lost)));

@@ -83,7 +83,8 @@ mod tests {
     use super::*;
 
     fn field(value: &str) -> Vec<(String, String)> {
-        (value.split_terminator(','))
+        value
+            .split_terminator(',')
             .map(|value| ("reference".to_owned(), value.to_owned()))
             .collect()
     }

@@ -258,7 +258,7 @@ pub(super) async fn section(
     let wait =
         Wait::of(&draft, &stand).filter(|wait| wait.is_known() || evidence != Evidence::Signature);
     let obstacle =
-        |places: &[Jurisdiction]| (wait.as_ref()?.obstacle(visit.language, places)).map(problem);
+        |places: &[Jurisdiction]| wait.as_ref()?.obstacle(visit.language, places).map(problem);
     if !draft.is_preservation() || stand.is_unregistered() {
         problems.extend(obstacle(&search));
     }
@@ -385,7 +385,9 @@ pub(super) async fn section(
 /// Returns whether the order was changed after it was entered.
 fn differs_from_entered(draft: &OrderDraft, stand: &DraftStatus) -> bool {
     let whole = stand.order.as_ref().and_then(|order| order.as_ref().ok());
-    (draft.arrival.as_ref())
+    draft
+        .arrival
+        .as_ref()
         .and_then(|arrival| arrival.entered_order)
         .is_some_and(|entered| whole.is_none_or(|(_, json)| sha256(json.as_bytes()) != entered))
 }

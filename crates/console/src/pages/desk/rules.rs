@@ -85,7 +85,10 @@ pub(super) fn try_rules(
             .map(|objection| {
                 let is_default = objection.reason == Reason::OrderExpired
                     && draft.typed_text("valid_until").is_none()
-                    && (stand.stated.as_ref()).is_some_and(|it| it.stated("valid_until").is_none());
+                    && stand
+                        .stated
+                        .as_ref()
+                        .is_some_and(|it| it.stated("valid_until").is_none());
                 let mut described = describe_objection(visit.language, objection);
                 if is_default {
                     described.reason = visit.say(typing::DEFAULT_END_PASSED);

@@ -98,7 +98,9 @@ pub(crate) async fn show(
     let more = if is_panel { list.more_panel } else { list.more };
     let is_cut = more || rows.len() > ROWS;
     let is_narrowed = asked.filter != Filter::All || !asked.q.trim().is_empty();
-    let in_progress = (list.cases.iter())
+    let in_progress = list
+        .cases
+        .iter()
         .filter(|_| asked.filter == Filter::All && visit.is_clerk() && !is_panel)
         .filter(|case| asked.finds(&rows::searched_text(&visit, case)))
         .filter_map(|case| lister.in_progress(case));
@@ -142,7 +144,9 @@ pub(in crate::pages) async fn next_for_panel(
         seats: seats(visit, &list).await,
         is_panel: true,
     };
-    Ok((list.cases.iter())
+    Ok(list
+        .cases
+        .iter()
         .flat_map(|case| lister.steps(case))
         .filter(|(task, step)| {
             step.is_yours && task.request.is_some_and(|of| of.request != decided)
@@ -196,7 +200,9 @@ pub(in crate::pages) async fn next_for_clerk(
 /// Returns the user's seat on each rights panel for which a request waits. After a failure,
 /// the to-do list is still shown.
 async fn seats(visit: &Visit, list: &TodoList) -> Seats {
-    let jurisdictions: BTreeSet<Jurisdiction> = (list.cases.iter())
+    let jurisdictions: BTreeSet<Jurisdiction> = list
+        .cases
+        .iter()
         .flat_map(|case| &case.tasks)
         .filter(|task| task.duty == Duty::Panel)
         .filter_map(|task| Some(task.request?.jurisdiction))

@@ -102,7 +102,8 @@ pub(super) struct StepFields {
 impl StepFields {
     /// Returns the fields in groups, each with the title under which it is folded away, and whether it is open.
     pub(super) fn groups(&self) -> Vec<(Option<&'static str>, bool, &[Field])> {
-        (self.fields.chunk_by(|one, next| one.fold == next.fold))
+        self.fields
+            .chunk_by(|one, next| one.fold == next.fold)
             .map(|fields| (fields[0].fold, !fields.iter().all(Field::is_blank), fields))
             .collect()
     }

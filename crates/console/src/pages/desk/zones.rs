@@ -12,7 +12,11 @@ pub(super) const ZONE_MEANING: &str = "zone_meaning";
 pub(super) fn in_line(line: &str, forum: Option<Jurisdiction>) -> Option<&str> {
     line.split(|sign: char| !sign.is_ascii_alphabetic())
         .filter(|word| is_ambiguous(word, forum))
-        .find(|word| (TargetLine::read(&line.replace(word, "UTC"), forum).time).is_some())
+        .find(|word| {
+            TargetLine::read(&line.replace(word, "UTC"), forum)
+                .time
+                .is_some()
+        })
 }
 
 /// Returns the chosen meaning, if it is one of this abbreviation's.

@@ -84,7 +84,9 @@ fn a_refused_order_goes_to_the_panel_under_any_reference_or_authority() {
             let mut filing = story.other_case(2);
             filing.request.authority = name("parquet-paris");
             (filing.officer, filing.key) = ("officer-petit", signing_key("officer-petit"));
-            filing.order = (filing.order.replace("tribunal-paris", "parquet-paris"))
+            filing.order = filing
+                .order
+                .replace("tribunal-paris", "parquet-paris")
                 .replace("officer-martin", "officer-petit")
                 .replace("investigating-judge", "prosecutor");
             filing
@@ -310,7 +312,9 @@ fn a_single_approval_before_the_refusal_releases_nothing() {
 fn a_consent_needs_the_policys_quorum() {
     for (quorum, is_refused) in [("rights-panel = 2", false), ("rights-panel = 3", true)] {
         let mut story = Story::new();
-        (story.world).use_policy(|_| POLICY.replace("rights-panel = 2", quorum));
+        story
+            .world
+            .use_policy(|_| POLICY.replace("rights-panel = 2", quorum));
         let first = story.submit_filing(story.filing(1));
         story.log_panel_decision(&first, "rolf", 3, Decision::Refuse(CODE));
         panel_clears(&mut story, &first);
@@ -327,7 +331,9 @@ fn a_consent_needs_the_policys_quorum() {
 #[test]
 fn an_approval_before_the_refusal_needs_the_policys_quorum() {
     let mut story = Story::new();
-    (story.world).use_policy(|_| POLICY.replace("workflow = 2", "workflow = 3"));
+    story
+        .world
+        .use_policy(|_| POLICY.replace("workflow = 2", "workflow = 3"));
     let refused = story.submit_filing(story.filing(1));
     let meanwhile = story.submit_filing(story.other_case(2));
     story.approve(&meanwhile);

@@ -217,7 +217,8 @@ pub(crate) fn before_dropping(machine: &mut Machine<'_>, period: u32) -> Result<
     for subject in held_subjects(machine.reader())? {
         let history = History::read(machine.reader(), &dropped, &subject, Minute(u32::MAX))?;
         let is_inside = |record: &Confirmation| record.time().rank.is_inside_minute();
-        let minutes = (history.minutes())
+        let minutes = history
+            .minutes()
             .map(|records| (records[0].minute, records.iter().all(is_inside)))
             .collect();
         end_before(machine, &others, &subject, &minutes)?;

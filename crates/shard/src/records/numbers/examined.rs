@@ -45,7 +45,9 @@ impl ExaminedSessions {
                 }
             }
         }
-        let lines = (search.scope.iter())
+        let lines = search
+            .scope
+            .iter()
             .filter(|line| line.categories.contains(&Category::Phone))
             .count();
         Ok(Self { numbers, lines })

@@ -211,7 +211,9 @@ impl Bucket {
 /// signed request.
 fn refusal(status: u16, body: &[u8]) -> anyhow::Error {
     let parts = ["Code", "Message"].map(|tag| element(body, tag));
-    let reason: String = (parts.into_iter().flatten())
+    let reason: String = parts
+        .into_iter()
+        .flatten()
         .flat_map(|part| ": ".chars().chain(part.chars()))
         .filter(|character| !character.is_control())
         .take(MESSAGE_CHARACTERS)

@@ -168,7 +168,9 @@ impl Folder {
             })?;
             anyhow::Ok(receiver.await??)
         };
-        (tokio::time::timeout(DEADLINE, finished).await).context("the disk does not answer")?
+        tokio::time::timeout(DEADLINE, finished)
+            .await
+            .context("the disk does not answer")?
     }
 }
 
@@ -176,8 +178,11 @@ impl Folder {
 fn create_file(path: &Path, bytes: &[u8]) -> io::Result<()> {
     path.parent().map_or(Ok(()), files::create_private_folder)?;
     let temporary = path.with_added_extension(format!("new{:08x}", bailiwick_random::number()));
-    let mut file =
-        (OpenOptions::new().write(true).create_new(true).mode(0o600)).open(&temporary)?;
+    let mut file = OpenOptions::new()
+        .write(true)
+        .create_new(true)
+        .mode(0o600)
+        .open(&temporary)?;
     file.write_all(bytes)
         .and_then(|()| file.sync_all())
         .and_then(|()| std::fs::rename(&temporary, path))

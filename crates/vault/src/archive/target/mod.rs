@@ -75,8 +75,10 @@ impl Target {
         let Storage::Folder(folder) = &self.0 else {
             return Ok(());
         };
-        let free =
-            (folder.free_bytes().await).with_context(|| format!("cannot write to {self}"))?;
+        let free = folder
+            .free_bytes()
+            .await
+            .with_context(|| format!("cannot write to {self}"))?;
         space::check_room(bytes, free.unwrap_or(u64::MAX))
             .with_context(|| format!("no room in {self}"))
     }
@@ -162,7 +164,10 @@ impl Target {
         let Storage::Folder(folder) = &self.0 else {
             bail!("only its lifecycle rule deletes objects from {self}");
         };
-        (folder.delete(name).await).with_context(|| format!("cannot delete {name} from {self}"))
+        folder
+            .delete(name)
+            .await
+            .with_context(|| format!("cannot delete {name} from {self}"))
     }
 }
 

@@ -87,7 +87,7 @@ async fn answer(
     }
     let after = query.get("continuation-token").or(query.get("start-after"));
     let after = after.cloned().unwrap_or_default();
-    let page = (objects.range((Bound::Excluded(after), Bound::Unbounded)))
+    let page = objects.range((Bound::Excluded(after), Bound::Unbounded))
         .find(|(name, _)| name.starts_with(&query["prefix"]))
         .map(|(name, bytes)| {
             let is_opaque = objects.contains_key(OPAQUE_ETAGS);

@@ -377,7 +377,9 @@ fn checkpoint(
         .add(&note)
         .or_refused("invalid checkpoint", "check the approver's disk")?;
     let size = note.lines().nth(1).unwrap_or_default().to_owned();
-    let root = (note.lines().next())
+    let root = note
+        .lines()
+        .next()
         .and_then(|origin| known.of(origin))
         .map(|checkpoint| Digest(checkpoint.root).to_string());
     output.fields(&[

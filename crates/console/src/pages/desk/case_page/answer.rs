@@ -58,7 +58,8 @@ impl Answer {
         }
         let whole = whole.filter(|_| !is_mixed);
         let rows = whole.iter().flat_map(|whole| &whole.rows);
-        let ready: Vec<RequestId> = (rows.filter(|row| row.is_ready))
+        let ready: Vec<RequestId> = rows
+            .filter(|row| row.is_ready)
             .map(|row| row.of.request)
             .collect();
         if kept.iter().any(|line| line.has_escapes == Some(true)) {
@@ -110,7 +111,11 @@ fn add_summary(visit: &Visit, sheet: &mut Sheet, whole: &WholeCase, ready: &[Req
     if requests.any(|detail| order_case::needs_annex_iii(&whole.outline, detail)) {
         sheet.text(visit.say(w::ANNEX_III));
     }
-    if let Some(mail) = (whole.mail.as_ref()).filter(|_| !ready.is_empty() || whole.has_sent()) {
+    if let Some(mail) = whole
+        .mail
+        .as_ref()
+        .filter(|_| !ready.is_empty() || whole.has_sent())
+    {
         case_mail::add_form(visit, sheet, &whole.case, mail, &part_fields(ready));
     }
 }
@@ -123,12 +128,14 @@ fn add_targets(visit: &Visit, sheet: &mut Sheet, whole: &WholeCase) {
         _ => outcome.label(language),
     };
     let targets = whole.outline.targets.iter();
-    let rows = (targets.zip(outcomes(&whole.outline, &[]))).map(|(target, said)| Row {
-        first: Link::plain(target.label(language)),
-        values: vec![Value::from(
-            said.iter().map(label).collect::<Vec<_>>().join("; "),
-        )],
-    });
+    let rows = targets
+        .zip(outcomes(&whole.outline, &[]))
+        .map(|(target, said)| Row {
+            first: Link::plain(target.label(language)),
+            values: vec![Value::from(
+                said.iter().map(label).collect::<Vec<_>>().join("; "),
+            )],
+        });
     sheet.table(visit, &[w::TARGET, w::TARGETS], rows.collect());
 }
 
@@ -174,7 +181,10 @@ pub(super) fn sending_form(visit: &Visit, of: &OfRequest, whole: &WholeCase) -> 
     {
         return None;
     }
-    let settled = (whole.rows.iter()).filter(|row| row.is_ready || row.of == *of);
+    let settled = whole
+        .rows
+        .iter()
+        .filter(|row| row.is_ready || row.of == *of);
     let settled: Vec<RequestId> = settled.map(|row| row.of.request).collect();
     let mut sheet = Sheet::new(visit, case_page::ANSWER);
     let mail = whole.mail.as_ref()?;
@@ -209,8 +219,9 @@ pub(in crate::pages::desk) async fn open_and_send(
     let is_complete = outline.opened().any(|part| part.request == of.request)
         && Standing::of_outline(&outline, false).is_final()
         && !has_outcome(&outline, &Outcome::NotSearched);
-    let needs_look =
-        (opened.iter()).any(|line| line.request == of.request && line.has_escapes == Some(true));
+    let needs_look = opened
+        .iter()
+        .any(|line| line.request == of.request && line.has_escapes == Some(true));
     if !is_complete || needs_look {
         return Ok(Redirect::to(&visit.console.address(&visit.path)).into_response());
     }

@@ -14,11 +14,14 @@ use crate::words::{case, desk};
 pub(super) fn section(language: Language, order: &Order, findings: Option<&str>) -> Section {
     let findings = findings.and_then(|text| IntakeFindings::parse(text).ok());
     let findings = findings.unwrap_or_default();
-    let dual =
-        (findings.dual_criminality).map(|it| tables::dual(language, it.custody, it.establishment));
+    let dual = findings
+        .dual_criminality
+        .map(|it| tables::dual(language, it.custody, it.establishment));
     let conflict = findings.conflict.map(|it| tables::conflict(language, it));
     let groups = findings.protected.iter().flatten();
-    let nobody = (findings.protected.as_ref())
+    let nobody = findings
+        .protected
+        .as_ref()
         .filter(|groups| groups.is_empty())
         .map(|_| tables::unprotected(language));
     let protected = groups

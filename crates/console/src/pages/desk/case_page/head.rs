@@ -121,7 +121,10 @@ impl CaseHead {
         if has(Duty::Enter) || has(Duty::Preserve) || has(Duty::SortMail) {
             return;
         }
-        let is_preservation = (order.arrival.iter()).any(|arrival| arrival.notes.preservation);
+        let is_preservation = order
+            .arrival
+            .iter()
+            .any(|arrival| arrival.notes.preservation);
         self.can_confirm_holds = is_preservation && !has(Duty::ConfirmHolds);
         self.due = None;
         (self.state.name, self.state.colour) = if has(Duty::ConfirmHolds) {
@@ -155,7 +158,9 @@ impl CaseHead {
             logged: confirmation_texts(visit, detail.id),
             previous: visit.session.previous(detail.id),
             title: format!("{authority}, {}", detail.reference),
-            number: (request.arrival).map_or_else(|| case_number(detail.id), |id| id.short()),
+            number: request
+                .arrival
+                .map_or_else(|| case_number(detail.id), |id| id.short()),
             state: several.map_or(state, |whole| whole.state(visit)),
             reason: status.reason.clone().filter(|_| several.is_none()),
             emergency: status.is_emergency.then(|| visit.say(queue::EMERGENCY)),

@@ -253,7 +253,10 @@ async fn at_part(
     open: Option<&OpenInput>,
 ) -> Result<CasePage, PageError> {
     let kept = kept_order(visit, &of).await?;
-    let own_arrival = (kept.as_ref().map(|kept| kept.arrival)).filter(|_| visit.is_clerk());
+    let own_arrival = kept
+        .as_ref()
+        .map(|kept| kept.arrival)
+        .filter(|_| visit.is_clerk());
     let is_restored = kept.iter().any(|kept| kept.restored_from.is_some());
     let mut alerts = Sheet::new(visit, case::TITLE);
     let mut is_held_back = false;
@@ -272,7 +275,7 @@ async fn at_part(
                 None
             });
         }
-    } else if (kept.iter()).any(|kept| kept.has_unread_mail == Some(true)) {
+    } else if kept.iter().any(|kept| kept.has_unread_mail == Some(true)) {
         alerts.note(visit.say(words::office::mail::UNREAD));
     }
     let assignee = assignment
@@ -313,14 +316,17 @@ async fn at_part(
         head,
         entered: None,
         alerts: alerts.into_parts(),
-        assignment: (own_arrival.zip(assignment))
+        assignment: own_arrival
+            .zip(assignment)
             .map(|(id, assignment)| AssignmentForm::new(visit, id, assignment)),
         order: None,
         part: Some(part),
         is_held_back: is_held_back || missing.is_some(),
         missing,
         leads: tasks.map_or_else(Vec::new, |tasks| leads::links(visit, &tasks, Some(of))),
-        parts: (whole.filter(|_| requests.len() > 1)).map_or_else(Vec::new, |whole| whole.rows),
+        parts: whole
+            .filter(|_| requests.len() > 1)
+            .map_or_else(Vec::new, |whole| whole.rows),
         answer,
         history,
         has_original,

@@ -151,7 +151,10 @@ impl PartView {
             has_order: file.order.is_some(),
             has_letter: is_clerk && request.has_letter(),
             needs_list: file.order.as_ref().is_none_or(|order| {
-                (order.accounts.iter()).any(|subject| number_or_address(subject).is_some())
+                order
+                    .accounts
+                    .iter()
+                    .any(|subject| number_or_address(subject).is_some())
             }),
         };
         let (mut steps, mut waiting): (Vec<Step>, Vec<Step>) = (Vec::new(), Vec::new());
@@ -176,19 +179,27 @@ impl PartView {
                 answers_given::section(visit.language, &order, request.findings.as_deref())
             });
         Self {
-            not_released: (detail.state == RequestState::Failed)
-                .then(|| (detail.not_released.iter().map(|said| said.reason.clone())).collect()),
+            not_released: (detail.state == RequestState::Failed).then(|| {
+                detail
+                    .not_released
+                    .iter()
+                    .map(|said| said.reason.clone())
+                    .collect()
+            }),
             failed: rules::explain_cited_rules(visit, file).await,
             summary: order(file)
                 .map(|order| summary(visit.language, &authority, detail.purpose, &order)),
-            sections: (sections(visit, file).into_iter())
+            sections: sections(visit, file)
+                .into_iter()
                 .filter(|section| section.id != "whom" || file.order.is_some())
                 .chain(given)
                 .collect(),
             request: format!("{} · {}", case_number(of.request), of.jurisdiction),
             signed_answers: signed_answers(visit, detail, &request.signer),
             replace: (is_clerk && detail.state.is_open()).then(|| visit.console.address(&replace)),
-            user_notice: (request.arrival.filter(|_| is_clerk))
+            user_notice: request
+                .arrival
+                .filter(|_| is_clerk)
                 .map(|id| visit.console.address(&user_notice::path(id))),
             has_spare_letter: context.has_letter && steps.iter().all(|step| !step.has_letter),
             is_european: instrument.is_some_and(|name| Certificate::of(name).is_some()),
@@ -207,7 +218,9 @@ impl PartView {
         of: &OfRequest,
         answer: &mut Option<Answer>,
     ) {
-        let is_ready = (answer.iter()).any(|answer| answer.ready.contains(&of.request));
+        let is_ready = answer
+            .iter()
+            .any(|answer| answer.ready.contains(&of.request));
         let sends = |step: &&mut Step| match step.duty {
             Duty::Send => true,
             Duty::Letter | Duty::Find => is_ready,
@@ -215,7 +228,7 @@ impl PartView {
         };
         if let Some(step) = self.steps.iter_mut().find(sends) {
             step.answer = answer.take();
-            let has_siblings = (step.answer.iter()).any(|answer| answer.ready.len() > 1);
+            let has_siblings = step.answer.iter().any(|answer| answer.ready.len() > 1);
             if is_ready && (has_siblings || step.duty == Duty::Find) {
                 step.task = visit.say(desk::SEND_ANSWER);
             }

@@ -181,7 +181,11 @@ impl WholeCase {
     }
 
     pub(super) fn state(&self, visit: &Visit) -> State {
-        let is_due = (self.case.requests.iter()).any(|detail| detail.unsent == Some(true));
+        let is_due = self
+            .case
+            .requests
+            .iter()
+            .any(|detail| detail.unsent == Some(true));
         let goes_on = awaits_entry(&self.outline) && self.rows.iter().any(|row| row.has_work);
         let ([name, meaning], colour) = if self.is_partial() || goes_on {
             (w::OPEN, "open")

@@ -131,7 +131,7 @@ impl StepContext<'_> {
         } else if next.duty == Duty::Panel {
             self.add_task(&mut step, TaskKind::Panel, None);
         } else if next.duty == Duty::Release && self.detail.state != RequestState::Failed {
-            step.how = (self.visit.say(desk::RELEASE_HINT)).to_owned();
+            step.how = self.visit.say(desk::RELEASE_HINT).to_owned();
         }
         step
     }
@@ -219,8 +219,10 @@ impl StepContext<'_> {
         let contact = detail.contact.as_deref().filter(|_| calls);
         let call = contact.map(|contact| desk::call(visit.language, contact));
         // A seal proves who sent an order, but only the clerk has typed that it is an emergency.
-        let is_emergency =
-            (detail.case.iter()).any(|case| case.priority == TicketPriority::Emergency.as_str());
+        let is_emergency = detail
+            .case
+            .iter()
+            .any(|case| case.priority == TicketPriority::Emergency.as_str());
         let threat = (is_emergency && kind == TaskKind::CallBack)
             .then(|| visit.say(arrival::ASK_ABOUT_THREAT));
         let how = tables::how(visit.language, kind);

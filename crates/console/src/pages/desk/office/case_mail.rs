@@ -169,7 +169,10 @@ async fn files(
     };
     for request in opened {
         let name = format!("records-{}.zip", case_number(request));
-        let is_sent = (case.requests.iter()).any(|it| it.id == request && it.unsent == Some(false));
+        let is_sent = case
+            .requests
+            .iter()
+            .any(|it| it.id == request && it.unsent == Some(false));
         // The letter says of a part that was sent before that it is not enclosed.
         if packed.iter().all(|file| file.name != name) && (is_repeated || !is_sent) {
             return Ok(Err(w::NO_RECORDS));
@@ -217,7 +220,9 @@ pub(in crate::pages::desk) async fn send(
         kind: parcel.kind,
         file: BASE64_STANDARD.encode(&parcel.file),
         receipt: Some(parcel.receipt),
-        requests: (form.lines(PART).into_iter())
+        requests: form
+            .lines(PART)
+            .into_iter()
             .map(parse_field::<RequestId>)
             .collect::<Result<_, _>>()?,
     };

@@ -45,7 +45,9 @@ impl Changes {
         };
         let line = |case: &EarlierCase| CaseLine {
             arrived: instant(language, case.at),
-            orders: (case.orders.iter())
+            orders: case
+                .orders
+                .iter()
                 .filter_map(|json| Order::parse(json).ok().map(describe))
                 .collect(),
             case: case.clone(),

@@ -88,14 +88,19 @@ fn row(visit: &Visit, number: usize, item: &MailItem) -> Row {
 /// `GET /mail`: lists the e-mails to be sorted.
 pub(super) async fn show(visit: Visit) -> Result<Response, PageError> {
     let mailbox: Mailbox = visit.get("/v1/mail").await?;
-    let (strangers, of_cases): (Vec<_>, Vec<_>) =
-        (mailbox.items.iter().enumerate()).partition(|(_, item)| item.kind == ItemKind::Unknown);
+    let (strangers, of_cases): (Vec<_>, Vec<_>) = mailbox
+        .items
+        .iter()
+        .enumerate()
+        .partition(|(_, item)| item.kind == ItemKind::Unknown);
     let list = |items: Vec<(usize, &MailItem)>, [heading, hint]: [Text; 2], dismiss: Text| List {
         heading: visit.say(heading),
         hint: visit.say(hint),
         dismiss: visit.say(dismiss),
         is_cut: items.len() > ROWS,
-        rows: (items.into_iter().take(ROWS))
+        rows: items
+            .into_iter()
+            .take(ROWS)
             .map(|(number, item)| row(&visit, number, item))
             .collect(),
     };

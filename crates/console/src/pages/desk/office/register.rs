@@ -270,7 +270,9 @@ pub(super) async fn list(
         let register = Register::page(&visit, jurisdiction, from.as_ref(), ROWS).await;
         registers.push((jurisdiction, register));
     }
-    let is_cut = (registers.iter()).any(|(_, it)| it.as_ref().is_ok_and(|it| it.next.is_some()));
+    let is_cut = registers
+        .iter()
+        .any(|(_, it)| it.as_ref().is_ok_and(|it| it.next.is_some()));
     if is_cut || from.is_some() {
         let [label, hint] = [w::FROM, w::FROM_HINT].map(|text| visit.say(text));
         let field = Field::typed("from", label, hint, "text", asked.from);

@@ -85,7 +85,7 @@ fn add_confirmation(
     if !notice.accounts.is_empty() {
         preview.push(Fact {
             name: visit.say(case::ACCOUNTS),
-            values: (notice.accounts.iter().cloned().map(Value::from)).collect(),
+            values: notice.accounts.iter().cloned().map(Value::from).collect(),
         });
     }
     if notice.unnamed > 0 {
@@ -171,7 +171,9 @@ fn add_secrecy(
                 moments::day(language, extension.at.0)
             )
             .into(),
-            (extension.cancelled_by.as_ref())
+            extension
+                .cancelled_by
+                .as_ref()
                 .map_or_else(|| "–".to_owned(), ToString::to_string)
                 .into(),
         ],
@@ -191,7 +193,10 @@ fn add_secrecy(
     form.buttons[0].colour = "";
     sheet.add(Part::Form(form));
 
-    let of_colleagues: Vec<(usize, String)> = (notice.extensions.iter().enumerate())
+    let of_colleagues: Vec<(usize, String)> = notice
+        .extensions
+        .iter()
+        .enumerate()
         .filter(|(_, it)| it.cancelled_by.is_none() && it.by != visit.person)
         .map(|(place, it)| (place, moments::at(language, it.until.0)))
         .collect();

@@ -59,7 +59,8 @@ impl Wait {
             let reach = lists.policy.as_ref()?.reach();
             Some(!reach.authorities.contains(&id) && reach.admits(&id, stand.forum()?, kind))
         };
-        let is_admitted = (stand.whole())
+        let is_admitted = stand
+            .whole()
             .and_then(|order| would_be_admitted(order.authority.clone(), order.issuer));
         Some(Self::Desk {
             is_obstacle: stand.is_unregistered() || is_admitted == Some(true),
@@ -83,7 +84,8 @@ impl Wait {
                 is_obstacle.then(|| language.of(w::NOT_AT_DESK).to_owned())
             }
             Self::Cluster { forum, places } => {
-                let codes: Vec<&str> = (places.iter())
+                let codes: Vec<&str> = places
+                    .iter()
                     .filter(|place| *place == forum || wanted.contains(place))
                     .map(Jurisdiction::as_str)
                     .collect();
@@ -110,8 +112,10 @@ impl OwnCase {
         let subjects = stand
             .whole()
             .map_or(typed, |order| &order.scope.subjects[..]);
-        let (accounts, others): (Vec<String>, Vec<String>) =
-            (subjects.iter().cloned()).partition(|name| number_or_address(name).is_none());
+        let (accounts, others): (Vec<String>, Vec<String>) = subjects
+            .iter()
+            .cloned()
+            .partition(|name| number_or_address(name).is_none());
         let version = sha256(format!("{id}\n{}", accounts.join("\n")).as_bytes());
         Self {
             reference: format!("{}-{}", id.short(), version.short()),
@@ -125,10 +129,13 @@ impl OwnCase {
         let HoldCases { mut holds, .. } = visit.get("/v1/preservations").await?;
         holds.retain(|case| case.moderation_case.as_ref() == Some(&self.reference));
         holds.sort_by_key(|case| case.hold.received_at);
-        let latest: BTreeMap<_, _> = (holds.into_iter())
+        let latest: BTreeMap<_, _> = holds
+            .into_iter()
             .map(|case| (case.hold.jurisdiction, case.hold))
             .collect();
-        let has_ended = (latest.values()).any(|hold| ENDED.contains(&hold.state.as_str()));
+        let has_ended = latest
+            .values()
+            .any(|hold| ENDED.contains(&hold.state.as_str()));
         Ok(latest.into_values().filter(|_| !has_ended).collect())
     }
 }
@@ -156,9 +163,14 @@ pub(super) fn letter(
     let named = stand.authority().filter(|_| !stand.is_unregistered());
     let addressee = match named.and_then(|name| name.parse().ok()) {
         Some(name) => visit.console.addressee(&name),
-        None => (draft.typed_text(AUTHORITY_NAME).unwrap_or_default()).to_owned(),
+        None => draft
+            .typed_text(AUTHORITY_NAME)
+            .unwrap_or_default()
+            .to_owned(),
     };
-    let theirs = (stand.whole().map(|order| order.reference.as_str()))
+    let theirs = stand
+        .whole()
+        .map(|order| order.reference.as_str())
         .or(stand.filled.value("reference"))
         .map(|reference| format!("{} {reference}", language.of(w::YOUR_REFERENCE)));
     let ours = format!("{} {}", language.of(w::OUR_CASE), id.short());
@@ -173,7 +185,10 @@ pub(super) fn letter(
     }
     .write(language);
     Editor {
-        mail: (stationery.address.clone()).map(|to| (Digest(bailiwick_random::bytes()), to)),
+        mail: stationery
+            .address
+            .clone()
+            .map(|to| (Digest(bailiwick_random::bytes()), to)),
         ..Editor::new(text, Some(language.to_string()))
     }
 }
@@ -272,7 +287,9 @@ pub(super) async fn preserve(
     let draft = arrival::load(&visit, id).await?;
     let own = OwnCase::of(id, &draft.stand());
     let page = visit.console.address(&format!("{}/waiting", visit.path));
-    let is_shown = (form.iter()).any(|(key, value)| key == "case" && *value == own.reference);
+    let is_shown = form
+        .iter()
+        .any(|(key, value)| key == "case" && *value == own.reference);
     if !is_shown || own.accounts.is_empty() {
         return Ok(Redirect::to(&page).into_response());
     }

@@ -78,8 +78,10 @@ pub(in crate::pages::desk) fn task_link(
     case: &CaseTasks,
     task: &CaseTask,
 ) -> String {
-    let is_unentered =
-        (case.tasks.iter()).any(|other| matches!(other.duty, Duty::Enter | Duty::Preserve));
+    let is_unentered = case
+        .tasks
+        .iter()
+        .any(|other| matches!(other.duty, Duty::Enter | Duty::Preserve));
     let path = match (task.request, case.arrival, task.duty) {
         (Some(of), ..) => return visit.case_link(of.jurisdiction, of.request),
         (_, None, _) | (.., Duty::SortMail) => "/mail".to_owned(),
@@ -96,7 +98,8 @@ pub(in crate::pages::desk) fn task_link(
 
 /// Returns a case's authority, as far as it is known.
 fn authority_of(case: &CaseTasks) -> Option<&Name> {
-    (case.authority.as_ref())
+    case.authority
+        .as_ref()
         .or(case.typed_authority.as_ref())
         .or(case.sender.as_ref())
 }
@@ -118,7 +121,10 @@ fn title_of(visit: &Visit, case: &CaseTasks) -> String {
 /// Returns the URL of the next e-mail for which a case waits, and a text with the number of those.
 fn next_mail(visit: &Visit, case: &CaseTasks) -> Option<(String, String)> {
     let id = case.arrival?;
-    let mut mails = (case.tasks.iter()).filter_map(|task| task.message.filter(|mail| *mail != id));
+    let mut mails = case
+        .tasks
+        .iter()
+        .filter_map(|task| task.message.filter(|mail| *mail != id));
     let path = format!("/mail/{}?case={id}", mails.next()?);
     let text = todo::waits_for_mail(visit.language, mails.count() + 1);
     Some((visit.console.address(&path), text))
@@ -187,7 +193,9 @@ impl Lister<'_> {
 
     /// Builds a row for each case with a task on this list. All strangers' e-mails share one row.
     pub(super) fn rows(&self, list: &TodoList, kept: &[PackageLine]) -> Vec<Row> {
-        let (strangers, mut rows): (Vec<Row>, Vec<Row>) = (list.cases.iter())
+        let (strangers, mut rows): (Vec<Row>, Vec<Row>) = list
+            .cases
+            .iter()
             .filter_map(|case| self.row(case, kept))
             .partition(|row| row.duties == [Duty::SortMail]);
         let title = format!("{} ({})", self.visit.say(mail::TITLE), strangers.len());
@@ -217,7 +225,8 @@ impl Lister<'_> {
         }
         let has_deadline = steps.iter().any(|(task, _)| task.due.is_some());
         let is_kept = |line: &&PackageLine| {
-            (case.tasks.iter())
+            case.tasks
+                .iter()
                 .any(|task| task.request.is_some_and(|of| of.request == line.request))
         };
         let download = |line: &PackageLine| {
@@ -229,7 +238,8 @@ impl Lister<'_> {
         Some(Row {
             link: task_link(visit, case, task),
             title: title_of(visit, case),
-            authority: (authority_of(case).map(|id| visit.console.authority(id)))
+            authority: authority_of(case)
+                .map(|id| visit.console.authority(id))
                 .unwrap_or_default(),
             number: case.number.clone(),
             task: step.name,
