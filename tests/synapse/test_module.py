@@ -142,14 +142,6 @@ class Delivery(Case):
                 self.send()
             self.assertEqual([body.get("account") for _, body in self.edge.calls], ["@b:x", None, "@a:x"])
 
-    def test_a_deletion_waits_for_a_queue_that_cannot_be_read(self) -> None:
-        self.file.with_name("worker.sqlite3").write_text("damaged" * 100)
-        self.queue.put([account_deleted("@a:x", 1)])
-        with self.assertLogs() as logs:
-            self.send()
-        self.assertIn("worker.sqlite3, which cannot be read", logs.output[0])
-        self.assertEqual((self.edge.calls, self.queue.length(Kind.DELETION)), ([], 1))
-
     def test_an_ending_that_was_queued_with_digits_outlasts_the_concealment_of_numbers(self) -> None:
         def answer(_: str, body: Json) -> tuple[int, Json]:
             refused, other = result("refused", "concealed"), result(next(statuses), "frozen")

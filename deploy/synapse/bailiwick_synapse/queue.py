@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping
 from contextlib import closing
 from pathlib import Path
 
-from . import metrics
+from . import folder, metrics
 from .events import Event, Kind, now
 
 logger = logging.getLogger(__name__)
@@ -48,6 +48,7 @@ class Queue:
     def __init__(self, path: Path, max_addresses: int) -> None:
         path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         path.touch(mode=0o600)
+        folder.mark_as_queue(path)
         self._path = path
         self._max_addresses = max_addresses
         self._lock = threading.Lock()
@@ -87,14 +88,16 @@ class Queue:
         return {event_id: Event(kind, account, json.loads(fields)) for event_id, account, fields in rows}
 
     def other_queue_with(self, account: str) -> str | None:
-        """Returns the name of another worker's file in the same folder that has records of the account, or may have."""
+        """Returns the name of another worker's queue in the folder that has, or may have, the account's records."""
         for path in sorted(set(self._path.parent.glob("*.sqlite3")) - {self._path}):
             try:
+                if not folder.may_have_events(path):
+                    continue
                 # Only a connection that may write can roll back what a crashed worker has left unfinished.
                 with closing(sqlite3.connect(f"{path.resolve().as_uri()}?mode=rw", uri=True)) as other:
                     if other.execute(f"{SELECT_RECORDS} AND account = ? LIMIT 1", (account,)).fetchall():
                         return path.name
-            except sqlite3.Error as error:
+            except (OSError, sqlite3.Error) as error:
                 return f"{path.name}, which cannot be read ({error})"
         return None
 
