@@ -91,10 +91,9 @@ pub fn steal(data: &Path, trust: &Path) -> anyhow::Result<Vec<StolenShard>> {
         let jurisdiction = info.shard.jurisdiction;
         let trust = trust.jurisdiction(jurisdiction).context("its trust")?;
         let ciphertexts = ciphertexts(&view)?;
-        let loot = requests.into_iter().map(|found| {
-            let wanted = (jurisdiction, found.selection);
-            Loot::read(&view, &ciphertexts, trust, wanted)
-        });
+        let loot = requests
+            .into_iter()
+            .map(|found| Loot::read(&view, &ciphertexts, trust, jurisdiction, found.selection));
         stolen.push(StolenShard {
             shard: info.shard,
             records: info.records,
@@ -177,7 +176,8 @@ impl Loot {
         view: &StoreView,
         ciphertexts: &BTreeMap<Digest, Vec<u8>>,
         trust: &JurisdictionTrust,
-        (jurisdiction, selection): (Jurisdiction, Selection),
+        jurisdiction: Jurisdiction,
+        selection: Selection,
     ) -> anyhow::Result<Self> {
         let request = selection.request;
         let page = query::evidence(view, request, 0, 1000)?.context("the selection's evidence")?;

@@ -47,7 +47,7 @@ impl Backend<'_> {
                 None => self.end_number(index, at),
                 Some(place) => {
                     let names_custody = self.random.percent(30);
-                    self.change_number((index, Stage::Late), place, at, names_custody)
+                    self.change_number(index, Stage::Late, place, at, names_custody)
                 }
             });
         }

@@ -254,12 +254,17 @@ impl Run {
         let mut orders = court::invent(&story, &changed_today, &mut random);
         if self.is_installation {
             let first = settings::take_first_of_each_officer(&mut orders);
-            tally.add(answer_orders(&cluster, &story, &first, (1, bad_disk))?);
+            tally.add(answer_orders(&cluster, &story, &first, 1, bad_disk)?);
             settings::raise_order_budgets(&mut cluster)?;
             bad_disk = None;
         }
-        let troubles = (self.partitions, bad_disk);
-        tally.add(answer_orders(&cluster, &story, &orders, troubles)?);
+        tally.add(answer_orders(
+            &cluster,
+            &story,
+            &orders,
+            self.partitions,
+            bad_disk,
+        )?);
         Ok(tally)
     }
 }
@@ -269,7 +274,8 @@ fn answer_orders(
     cluster: &Cluster,
     story: &Story,
     orders: &[Order],
-    (partitions, bad_disk): (u16, Option<BadDisk<'_>>),
+    partitions: u16,
+    bad_disk: Option<BadDisk<'_>>,
 ) -> Result<Tally> {
     let (world, next) = (&story.world, AtomicUsize::new(0));
     let work = || {

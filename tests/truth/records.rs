@@ -129,9 +129,7 @@ impl Judge<'_> {
         let mut possible = order.possible(world, target).into_iter();
         let named = possible.find(|(account, at)| *at == place && self.is_same(name, account));
         let is_true = named.is_some_and(|(account, _)| match target {
-            Target::Number(number) => {
-                self.is_in_force(account, (number, place), Limit::FormerHolder)
-            }
+            Target::Number(number) => self.is_in_force(account, number, place, Limit::FormerHolder),
             _ => true,
         });
         let text = format!("the answer names {name} in {place}");
@@ -143,12 +141,7 @@ impl Judge<'_> {
 
     /// Returns whether an answer may count an account's number as in force in the order's period. If it
     /// may only because the record of a move is gone, that counts as `limit`.
-    fn is_in_force(
-        &mut self,
-        account: &Account,
-        (number, place): (&str, Place),
-        limit: Limit,
-    ) -> bool {
+    fn is_in_force(&mut self, account: &Account, number: &str, place: Place, limit: Limit) -> bool {
         let (world, order) = (self.world, self.order);
         let mut is_forgotten = false;
         for holding in &account.holdings {
@@ -445,7 +438,7 @@ impl Judge<'_> {
         if world.conceals_numbers && stated.is_some_and(|holding| !holding.is_tagged) {
             self.meet(Case::ConcealedNumber, number);
         }
-        let is_ordered = self.is_in_force(account, (number, record.place), Limit::NumberAfterMove);
+        let is_ordered = self.is_in_force(account, number, record.place, Limit::NumberAfterMove);
         self.require(is_ordered, Class::Excess, names, text);
         Some(stored)
     }

@@ -160,7 +160,7 @@ impl Backend<'_> {
             } else if index % 3 == 0 && !account.is_held && self.random.percent(50) {
                 let names_custody = self.random.percent(50);
                 let mut event =
-                    self.change_number((index, Stage::Present), LATER_COUNTRY, at, names_custody);
+                    self.change_number(index, Stage::Present, LATER_COUNTRY, at, names_custody);
                 event.body["residence"] = LATER_COUNTRY.into();
                 self.story.events.push(event);
             }

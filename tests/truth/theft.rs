@@ -62,10 +62,11 @@ impl Backend<'_> {
                 let holding = Holding::new(&number, place, at, Stage::Theft);
                 account.holdings.push(holding);
                 let body = json!({"phone": {"number": number, "confirmed_at": iso(at)}});
-                self.forge((index, place), at, Route::Records, body)
+                self.forge(index, place, at, Route::Records, body)
             } else {
                 self.forge(
-                    (index, "DE"),
+                    index,
+                    "DE",
                     at,
                     Route::Endings,
                     json!({"ended_at": iso(at)}),
@@ -98,7 +99,7 @@ impl Backend<'_> {
                     stored: Stage::Theft,
                     ..login
                 });
-                events.push(self.forge((index, "DE"), at, Route::Records, body));
+                events.push(self.forge(index, "DE", at, Route::Records, body));
             }
         }
         events
@@ -106,7 +107,8 @@ impl Backend<'_> {
 
     fn forge(
         &mut self,
-        (index, place): (usize, Place),
+        index: usize,
+        place: Place,
         at: Time,
         route: Route,
         mut body: Value,

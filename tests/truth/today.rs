@@ -114,7 +114,7 @@ impl Backend<'_> {
         let account = &self.story.world.accounts[index];
         if account.current().is_some() && account.history.iter().all(|(time, _)| *time < at) {
             let names_custody = self.random.percent(50);
-            let event = self.change_number((index, Stage::Present), place, at, names_custody);
+            let event = self.change_number(index, Stage::Present, place, at, names_custody);
             self.story.events.push(event);
         }
     }
@@ -128,7 +128,7 @@ impl Backend<'_> {
         let times = events.iter().map(|event| event.at + 2 * MINUTE);
         let at = times.fold(now - 100 * DAY, Time::max);
         if self.story.world.accounts[index].current().is_some() && at < now {
-            let event = self.change_number((index, Stage::Present), "FR", at, false);
+            let event = self.change_number(index, Stage::Present, "FR", at, false);
             self.send(std::slice::from_ref(&event))?;
             self.story.events.push(event);
         }
@@ -138,7 +138,7 @@ impl Backend<'_> {
     fn confirm_in(&mut self, seconds: i64, index: usize, place: Place) -> Result<()> {
         let names_custody = self.random.percent(50);
         let at = self.cluster.clock.now() + seconds;
-        let event = self.change_number((index, Stage::Present), place, at, names_custody);
+        let event = self.change_number(index, Stage::Present, place, at, names_custody);
         self.send(std::slice::from_ref(&event))?;
         self.story.events.push(event);
         Ok(())
@@ -147,7 +147,8 @@ impl Backend<'_> {
     /// Gives an account a new number, and returns the backend's report of it.
     pub(crate) fn change_number(
         &mut self,
-        (index, stage): (usize, Stage),
+        index: usize,
+        stage: Stage,
         place: Place,
         at: Time,
         names_custody: bool,

@@ -638,12 +638,13 @@ pub(super) mod tests {
 
     /// Prepares a request for an unsigned order.
     fn prepared(order: String, now: Timestamp) -> Result<Entered, OrderRefusal> {
-        prepared_under(POLICY, (Vec::new(), true), order, now)
+        prepared_under(POLICY, Vec::new(), true, order, now)
     }
 
     fn prepared_under(
         policy: &str,
-        (attachments, sends_files): (Vec<Digest>, bool),
+        attachments: Vec<Digest>,
+        sends_files: bool,
         order: String,
         now: Timestamp,
     ) -> Result<Entered, OrderRefusal> {
@@ -711,8 +712,8 @@ pub(super) mod tests {
             (&accepting, false, false),
             (&accepting, true, true),
         ] {
-            let files = (vec![Digest([1; 32])], sends_files);
-            let entered = prepared_under(policy, files, urgent.clone(), now);
+            let files = vec![Digest([1; 32])];
+            let entered = prepared_under(policy, files, sends_files, urgent.clone(), now);
             let has_ticket = entered.ok().map(|entered| entered.ticket.is_some());
             assert_eq!(has_ticket, is_entered.then_some(true));
         }
@@ -755,8 +756,8 @@ pub(super) mod tests {
         let accepting = POLICY.replacen("informs = ", "accepts_seals = true\ninforms = ", 1);
         let file = [Digest([7; 32])];
         let ticket = |policy: &str, files: &[Digest], sends_files| {
-            let files = (files.to_vec(), sends_files);
-            let entered = prepared_under(policy, files, ORDER.to_owned(), now);
+            let entered =
+                prepared_under(policy, files.to_vec(), sends_files, ORDER.to_owned(), now);
             entered.expect("an order").ticket
         };
         assert_eq!(ticket(POLICY, &file, true), None);

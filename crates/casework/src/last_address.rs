@@ -80,7 +80,7 @@ impl LastAddresses {
                 ));
             };
             let accounts = key.pseudonyms_by_account(names);
-            let reply = tokio::time::timeout(patience, ask(lookup, (place, key), &accounts, end));
+            let reply = tokio::time::timeout(patience, ask(lookup, place, key, &accounts, end));
             reply
                 .await
                 .map(|reply| reply.map_err(|error| error.to_string()))
@@ -240,7 +240,7 @@ pub(crate) async fn fit_request(
     let mut replies = LastAddresses::default();
     let mut unasked = Unasked::default();
     if !is_refused {
-        let own = match ask(lookup, (here, key), &accounts, end).await {
+        let own = match ask(lookup, here, key, &accounts, end).await {
             Err(SendError::TooOld(_)) => return Err(FitError::TooOld),
             own => own.map_err(|error| FitError::Lookup(error.into()))?,
         };
@@ -384,7 +384,8 @@ async fn earlier_entries(
 /// Asks each partition of a jurisdiction that can have addresses of `accounts`.
 async fn ask(
     lookup: ConfirmationLookup<'_>,
-    (jurisdiction, key): (Jurisdiction, &PseudonymKey),
+    jurisdiction: Jurisdiction,
+    key: &PseudonymKey,
     accounts: &Accounts,
     end: Minute,
 ) -> Result<BTreeMap<String, Minute>, SendError> {

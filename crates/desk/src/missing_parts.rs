@@ -338,7 +338,8 @@ impl Desk {
     /// whether its order is unread, and `others` are the order's other requests.
     pub(super) fn check_denial(
         &self,
-        (view, is_unread): (&RequestView, bool),
+        view: &RequestView,
+        is_unread: bool,
         order: &OrderSaid,
         others: &[RequestView],
     ) -> Result<(), Problem> {

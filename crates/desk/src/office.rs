@@ -207,7 +207,7 @@ async fn write_letter(
     let (mut coverage, others) =
         Coverage::find_with_others(&desk.cluster, &view, &order, key, &places).await?;
     if is_denial(&view) || reply.code == RefusalCode::DataNotHeld {
-        desk.check_denial((&view, is_unread), &order, &others)?;
+        desk.check_denial(&view, is_unread, &order, &others)?;
     }
     coverage.unasked = unasked;
     let gaps = search_gaps(&desk.cluster, &view).await?;

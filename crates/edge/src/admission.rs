@@ -63,7 +63,7 @@ impl ValidRecord {
 
     /// Takes over a derived content tag, and the derived id unless the record has its own. A concealed
     /// value takes neither.
-    pub(super) fn set_identity(&mut self, key: &RecordKey, (id, content): (RecordId, ContentTag)) {
+    pub(super) fn set_identity(&mut self, key: &RecordKey, id: RecordId, content: ContentTag) {
         self.is_identified = true;
         if self.is_concealed {
             return;
@@ -101,7 +101,7 @@ fn separate_collisions(key: &RecordKey, mut records: Vec<&mut ValidRecord>) {
         }
         for (valid, number) in same_id.iter_mut().zip(numbers) {
             valid.collision = Some(number);
-            valid.set_identity(key, (valid.record.id, valid.content));
+            valid.set_identity(key, valid.record.id, valid.content);
         }
     }
 }
@@ -220,8 +220,14 @@ impl Edge {
         record.id = id_without_content.unwrap_or(record.id);
         super::accounts::check(&record.account, self.config.opaque_accounts)?;
         let may_end = !self.config.store_only.contains(backend);
-        let rules = (&self.rules, &self.config.earlier_custody[..]);
-        let ending = permitted_former_ending(&record, text.former_custody(), rules, may_end)?;
+        let earlier = &self.config.earlier_custody;
+        let ending = permitted_former_ending(
+            &record,
+            text.former_custody(),
+            &self.rules,
+            earlier,
+            may_end,
+        )?;
         Ok(ValidRecord {
             record,
             has_own_id: id.is_some(),
@@ -255,8 +261,8 @@ impl Edge {
                 .iter()
                 .map(|valid| (valid.record.account.as_str(), &valid.record.plaintext));
             let derived = self.record_key.identify_each(contents);
-            for (valid, derived) in batch.iter_mut().zip(derived) {
-                valid.set_identity(&self.record_key, derived);
+            for (valid, (id, content)) in batch.iter_mut().zip(derived) {
+                valid.set_identity(&self.record_key, id, content);
             }
         }
         separate_collisions(&self.record_key, records);
@@ -312,7 +318,8 @@ impl Edge {
 fn permitted_former_ending(
     record: &NormalisedRecord,
     former_custody: Option<&str>,
-    (rules, all_earlier): (&Rules, &[EarlierCustody]),
+    rules: &Rules,
+    all_earlier: &[EarlierCustody],
     may_end: bool,
 ) -> Result<Option<NormalisedEnding>, FieldError> {
     let former = former_custody.unwrap_or_default();
@@ -372,7 +379,8 @@ mod tests {
             match permitted_former_ending(
                 &record,
                 input.former_custody(),
-                (&rules, &earlier),
+                &rules,
+                &earlier,
                 may_end,
             ) {
                 Ok(None) => assert_eq!(expected, Ok(None), "{text}"),

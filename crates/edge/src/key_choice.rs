@@ -175,7 +175,7 @@ impl Edge {
             .collect();
         let questions: Vec<_> = groups
             .into_iter()
-            .map(|group| self.choose_keys_in(group, events, patience))
+            .map(|(custody, is_number)| self.choose_keys_in(custody, is_number, events, patience))
             .collect();
         let mut chosen = vec![Ok(KeyChoice::new(1)); events.len()];
         for (index, number) in join_all(questions).await.into_iter().flatten() {
@@ -187,7 +187,8 @@ impl Edge {
     /// Chooses the keys for one jurisdiction's numbers or addresses, each with its index in `events`.
     async fn choose_keys_in(
         &self,
-        (custody, is_number): (Jurisdiction, bool),
+        custody: Jurisdiction,
+        is_number: bool,
         events: &[Event<'_>],
         patience: &Patience<'_>,
     ) -> Vec<(usize, Result<KeyChoice, FieldError>)> {

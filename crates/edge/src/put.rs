@@ -289,8 +289,8 @@ impl Edge {
             .iter()
             .map(|(name, valid)| (name.as_str(), &valid.record.plaintext));
         let derived = self.record_key.identify_each(contents);
-        for ((_, valid), derived) in later.into_iter().zip(derived) {
-            valid.set_identity(&self.record_key, derived);
+        for ((_, valid), (id, content)) in later.into_iter().zip(derived) {
+            valid.set_identity(&self.record_key, id, content);
         }
     }
 

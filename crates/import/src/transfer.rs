@@ -287,7 +287,7 @@ async fn send_due<S: Sink>(
     }
     let may_have_lost = summary.duplicate > 0 || summary.skipped > 0 || has_withheld;
     if may_have_lost && summary.unknown == 0 && !journal.has_line_ids() && !source.has_endings() {
-        send_twins(&edge, source, (digest, journal.options()), &mut summary).await?;
+        send_twins(&edge, source, digest, journal.options(), &mut summary).await?;
     }
     Ok(summary)
 }
@@ -297,7 +297,8 @@ async fn send_due<S: Sink>(
 async fn send_twins<S: Sink>(
     edge: &Arc<Edge<S>>,
     source: Source,
-    (digest, options): (Digest, &str),
+    digest: Digest,
+    options: &str,
     summary: &mut Summary,
 ) -> Result<(), Failure> {
     let file = source.path().to_owned();

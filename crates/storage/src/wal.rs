@@ -141,7 +141,8 @@ impl Wal {
     /// Returns [`WalError::Io`] if the disk fails.
     pub fn open(disk: Arc<dyn Disk>, options: WalOptions) -> Result<Self, WalError> {
         let recovered = recovery::recover(&*disk, &options)?;
-        Self::with_thread(Self::resume(disk, options, recovered)?)
+        let (writer, owner) = Self::resume(disk, options, recovered)?;
+        Self::with_thread(writer, owner)
     }
 
     /// Works like [`Wal::open`] for a damaged log. It keeps all sound records, and writes them anew.
@@ -151,10 +152,11 @@ impl Wal {
     /// As [`Wal::open`], except for damage.
     pub fn salvage(disk: Arc<dyn Disk>, options: WalOptions) -> Result<Self, WalError> {
         let recovered = salvage::salvage(&*disk, &options)?;
-        Self::with_thread(Self::resume(disk, options, recovered)?)
+        let (writer, owner) = Self::resume(disk, options, recovered)?;
+        Self::with_thread(writer, owner)
     }
 
-    fn with_thread((writer, mut owner): (Writer, ThreadOwner)) -> Result<Self, WalError> {
+    fn with_thread(writer: Writer, mut owner: ThreadOwner) -> Result<Self, WalError> {
         let for_thread = Arc::clone(&owner.shared);
         let thread = std::thread::Builder::new()
             .name("wal".to_owned())
@@ -176,7 +178,8 @@ impl Wal {
         options: WalOptions,
     ) -> Result<(Self, LogWriter), WalError> {
         let recovered = recovery::recover(&*disk, &options)?;
-        Self::resume(disk, options, recovered).map(Self::without_thread)
+        let (writer, owner) = Self::resume(disk, options, recovered)?;
+        Ok(Self::without_thread(writer, owner))
     }
 
     /// Works like [`Wal::open_stepwise`] for a damaged log.
@@ -188,10 +191,11 @@ impl Wal {
         options: WalOptions,
     ) -> Result<(Self, LogWriter), WalError> {
         let recovered = salvage::salvage(&*disk, &options)?;
-        Self::resume(disk, options, recovered).map(Self::without_thread)
+        let (writer, owner) = Self::resume(disk, options, recovered)?;
+        Ok(Self::without_thread(writer, owner))
     }
 
-    fn without_thread((writer, owner): (Writer, ThreadOwner)) -> (Self, LogWriter) {
+    fn without_thread(writer: Writer, owner: ThreadOwner) -> (Self, LogWriter) {
         let writer = LogWriter::new(writer, Arc::clone(&owner.shared));
         let owner = Arc::new(owner);
         (Self { owner }, writer)

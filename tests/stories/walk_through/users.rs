@@ -20,7 +20,8 @@ const ENTER: &str =
 /// Opens a case's request in one jurisdiction, and returns these fields of each record.
 async fn answer(
     case: &Case<'_>,
-    (number, jurisdiction): (&str, &str),
+    number: &str,
+    jurisdiction: &str,
     fields: &[&str],
 ) -> anyhow::Result<Value> {
     case.is_approved(jurisdiction).await?;
@@ -98,12 +99,7 @@ pub(crate) async fn an_order_finds_a_user_who_moved(cluster: &Running) -> anyhow
         ("DE", json!([[number, joined, moved]])),
         ("FR", json!([[number, moved, null]])),
     ] {
-        let shown = answer(
-            &case,
-            ("2026/130", jurisdiction),
-            &["value", "from", "until"],
-        )
-        .await?;
+        let shown = answer(&case, "2026/130", jurisdiction, &["value", "from", "until"]).await?;
         ensure!(shown == expected, "{jurisdiction}: {shown}");
     }
     Ok(())
@@ -146,7 +142,7 @@ pub(crate) async fn a_user_gets_their_own_data(cluster: &Running) -> anyhow::Res
     case.signs("officer-privacy-office", "order").await?;
     case.types(INTAKE, &format!("{ENTER} --jurisdiction DE"))
         .await?;
-    let shown = answer(&case, ("2026/131", "DE"), &["index", "value"]).await?;
+    let shown = answer(&case, "2026/131", "DE", &["index", "value"]).await?;
     ensure!(shown == json!([[0, "192.0.2.62"]]), "{shown}");
     let selected = case.selected("DE").await?;
     ensure!(

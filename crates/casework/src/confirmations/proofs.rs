@@ -80,7 +80,8 @@ async fn read(
     let trust = lookup.trust.jurisdiction(jurisdiction);
     let edges = trust.map_or(&[][..], |trust| &trust.edges[..]);
     read_subjects(
-        (cluster, &logged_case(key, lookup.case)),
+        cluster,
+        &logged_case(key, lookup.case),
         jurisdiction,
         &pseudonyms,
         Some(edges),
@@ -101,17 +102,19 @@ pub(super) fn all_pseudonyms(key: &PseudonymKey, account: &str) -> Vec<SubjectPs
 /// Returns the traces of accounts that are given by their pseudonyms, or `None` if the look-up fails.
 /// The caller needs neither a pseudonym key nor the edges' keys.
 pub(crate) async fn ask_for_traces(
-    (cluster, case): (&Cluster, &str),
+    cluster: &Cluster,
+    case: &str,
     jurisdiction: Jurisdiction,
     accounts: &[Vec<SubjectPseudonym>],
 ) -> Option<Vec<Vec<NumberTrace>>> {
-    let reading = read_subjects((cluster, case), jurisdiction, accounts, None, true);
+    let reading = read_subjects(cluster, case, jurisdiction, accounts, None, true);
     Some(wait_for(jurisdiction, Box::pin(reading)).await?.traces)
 }
 
 /// Asks about accounts that are given by their pseudonyms. Without `edges`, the reply has only traces.
 async fn read_subjects(
-    (cluster, case): (&Cluster, &str),
+    cluster: &Cluster,
+    case: &str,
     jurisdiction: Jurisdiction,
     accounts: &[Vec<SubjectPseudonym>],
     edges: Option<&[TrustedEdge]>,

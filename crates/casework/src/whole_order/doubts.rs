@@ -56,7 +56,8 @@ impl WholeOrder<'_> {
     /// Returns the doubts about the people whom `search` has found for a target.
     pub(super) fn link_doubts(
         &self,
-        (search, summary): (&OrderRequest<'_>, &SearchSummary),
+        search: &OrderRequest<'_>,
+        summary: &SearchSummary,
         target: &Target,
     ) -> LinkDoubts {
         let Some((people, matches)) = summary.people.get(&target.name) else {

@@ -415,7 +415,7 @@ impl WholeOrder<'_> {
                     position,
                     Matches {
                         requested,
-                        doubts: self.link_doubts((request, summary?), target),
+                        doubts: self.link_doubts(request, summary?, target),
                         ..*matches
                     },
                 ))

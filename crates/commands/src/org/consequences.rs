@@ -81,7 +81,7 @@ impl Consequences {
         }
         let path = folder.private().join(DEPARTURES);
         let now = bailiwick_client::now();
-        found.departures = RecentDepartures::with_change(&path, (before, after), now)?;
+        found.departures = RecentDepartures::with_change(&path, before, after, now)?;
         let lost_keys = found
             .departures
             .as_ref()

@@ -158,7 +158,8 @@ impl RecentDepartures {
     /// Returns `None` if none leaves.
     pub(super) fn with_change(
         path: &Path,
-        (before, after): (&Roster, &Roster),
+        before: &Roster,
+        after: &Roster,
         now: Timestamp,
     ) -> Result<Option<Self>, Failure> {
         let leaving: Vec<ApproverDeparture> = before

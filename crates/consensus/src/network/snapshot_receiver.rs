@@ -86,7 +86,7 @@ impl Host {
         // the snapshot was arriving.
         let group = self.addressed_to(from, to)?;
         check_rebuilt(&group, &head).await?;
-        let prepared = self.prepare_installation(from, &group, &head.meta, (&rows, &files));
+        let prepared = self.prepare_installation(from, &group, &head.meta, &rows, &files);
         let former = Box::pin(prepared).await?;
         let snapshot = Snapshot {
             meta: head.meta,

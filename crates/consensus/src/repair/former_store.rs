@@ -224,7 +224,8 @@ impl Host {
         from: NodeId,
         group: &Arc<HostedGroup>,
         meta: &SnapshotMeta,
-        (rows, files): (&str, &FileList),
+        rows: &str,
+        files: &FileList,
     ) -> Result<Option<PinnedStore>, Refusal> {
         let machine = &group.machine;
         let is_replaced = |applied: &LogId| Some(*applied) < meta.last_log_id;

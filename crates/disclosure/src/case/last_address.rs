@@ -34,7 +34,8 @@ impl LastAddresses {
     /// `names` are those in its document, and `subjects` the first pseudonyms of its people.
     pub(crate) fn verify(
         request: &DisclosureRequest,
-        (names, subjects): (&[String], &BTreeSet<SubjectPseudonym>),
+        names: &[String],
+        subjects: &BTreeSet<SubjectPseudonym>,
         key: &PseudonymKey,
     ) -> Result<Self, SubjectRefusal> {
         let mut minutes = BTreeMap::new();

@@ -279,7 +279,6 @@ impl<'a> OpenedOrder<'a> {
             }
         };
         check_keys(self.request, pseudonyms, &named_subjects)?;
-        let names = (&self.document.accounts[..], &named_subjects);
         let mut addresses = BTreeMap::new();
         for account in &self.document.accounts {
             if let Some(Identifier::Ip(address)) = Identifier::parse(account) {
@@ -304,7 +303,12 @@ impl<'a> OpenedOrder<'a> {
         Ok(SubjectsConfirmed {
             addresses,
             all_names,
-            last_addresses: LastAddresses::verify(self.request, names, pseudonyms)?,
+            last_addresses: LastAddresses::verify(
+                self.request,
+                accounts,
+                &named_subjects,
+                pseudonyms,
+            )?,
             request: self.request.id(),
             seat: self.seat,
             repeated_subjects: self.count_repeated(pseudonyms, named_subjects),

@@ -54,6 +54,12 @@ enum CapsulesError {
     Interrupted,
 }
 
+/// What the leader shows of a hold's records. None of it is verified yet.
+struct HeldEvidence<'a> {
+    pages: &'a [EvidencePage],
+    thefts: &'a [DeclaredTheft],
+}
+
 impl Erasures {
     /// Makes the missing capsules for every hold that the log lists for a due key period. This
     /// needs a checkpoint that would be good enough for a release. A second voter must also confirm
@@ -115,9 +121,12 @@ impl Erasures {
                     connection.log(),
                     &checkpoint,
                     certificate,
-                    (kid, *held),
-                    &pages,
-                    &thefts,
+                    kid,
+                    *held,
+                    HeldEvidence {
+                        pages: &pages,
+                        thefts: &thefts,
+                    },
                 )
                 .await;
             match result {
@@ -227,9 +236,9 @@ impl Erasures {
         follower: &LogFollower,
         checkpoint: &CosignedCheckpoint,
         certificate: &VerifiedCertificate,
-        (kid, held): (KeyId, HeldInPeriod),
-        pages: &[EvidencePage],
-        thefts: &[DeclaredTheft],
+        kid: KeyId,
+        held: HeldInPeriod,
+        evidence: HeldEvidence<'_>,
     ) -> Result<CapsuleStatement, CapsulesError> {
         let shard = self.member.shard;
         let now = clock::now();
@@ -252,8 +261,8 @@ impl Erasures {
             trust,
             certificates,
             (kid, &held),
-            pages,
-            thefts,
+            evidence.pages,
+            evidence.thefts,
         )?;
         let approver = self.member.approver.clone();
         let trust = self.member.trust.clone();

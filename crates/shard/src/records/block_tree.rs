@@ -77,7 +77,8 @@ impl Tree {
     fn append(
         &mut self,
         machine: &mut Machine<'_>,
-        (period, key): (u32, &[u8]),
+        period: u32,
+        key: &[u8],
         manifest: &Digest,
     ) -> Result<(), StoreError> {
         let leaf = tlog::leaf_hash(&manifest.0);
@@ -105,7 +106,7 @@ impl Tree {
             for (key, value) in rows {
                 if machine.reader().get(block_leaves(period), &key)?.is_none() {
                     let row: ManifestRow = parse(table, &value)?;
-                    self.append(machine, (period, &key), &row.manifest.hash())?;
+                    self.append(machine, period, &key, &row.manifest.hash())?;
                 }
             }
         }
@@ -127,14 +128,15 @@ pub(crate) fn size(store: &dyn ReadStore) -> Result<u64, StoreError> {
     Ok(Tree::load(store)?.size)
 }
 
-/// Adds a block that has just been stored. `place` has its key period and its key.
+/// Adds a block that has just been stored under `key`, in the key period `period`.
 pub(super) fn add(
     machine: &mut Machine<'_>,
-    place: (u32, &[u8]),
+    period: u32,
+    key: &[u8],
     manifest: &Digest,
 ) -> Result<(), StoreError> {
     let mut tree = Tree::load(machine.reader())?;
-    tree.append(machine, place, manifest)?;
+    tree.append(machine, period, key, manifest)?;
     tree.save(machine)
 }
 

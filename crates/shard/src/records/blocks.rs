@@ -165,7 +165,7 @@ fn check_and_store(
     match machine.state.shard.partition {
         0 => {
             let key = block_key(number, block_number);
-            stored_blocks::count_block(machine, (period, &key), &manifest_hash)?;
+            stored_blocks::count_block(machine, period, &key, &manifest_hash)?;
         }
         _ => log_block(machine, period, number, block_number, manifest_hash)?,
     }

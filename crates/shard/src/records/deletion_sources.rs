@@ -118,7 +118,8 @@ pub(crate) fn times(
 /// records from both sides of it.
 pub(crate) fn note_covered(
     machine: &mut Machine<'_>,
-    (key, in_force): (&[u8], EventTime),
+    key: &[u8],
+    in_force: EventTime,
     backend: Option<&Name>,
     at: EventTime,
 ) -> Result<(), StoreError> {

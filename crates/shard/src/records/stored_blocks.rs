@@ -86,14 +86,15 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     save(machine, blocks)
 }
 
-/// Adds a stored block to the count and the digest. `place` has its key period and its key.
+/// Adds the block stored under `key`, in the key period `period`, to the count and the digest.
 pub(crate) fn count_block(
     machine: &mut Machine<'_>,
-    place: (u32, &[u8]),
+    period: u32,
+    key: &[u8],
     manifest: &Digest,
 ) -> Result<(), StoreError> {
     if has_tree(machine)? {
-        return block_tree::add(machine, place, manifest);
+        return block_tree::add(machine, period, key, manifest);
     }
     let Some(mut blocks) = load(machine.reader())? else {
         return Ok(());

@@ -108,7 +108,7 @@ pub(crate) fn place(
     if let Source::Edge(backend) = source
         && known == Some(last)
     {
-        return deletion_sources::note_covered(machine, (&key(subject), last), backend, at);
+        return deletion_sources::note_covered(machine, &key(subject), last, backend, at);
     }
     let is_made_final =
         matches!(source, Source::Clerk) && deletion_sources::forget(machine, &key(subject), known)?;

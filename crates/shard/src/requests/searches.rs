@@ -382,7 +382,8 @@ impl Event {
     fn read(
         store: &dyn ReadStore,
         record: &SealedRecord,
-        (period, position): (u32, Position),
+        period: u32,
+        position: Position,
         is_upgraded: bool,
     ) -> Result<Self, StoreError> {
         let mut confirmation = None;
@@ -450,8 +451,7 @@ pub(crate) fn records_of_tokens(
                     }
                 }
                 if is_asked(&request.scope, &searched.label, &record) {
-                    let event =
-                        Event::read(store, &record, (entry.period, *position), is_upgraded)?;
+                    let event = Event::read(store, &record, entry.period, *position, is_upgraded)?;
                     let person = (searched.label.subject, record.subject);
                     let copies = people.entry(person).or_default().entry(event).or_default();
                     if is_upgraded || copies.is_empty() {

@@ -171,7 +171,8 @@ fn invent_step(rng: &mut StdRng, state: State) -> Step {
 /// Takes a step, and returns which of its commands the shard rejected. It stops once `is_over`.
 fn take(
     world: &mut World,
-    (id, order): (&mut RequestId, Order),
+    id: &mut RequestId,
+    order: Order,
     step: &Step,
     mut is_over: impl FnMut(&World, RequestId) -> bool,
 ) -> Vec<bool> {
@@ -283,7 +284,7 @@ fn run_in_both(seed: u64, shards: &[World; 3]) -> Result<State, String> {
             if left == State::Triage {
                 // The approvers have yet to read a late statement, or the panel's votes.
                 let read = Step::Assess(2, Says::Review);
-                take(&mut empty, (&mut empty_id, order), &read, |_, _| false);
+                take(&mut empty, &mut empty_id, order, &read, |_, _| false);
             }
             let RequestView { state, refusal, .. } = empty.view(empty_id);
             let waits = order.is_notified && state == State::HeldForAuthority;
@@ -301,9 +302,9 @@ fn run_in_both(seed: u64, shards: &[World; 3]) -> Result<State, String> {
         }
         let step = invent_step(rng, state);
         let stops = |world: &World, id| is_cleared(&world.view(id));
-        answers.0 = take(&mut full, (&mut full_id, order), &step, stops);
+        answers.0 = take(&mut full, &mut full_id, order, &step, stops);
         let mut commands_left = answers.0.len();
-        answers.1 = take(&mut empty, (&mut empty_id, order), &step, |_, _| {
+        answers.1 = take(&mut empty, &mut empty_id, order, &step, |_, _| {
             commands_left -= 1;
             commands_left == 0
         });
@@ -429,7 +430,7 @@ fn one_approver_cannot_skip_the_wait_for_the_enforcing_authority() {
     world.assess(id, Role::Workflow, 3, Says::Review);
     for (slots, state) in [(1, State::Triage), (2, State::HeldForAuthority)] {
         let step = Step::Assess(slots, Says::Review);
-        take(&mut world, (&mut id, honest), &step, |_, _| false);
+        take(&mut world, &mut id, honest, &step, |_, _| false);
         assert_eq!(world.view(id).state, state);
     }
 }
@@ -509,7 +510,7 @@ fn a_denial_waits_for_the_enforcing_authority() {
         (Step::Wait(5), State::Triage),
         (Step::Assess(2, Says::Review), State::NoData),
     ] {
-        take(&mut world, (&mut id, order), &step, |_, _| false);
+        take(&mut world, &mut id, order, &step, |_, _| false);
         assert_eq!(world.view(id).state, state, "{step:?}");
     }
 }

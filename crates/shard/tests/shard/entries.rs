@@ -119,11 +119,22 @@ fn who_entered_a_hold_through_a_service_does_not_agree_to_it() {
     };
     let placed = world.by("intake-1", CommandBody::Enter(entry));
     assert!(matches!(placed, Outcome::HoldChanged { .. }), "{placed:?}");
-    let placing = (HoldAction::Place, until);
-    let own = holds::decide(&mut world, hold, placing, (Role::Workflow, 1));
+    let own = holds::decide(
+        &mut world,
+        hold,
+        HoldAction::Place,
+        until,
+        (Role::Workflow, 1),
+    );
     let expected = HoldRejection::SamePerson(name("person-workflow-1"));
     assert_eq!(rejected(own), expected.into());
-    let other = holds::decide(&mut world, hold, placing, (Role::Workflow, 2));
+    let other = holds::decide(
+        &mut world,
+        hold,
+        HoldAction::Place,
+        until,
+        (Role::Workflow, 2),
+    );
     assert!(matches!(other, Outcome::HoldChanged { .. }), "{other:?}");
 }
 

@@ -39,7 +39,8 @@ pub fn place(world: &mut World, order: &HoldOrder) -> Outcome {
 pub fn decide(
     world: &mut World,
     hold: HoldId,
-    (action, until): (HoldAction, Timestamp),
+    action: HoldAction,
+    until: Timestamp,
     (role, number): (Role, u8),
 ) -> Outcome {
     let statement = HoldStatement {
@@ -55,8 +56,8 @@ pub fn decide(
 
 /// Has one reviewer of each committee sign a step of a hold.
 pub fn agree(world: &mut World, hold: HoldId, action: HoldAction, until: Timestamp) -> Outcome {
-    decide(world, hold, (action, until), (Role::Workflow, 1));
-    decide(world, hold, (action, until), (Role::LegalReview, 2))
+    decide(world, hold, action, until, (Role::Workflow, 1));
+    decide(world, hold, action, until, (Role::LegalReview, 2))
 }
 
 fn refused(outcome: Outcome) -> HoldRejection {
@@ -78,26 +79,26 @@ fn a_hold_stands_with_its_own_quorum_is_extended_once_and_expires() {
     let until = order.expires_at;
     assert_eq!(place(&mut world, &order), stands(Phase::Received, until));
     let first = (Role::Workflow, 1);
-    let placing = (HoldAction::Place, until);
     assert_eq!(
-        decide(&mut world, hold, placing, first),
+        decide(&mut world, hold, HoldAction::Place, until, first),
         stands(Phase::Received, until)
     );
     // Repeating the same reviewer's decision does not count twice.
     assert_eq!(
-        decide(&mut world, hold, placing, first),
+        decide(&mut world, hold, HoldAction::Place, until, first),
         stands(Phase::Received, until)
     );
     let second = (Role::Workflow, 2);
     assert_eq!(
-        decide(&mut world, hold, placing, second),
+        decide(&mut world, hold, HoldAction::Place, until, second),
         stands(Phase::Active, until)
     );
     let further = until.plus(DAY * 30);
     let too_far = decide(
         &mut world,
         hold,
-        (HoldAction::Extend, further.plus(DAY)),
+        HoldAction::Extend,
+        further.plus(DAY),
         first,
     );
     assert_eq!(refused(too_far), HoldRejection::Until);
@@ -111,12 +112,13 @@ fn a_hold_stands_with_its_own_quorum_is_extended_once_and_expires() {
     let again = decide(
         &mut world,
         hold,
-        (HoldAction::Extend, further.plus(DAY)),
+        HoldAction::Extend,
+        further.plus(DAY),
         first,
     );
     assert_eq!(refused(again), HoldRejection::Extensions { allowed: 1 });
     world.now = further;
-    let late = decide(&mut world, hold, (HoldAction::Release, further), first);
+    let late = decide(&mut world, hold, HoldAction::Release, further, first);
     assert_eq!(
         refused(late),
         HoldRejection::Phase {
@@ -156,8 +158,13 @@ fn a_hold_is_released_by_its_quorum_and_linked_to_a_request() {
     assert_eq!(world.by("intake-1", link), stands(Phase::Linked, until));
     let now = world.now;
     for slot in [1, 2] {
-        let ending = (HoldAction::Release, now);
-        let alone = decide(&mut world, hold, ending, (Role::Workflow, slot));
+        let alone = decide(
+            &mut world,
+            hold,
+            HoldAction::Release,
+            now,
+            (Role::Workflow, slot),
+        );
         assert_eq!(alone, stands(Phase::Linked, until), "one committee alone");
     }
     assert_eq!(
@@ -179,7 +186,8 @@ fn a_hold_is_refused_by_its_quorum_and_not_available_where_there_is_nothing() {
     let late = decide(
         &mut world,
         nothing.id(),
-        (HoldAction::Place, now),
+        HoldAction::Place,
+        now,
         (Role::Workflow, 1),
     );
     let phase = Phase::NotAvailable;
@@ -192,14 +200,19 @@ fn a_hold_is_refused_by_its_quorum_and_not_available_where_there_is_nothing() {
     let hold = asked.id();
     let until = asked.expires_at;
     assert_eq!(place(&mut world, &asked), stands(Phase::Received, until));
-    let refusing = (HoldAction::Refuse, until);
     let first = (Role::Workflow, 1);
-    let alone = decide(&mut world, hold, refusing, first);
+    let alone = decide(&mut world, hold, HoldAction::Refuse, until, first);
     assert_eq!(alone, stands(Phase::Received, until));
-    let both = decide(&mut world, hold, (HoldAction::Place, until), first);
+    let both = decide(&mut world, hold, HoldAction::Place, until, first);
     let person = name("person-workflow-1");
     assert_eq!(refused(both), HoldRejection::SamePerson(person));
-    let second = decide(&mut world, hold, refusing, (Role::LegalReview, 1));
+    let second = decide(
+        &mut world,
+        hold,
+        HoldAction::Refuse,
+        until,
+        (Role::LegalReview, 1),
+    );
     assert_eq!(second, stands(Phase::Rejected, now));
     assert_eq!(query::open_holds(&world.store).unwrap(), 0);
 }

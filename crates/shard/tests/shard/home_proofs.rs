@@ -234,8 +234,14 @@ fn a_partition_keeps_held_records_until_both_committees_have_signed_the_release(
     assert_eq!(survivors(&mut further), 6);
 
     // It passes on one committee's release, and a copy that names the other committee.
-    let release = (HoldAction::Release, home.now);
-    decide(&mut home, order.id(), release, (Role::Workflow, 1));
+    let now = home.now;
+    decide(
+        &mut home,
+        order.id(),
+        HoldAction::Release,
+        now,
+        (Role::Workflow, 1),
+    );
     let row = query::hold(&home.store, order.id()).unwrap().unwrap();
     let last_decision = row.decisions.last().unwrap().decision;
     let mut forged = last_decision;
@@ -247,7 +253,13 @@ fn a_partition_keeps_held_records_until_both_committees_have_signed_the_release(
     prove(&mut further, Some(HomeProof::Holds(vec![half])));
     assert_eq!(survivors(&mut further), 6);
 
-    decide(&mut home, order.id(), release, (Role::LegalReview, 2));
+    decide(
+        &mut home,
+        order.id(),
+        HoldAction::Release,
+        now,
+        (Role::LegalReview, 2),
+    );
     prove(
         &mut further,
         Some(HomeProof::Holds(vec![signed(&home, &order)])),

@@ -265,7 +265,7 @@ fn a_refused_request_is_not_secret_for_ever() {
         (Role::LegalReview, 1),
         (Role::LegalReview, 2),
     ] {
-        reads(&mut world, id, member, (refuses, until));
+        reads(&mut world, id, member, refuses, until);
     }
     let with_another = world.say(id, "intake-2", settled());
     refused(with_another, CaseRejection::SameCase);
@@ -286,7 +286,8 @@ fn reads(
     world: &mut World,
     id: RequestId,
     (role, number): (Role, u8),
-    (says, until): (Says, Timestamp),
+    says: Says,
+    until: Timestamp,
 ) {
     let mut unsigned = world.assessment(id, role, number, says);
     unsigned.notice.secret_until = until;
@@ -344,14 +345,14 @@ fn an_order_that_no_member_has_read_counts_as_secret() {
         let unread = open.say(nothing, "intake-2", settled());
         refused(unread, CaseRejection::Unread);
         let never = NoticeTerms::NEVER_SECRET;
-        reads(&mut open, nothing, member, (mistaken, never));
+        reads(&mut open, nothing, member, mistaken, never);
     }
     assert_eq!(open.view(nothing).case.unwrap().secret_until(), None);
     let state = open.stated(nothing, "intake-2", settled());
     assert_eq!(state, State::NoData);
 
     for member in readers {
-        reads(&mut world, nothing, member, (Says::Review, until));
+        reads(&mut world, nothing, member, Says::Review, until);
         let early = world.say(nothing, "intake-2", settled());
         refused(early, CaseRejection::Secret { until });
     }
@@ -397,7 +398,7 @@ fn one_member_alone_does_not_say_what_is_secret() {
         let id = world.enter(9, Some(ticket(TicketPriority::Routine)), |_| {});
         world.adopt();
         for role in Role::ALL {
-            reads(&mut world, id, (role, 1), (Says::Review, claimed));
+            reads(&mut world, id, (role, 1), Says::Review, claimed);
         }
         let early = world.say(id, "intake-2", Stated::NoticeSettled);
         let expected = if claimed == open {
@@ -410,7 +411,7 @@ fn one_member_alone_does_not_say_what_is_secret() {
             .into_iter()
             .flat_map(|role| [(role, 2), (role, 3)])
         {
-            reads(&mut world, id, (role, number), (Says::Review, truth));
+            reads(&mut world, id, (role, number), Says::Review, truth);
         }
         let outcome = world.say(id, "intake-2", Stated::NoticeSettled);
         if truth == open {

@@ -626,7 +626,7 @@ fn a_doubt_between_two_confirmations_interrupts_the_stated_span() {
 }
 
 /// Stores a number under a hold, and the `next` one this many milliseconds into a later minute.
-fn held_number(mut world: World, number: u8, (next, millis): (u8, u64)) -> World {
+fn held_number(mut world: World, number: u8, next: u8, millis: u64) -> World {
     store(&mut world, Some(number), time(300, 0));
     hold(&mut world, 150, 140);
     store(&mut world, Some(next), time(100, millis));
@@ -638,7 +638,7 @@ fn a_held_number_stays_in_force_until_the_instant_of_the_deleted_record() {
     for (number, next) in [(CONCEALED, CONCEALED), (1, CONCEALED), (1, 2), (1, TWIN)] {
         for millis in [0, 17_000] {
             for delete in [numbers::erase, numbers::shorten_retention] {
-                let mut world = held_number(ready(), number, (next, millis));
+                let mut world = held_number(ready(), number, next, millis);
                 delete(&mut world);
                 assert_eq!(kept(&world, 1), 1);
                 let end = NumberEnd::NotBefore(ago(100));
@@ -654,7 +654,7 @@ fn a_held_number_stays_in_force_until_the_instant_of_the_deleted_record() {
 fn a_deleted_record_ends_a_number_at_its_minute_until_all_vaults_are_upgraded() {
     let mut world = World::governed();
     world.adopt_version(version_before(Feature::ExactEndsOfDeletions));
-    let mut world = held_number(world, 1, (2, 17_000));
+    let mut world = held_number(world, 1, 2, 17_000);
     numbers::erase(&mut world);
     assert_eq!(selected(&world, 100, 60), [0; 0]);
 }

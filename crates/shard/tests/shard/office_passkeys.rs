@@ -122,13 +122,24 @@ fn a_passkey_agrees_to_a_hold_and_its_owner_counts_once() {
     let (urgent, _) = query::urgent_holds(&world.store, 8).unwrap();
     assert_eq!(urgent[0].1.decisions[0].by, name(REVIEWER));
 
-    let placing = (HoldAction::Place, until);
-    let twice = decide(&mut world, order.id(), placing, (Role::Workflow, 1));
+    let twice = decide(
+        &mut world,
+        order.id(),
+        HoldAction::Place,
+        until,
+        (Role::Workflow, 1),
+    );
     assert_eq!(
         twice,
         rejected(HoldRejection::SamePerson(name("person-workflow-1")))
     );
-    let second = decide(&mut world, order.id(), placing, (Role::LegalReview, 1));
+    let second = decide(
+        &mut world,
+        order.id(),
+        HoldAction::Place,
+        until,
+        (Role::LegalReview, 1),
+    );
     assert_eq!(second, stands(Phase::Active, until));
     // Other partitions verify the decisions themselves, so they need the passkey's signature too.
     let proof = query::signed_hold(&world.store, order.id(), world.now)
@@ -147,8 +158,13 @@ fn a_passkey_agrees_to_a_hold_and_its_owner_counts_once() {
 #[test]
 fn a_key_files_decision_about_a_hold_is_not_repeated_with_a_passkey() {
     let (mut world, order) = waiting();
-    let placing = (HoldAction::Place, order.expires_at);
-    decide(&mut world, order.id(), placing, (Role::Workflow, 1));
+    decide(
+        &mut world,
+        order.id(),
+        HoldAction::Place,
+        order.expires_at,
+        (Role::Workflow, 1),
+    );
     let twice = by_passkey(&mut world, agreement(&order));
     assert_eq!(twice, rejected(HoldRejection::SamePerson(name(REVIEWER))));
 }

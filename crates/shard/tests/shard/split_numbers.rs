@@ -41,7 +41,7 @@ fn keep(world: &mut World, ending: Ending) -> Option<WaitingEnding> {
 }
 
 /// Returns the ending that the next event gives to a number under `key`.
-fn back(key: u8, (number, days): (u8, u32), next_event: Successor) -> Ending {
+fn back(key: u8, number: u8, days: u32, next_event: Successor) -> Ending {
     let named = if next_event.is_certain {
         tag(number)
     } else {
@@ -58,8 +58,8 @@ fn back(key: u8, (number, days): (u8, u32), next_event: Successor) -> Ending {
 }
 
 /// Sends an event that is dated `days` days ago, and tells the other pseudonym if it is in use.
-fn send(world: &mut World, event: (u32, Event)) {
-    send_as(world, event, Edge::Current);
+fn send(world: &mut World, days: u32, event: Event) {
+    send_as(world, days, event, Edge::Current);
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -69,7 +69,7 @@ enum Edge {
     Released,
 }
 
-fn send_as(world: &mut World, (days, event): (u32, Event), edge: Edge) {
+fn send_as(world: &mut World, days: u32, event: Event, edge: Edge) {
     let in_use = query::subjects_with_numbers(&world.store, &[subject(1), subject(2)]).unwrap();
     let (own, other, is_told) = if days > KEY_START || in_use == [true, false] {
         (1, 2, in_use[1])
@@ -92,11 +92,11 @@ fn send_as(world: &mut World, (days, event): (u32, Event), edge: Edge) {
                 && edge == Edge::Current
                 && let Some(waiting) = keep(world, copy(note))
             {
-                keep(world, back(own, (number, days), waiting.event));
+                keep(world, back(own, number, days, waiting.event));
             }
             let question = copy(EndingKind::ConfirmedElsewhere(tag(number)));
             if let Some(next_event) = report_all(world, vec![question])[0].successor {
-                report_all(world, vec![back(own, (number, days), next_event)]);
+                report_all(world, vec![back(own, number, days, next_event)]);
             }
         }
     }
@@ -111,7 +111,7 @@ fn every_order(world: &World, events: &[(u32, Event)]) -> Vec<(World, String)> {
     for index in 0..events.len() {
         let (mut world, mut rest) = (world.clone(), events.to_vec());
         let first = rest.remove(index);
-        send(&mut world, first);
+        send(&mut world, first.0, first.1);
         for (world, order) in every_order(&world, &rest) {
             results.push((world, format!("{first:?} {order}")));
         }
@@ -205,8 +205,8 @@ fn a_concealed_number_ends_in_every_order_of_arrival() {
 #[test]
 fn a_theft_takes_back_an_ending_that_has_overtaken_a_concealed_number() {
     let mut world = ready();
-    send(&mut world, (20, End(EndingKind::AnyNumber)));
-    send(&mut world, (30, Confirm(CONCEALED)));
+    send(&mut world, 20, End(EndingKind::AnyNumber));
+    send(&mut world, 30, Confirm(CONCEALED));
     assert_eq!(periods(&world, 15), []);
     let thief = (Sender::Backend, "backend-1");
     declare(&mut world, &["olga", "omar"], thief, START);
@@ -223,7 +223,7 @@ fn the_reply_to_a_note_names_the_endings_sender_and_leaves_out_a_thief() {
     let expected = WaitingEnding::new(event_time(time(20, 0)), "backend-1".parse().ok());
     assert_eq!(keep(&mut world, note), Some(expected));
 
-    send(&mut world, (10, Confirm(2)));
+    send(&mut world, 10, Confirm(2));
     let thief = (Sender::Backend, "backend-1");
     declare(&mut world, &["olga", "omar"], thief, START);
     let body = CommandBody::KeepEndings {
@@ -327,8 +327,8 @@ fn the_events_that_a_missing_note_would_hide_leave_a_trace() {
         ),
     ] {
         let mut world = ready();
-        for event in events.iter().chain(&[(30, Confirm(1))]) {
-            send_as(&mut world, *event, Edge::Released);
+        for &(days, event) in events.iter().chain(&[(30, Confirm(1))]) {
+            send_as(&mut world, days, event, Edge::Released);
         }
         assert_eq!(traces(&world), expected, "{events:?}");
         confirm(&mut world);
@@ -384,7 +384,7 @@ fn a_handover_outlives_the_earlier_record() {
 #[test]
 fn a_record_is_noted_after_hundreds_of_others() {
     let mut world = ready();
-    send(&mut world, (20, Confirm(1)));
+    send(&mut world, 20, Confirm(1));
     let note = |days| {
         ending(
             2,
@@ -397,7 +397,7 @@ fn a_record_is_noted_after_hundreds_of_others() {
         world.by("edge-1", body),
         Outcome::EndingsKept(vec![None; 300])
     );
-    send(&mut world, (30, Confirm(1)));
+    send(&mut world, 30, Confirm(1));
     assert_eq!(periods(&world, 15), [(ago(30), NumberEnd::Open, false)]);
 }
 
@@ -426,7 +426,7 @@ fn a_theft_takes_back_the_copies_that_other_edges_made_while_it_lasted() {
     ] {
         let mut world = ready();
         store_for(&mut world, 1, Some(1), time(30, 0));
-        let copy = back(1, (1, 0), event);
+        let copy = back(1, 1, 0, event);
         if is_waiting {
             keep(&mut world, copy);
             assert_eq!(confirm(&mut world), 0);

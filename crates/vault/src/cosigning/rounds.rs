@@ -398,7 +398,7 @@ mod tests {
         size: u64,
         signed: u64,
     ) -> Result<bool, CosignError> {
-        send_dated(rounds, member, size, (signed, clock::now()))
+        send_dated(rounds, member, size, signed, clock::now())
     }
 
     /// Sends a cosignature for the checkpoint of `size` leaves, made over the one of `signed`
@@ -407,7 +407,8 @@ mod tests {
         rounds: &mut Rounds,
         (role, number): (Role, u8),
         size: u64,
-        (signed, at): (u64, Timestamp),
+        signed: u64,
+        at: Timestamp,
     ) -> Result<bool, CosignError> {
         let line = line(role, number, &checkpoint(signed), at);
         rounds.add_cosignature(role, slot(number), size, &line)
@@ -503,11 +504,11 @@ mod tests {
         open(&mut rounds, 3);
         let hour = Duration::from_secs(3600);
         for at in [Timestamp::from_seconds(1), clock::now().plus(hour)] {
-            let joined = send_dated(&mut rounds, member, 3, (3, at));
+            let joined = send_dated(&mut rounds, member, 3, 3, at);
             assert!(matches!(joined, Err(CosignError::WrongTime { .. })), "{at}");
         }
-        let slow = (3, clock::now().minus(STAMP_LEAD));
-        let joined = send_dated(&mut rounds, (Role::Workflow, 1), 3, slow);
+        let slow = clock::now().minus(STAMP_LEAD);
+        let joined = send_dated(&mut rounds, (Role::Workflow, 1), 3, 3, slow);
         assert_eq!(joined, Ok(false), "as slow as a clock may be");
         assert_eq!(send(&mut rounds, (Role::LegalReview, 1), 3, 3), Ok(false));
         assert_eq!(send(&mut rounds, (Role::LegalReview, 2), 3, 3), Ok(false));
@@ -535,9 +536,9 @@ mod tests {
     fn a_line_ahead_of_the_leaders_clock_counts() {
         let ([workflow, legal], mut rounds) = (Role::ALL, Rounds::default());
         open(&mut rounds, 3);
-        let ahead = (3, clock::now().plus(STAMP_LEAD * 3));
+        let ahead = clock::now().plus(STAMP_LEAD * 3);
         let joined = [(workflow, 1), (workflow, 2), (legal, 1), (legal, 2)]
-            .map(|member| send_dated(&mut rounds, member, 3, ahead));
+            .map(|member| send_dated(&mut rounds, member, 3, 3, ahead));
         assert_eq!(joined, [Ok(false), Ok(false), Ok(false), Ok(true)]);
         assert_eq!(send(&mut rounds, (legal, 3), 3, 3), Ok(true));
         let again = send(&mut rounds, (legal, 3), 3, 3);

@@ -122,7 +122,8 @@ fn printed(name: &str, cover: &Cover, language: Language, records: &[AnswerRecor
 /// Prints a package's records as the answer to a whole order. `change` can add to the outline.
 fn whole_order(
     name: &str,
-    (cover, language): (&Cover, Language),
+    cover: &Cover,
+    language: Language,
     records: &[AnswerRecord],
     change: impl Fn(&mut Outline),
 ) -> Vec<String> {
@@ -183,7 +184,7 @@ fn an_answer_about_one_account_has_two_pages_and_its_results_on_the_first() {
     ] {
         for language in Language::ALL {
             let of_package = printed(name, &cover, language, &records).pages;
-            let of_order = whole_order(name, (&cover, language), &records, |_| {});
+            let of_order = whole_order(name, &cover, language, &records, |_| {});
             for pages in [of_package, of_order] {
                 assert_eq!(pages.len(), 2, "{name} {language}: {pages:#?}");
                 assert_says(&pages[0], &[&format!(": {NUMBER} "), "Zoë Example"]);
@@ -241,7 +242,7 @@ fn a_reservation_stands_once_and_only_beside_the_results_that_it_affects() {
         record("eve", "+493023125103", "07-12", unchecked()),
     ];
     let cover = cover(&["ada", "bob", "eve"], &[Category::Phone]);
-    let pages = whole_order("three", (&cover, Language::English), &records, |_| {});
+    let pages = whole_order("three", &cover, Language::English, &records, |_| {});
     assert_says(
         &pages.concat(),
         &[
@@ -265,7 +266,7 @@ fn the_times_of_a_number_are_times_on_record_and_are_explained_once() {
     let numbers = cover(&["ada", "bob"], &[Category::Phone]);
     for pages in [
         printed("ended", &numbers, Language::English, &records).pages,
-        whole_order("ended", (&numbers, Language::English), &records, |_| {}),
+        whole_order("ended", &numbers, Language::English, &records, |_| {}),
     ] {
         let said = [
             "10:00:30; on record in DE until 2026-08-01 00:00.",
@@ -316,7 +317,7 @@ fn every_denial_has_the_time_of_its_search() {
             });
         }
     };
-    let pages = whole_order("denials", (&cover, Language::English), &records, add_france);
+    let pages = whole_order("denials", &cover, Language::English, &records, add_france);
     assert_says(
         &pages.concat(),
         &[
@@ -371,8 +372,8 @@ fn a_gap_and_the_retention_are_named_although_somebody_was_found() {
     let english = Language::English;
     for pages in [
         printed("gap", &limited, english, &records).pages,
-        whole_order("gap", (&plain, english), &records, add_search),
-        whole_order("gap", (&limited, english), &records, add_search),
+        whole_order("gap", &plain, english, &records, add_search),
+        whole_order("gap", &limited, english, &records, add_search),
     ] {
         let said = ["looked up only by account", "ends from 23 June 2026"];
         assert_says(&pages[0], &said);
@@ -464,11 +465,19 @@ fn every_page_says_whose_records_it_has_and_none_has_only_a_signature() {
             outline.parts.clear();
             outline.period = None;
         };
-        let english = (&cover, Language::English);
         for (pages, before) in [
-            (whole_order("many", english, &[], |_| {}), "Each line that"),
             (
-                whole_order("unsearched", english, &[], without_remarks),
+                whole_order("many", &cover, Language::English, &[], |_| {}),
+                "Each line that",
+            ),
+            (
+                whole_order(
+                    "unsearched",
+                    &cover,
+                    Language::English,
+                    &[],
+                    without_remarks,
+                ),
                 "Not searched",
             ),
         ] {
@@ -588,7 +597,7 @@ fn a_found_account_without_records_has_the_doubts_about_its_link() {
         });
     };
     let cover = cover(&["ada"], &[Category::Ip]);
-    let pages = whole_order("none", (&cover, Language::English), &[], without_records);
+    let pages = whole_order("none", &cover, Language::English, &[], without_records);
     let said = [
         "to an account was stored on or after the order",
         "to an account may be forged",

@@ -184,7 +184,7 @@ impl Answer {
             pseudonyms.extend(requested.filter(|subject| self.account(&unnamed(subject)) == *name));
             accounts.push(pseudonyms);
         }
-        let found = ask_for_traces((cluster, &self.lookup_case()), here, &accounts).await;
+        let found = ask_for_traces(cluster, &self.lookup_case(), here, &accounts).await;
         // A recipient without the pseudonym key knows of later keys only from the request.
         let has_later_keys = !self.aliases.is_empty()
             || self.has_unmatched_aliases

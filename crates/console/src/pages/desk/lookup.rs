@@ -50,7 +50,8 @@ impl Lookup {
         office: &OfficeDetail,
         id: Digest,
         draft: &OrderDraft,
-        (mut ask, last_address): (AskedHoldings, Option<&str>),
+        mut ask: AskedHoldings,
+        last_address: Option<&str>,
     ) -> Self {
         ask.accounts.retain(|target| is_account(target));
         if ask.accounts.is_empty() {
@@ -65,7 +66,7 @@ impl Lookup {
                 known
             }
         };
-        lookup.hints = lower_case::hints(visit, office, (ask, last_address), &lookup).await;
+        lookup.hints = lower_case::hints(visit, office, ask, last_address, &lookup).await;
         let known = OrderDraft {
             lookup: Some(lookup.clone()),
             ..draft.clone()

@@ -19,7 +19,8 @@ pub(super) struct LowerCaseHint {
 pub(super) async fn hints(
     visit: &Visit,
     office: &OfficeDetail,
-    (mut ask, last_address): (AskedHoldings, Option<&str>),
+    mut ask: AskedHoldings,
+    last_address: Option<&str>,
     lookup: &Lookup,
 ) -> Vec<LowerCaseHint> {
     let named = std::mem::take(&mut ask.accounts);

@@ -284,10 +284,10 @@ pub(super) async fn section(
     let can_preserve = draft.is_preservation() && (problems.is_empty() || stand.order.is_some());
     let preview = match order {
         _ if can_preserve => {
-            plan::preservation(visit, (id, &draft), (&stand, order), &search, &people).await?
+            plan::preservation(visit, id, &draft, &stand, order, &search, &people).await?
         }
         Some(order) => {
-            let preview = plan::disclosure(visit, (id, &draft), order, &search, &people).await?;
+            let preview = plan::disclosure(visit, id, &draft, order, &search, &people).await?;
             problems.extend(obstacle(&preview.with_records));
             preview
         }

@@ -50,7 +50,8 @@ pub(super) fn search_findings(
 /// Previews an order for disclosure. If nothing is `searchable`, only its accounts are entered.
 pub(super) async fn disclosure(
     visit: &Visit,
-    (id, draft): (Digest, &OrderDraft),
+    id: Digest,
+    draft: &OrderDraft,
     order: &Order,
     searchable: &[Jurisdiction],
     people: &[SearchResults],
@@ -74,7 +75,7 @@ pub(super) async fn disclosure(
             order.instrument
         )
     });
-    let lookup = Lookup::for_order(visit, &office, id, draft, (ask, last_address.as_deref()))
+    let lookup = Lookup::for_order(visit, &office, id, draft, ask, last_address.as_deref())
         .await
         .without_replaced();
     let mut demand = Demand::disclosure(order.forum, &scope.subjects);
@@ -111,8 +112,10 @@ pub(super) async fn disclosure(
 /// Previews an order to preserve records. `order` is given if its searches can be entered.
 pub(super) async fn preservation(
     visit: &Visit,
-    (id, draft): (Digest, &OrderDraft),
-    (stand, order): (&DraftStatus, Option<&Order>),
+    id: Digest,
+    draft: &OrderDraft,
+    stand: &DraftStatus,
+    order: Option<&Order>,
     searchable: &[Jurisdiction],
     people: &[SearchResults],
 ) -> Result<Preview, PageError> {
@@ -120,7 +123,7 @@ pub(super) async fn preservation(
         office,
         lookup,
         plan,
-    } = Preservation::new(visit, (id, draft), stand, searchable, people).await?;
+    } = Preservation::new(visit, id, draft, stand, searchable, people).await?;
     let targets = stand.filled.texts("scope.subjects");
     let mut lines = lookup.lines(visit.language, targets, !people.is_empty());
     lines.extend(found::lines(visit.language, people, true));

@@ -67,7 +67,8 @@ pub(super) struct Preservation {
 impl Preservation {
     pub(super) async fn new(
         visit: &Visit,
-        (id, draft): (Digest, &OrderDraft),
+        id: Digest,
+        draft: &OrderDraft,
         stand: &DraftStatus,
         searchable: &[Jurisdiction],
         people: &[SearchResults],
@@ -82,7 +83,7 @@ impl Preservation {
             to: clock::now().into(),
             reference: order.value("reference").unwrap_or_default().to_owned(),
         };
-        let lookup = Lookup::for_order(visit, &office, id, draft, (ask, None)).await;
+        let lookup = Lookup::for_order(visit, &office, id, draft, ask, None).await;
         let lookups = Lookups {
             holdings: Some(lookup.holdings(&demand.accounts)),
             searchable: searchable.to_vec(),
@@ -197,7 +198,7 @@ pub(crate) async fn enter(
         }
     }
     let Preservation { mut plan, .. } =
-        Preservation::new(&visit, (id, &draft), &stand, &searchable, &people).await?;
+        Preservation::new(&visit, id, &draft, &stand, &searchable, &people).await?;
     // The desk accepts a hold on numbers alone only if they are account ids, which need no search.
     let names = stand.filled.texts("scope.subjects");
     if people.is_empty() && accounts_of(names).is_empty() {

@@ -293,7 +293,7 @@ fn all_spellings_of_an_account_share_one_minute() {
         request.scope[1].subject = pseudonym(&key, &other);
         request.scope[1].from = before_noon(from);
         let subjects = request.scope.iter().map(|line| line.subject).collect();
-        let verified = LastAddresses::verify(&request, (&[uuid.to_owned()][..], &subjects), &key);
+        let verified = LastAddresses::verify(&request, &[uuid.to_owned()], &subjects, &key);
         let refusal = (!is_accepted).then_some(SubjectRefusal::SeveralLastAddresses);
         assert_eq!(verified.err(), refusal, "{other} {from}");
     }

@@ -27,7 +27,8 @@ pub(super) fn note(
     machine: &mut Machine<'_>,
     periods: &[NumberPeriod],
     subject: &SubjectPseudonym,
-    (note, tag): (Report, NumberTag),
+    note: Report,
+    tag: NumberTag,
 ) -> Result<Option<WaitingEnding>, StoreError> {
     if !has_numbers(machine.reader(), periods, subject)? {
         return Ok(None);

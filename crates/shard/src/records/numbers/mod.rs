@@ -193,7 +193,8 @@ pub(crate) fn erase(
             reports::keep_tag(
                 machine,
                 &record.subject,
-                (record.record, record.minute),
+                record.record,
+                record.minute,
                 row.tag,
             )?;
             machine.store.delete(numbers(period), &key)?;

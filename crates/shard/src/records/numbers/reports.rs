@@ -408,7 +408,7 @@ pub(crate) fn keep(
             Cause::Refused(_) => record_old_number(machine, &periods, subject, report)?,
             Cause::Elsewhere(_) => record_late_number(machine, &periods, subject, report)?,
             Cause::EarlierRecord(_, tag) => {
-                waiting[index] = earlier_records::note(machine, &periods, subject, (report, tag))?;
+                waiting[index] = earlier_records::note(machine, &periods, subject, report, tag)?;
             }
             _ => unconfirmed::add(machine, subject, &report)?,
         }
@@ -659,7 +659,8 @@ pub(super) fn store(
 pub(super) fn keep_tag(
     machine: &mut Machine<'_>,
     subject: &SubjectPseudonym,
-    (id, minute): (RecordId, Minute),
+    id: RecordId,
+    minute: Minute,
     tag: NumberTag,
 ) -> Result<(), StoreError> {
     for mut report in read(machine.reader(), subject, LAST_MINUTE)? {

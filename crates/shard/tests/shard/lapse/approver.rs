@@ -150,7 +150,7 @@ impl Approver {
                 &leader.name,
                 &self.trust,
             );
-            self.destroy((&certificate, &confirmed.unwrap()), world, leader);
+            self.destroy(&certificate, &confirmed.unwrap(), world, leader);
         }
         let keys = &self.keys;
         let here = jurisdiction();
@@ -165,7 +165,8 @@ impl Approver {
     /// derives each step from the log so far.
     fn destroy(
         &mut self,
-        (certificate, confirmed): (&VerifiedCertificate, &ConfirmedClosing),
+        certificate: &VerifiedCertificate,
+        confirmed: &ConfirmedClosing,
         world: &mut World,
         leader: &Signer,
     ) {

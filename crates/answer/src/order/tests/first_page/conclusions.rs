@@ -42,7 +42,7 @@ fn found_by(target: &str, record: AnswerRecord) -> AnswerRecord {
 }
 
 fn english(name: &str, cover: &Cover, records: &[AnswerRecord]) -> Vec<String> {
-    whole_order(name, (cover, Language::English), records, |_| {})
+    whole_order(name, cover, Language::English, records, |_| {})
 }
 
 /// Adds a request about the same targets.
@@ -93,7 +93,7 @@ fn the_last_use_has_its_zone_and_port_and_the_search_is_dated_once() {
         ],
     );
     for language in Language::ALL {
-        let pages = whole_order("last", (&cover, language), &records, |_| {});
+        let pages = whole_order("last", &cover, language, &records, |_| {});
         assert_says(&pages[0], &["10:00:42 UTC", "51234", "Zoë Example"]);
     }
 }
@@ -173,7 +173,7 @@ fn disclosed_replaces_only_not_held() {
             "(login). Still open We have not",
         ),
     ] {
-        let pages = whole_order(name, (&cover, Language::English), &records, |outline| {
+        let pages = whole_order(name, &cover, Language::English, &records, |outline| {
             add_part(outline, "FR", no_data(Category::Ip));
             if let Some(status) = &status {
                 add_part(outline, "US", status.clone());
@@ -288,7 +288,7 @@ fn a_general_sentence_appears_only_where_it_can_matter() {
 #[test]
 fn a_denial_without_an_annex_says_what_it_leaves_open() {
     let cover = last_cover(&["sam"], &Category::ALL);
-    let pages = whole_order("denial", (&cover, Language::English), &[], |outline| {
+    let pages = whole_order("denial", &cover, Language::English, &[], |outline| {
         outline.parts[0].retention.clone_from(&cover.retention);
         add_part(outline, "DE", no_data(Category::Phone));
         outline.parts.remove(0);
@@ -303,7 +303,7 @@ fn a_denial_without_an_annex_says_what_it_leaves_open() {
 #[test]
 fn two_searches_of_one_jurisdiction_keep_their_times_apart() {
     let cover = last_cover(&["sam"], &[Category::Ip]);
-    let pages = whole_order("twice", (&cover, Language::English), &[], |outline| {
+    let pages = whole_order("twice", &cover, Language::English, &[], |outline| {
         add_part(outline, "DE", no_data(Category::Ip));
     });
     assert_says(
@@ -323,7 +323,7 @@ fn all_on_record_says_what_was_not_searched_unless_it_is_refused() {
         ..cover(&["ada"], &[Category::Ip])
     };
     for status in [Status::Opened, no_data(Category::Ip), refused()] {
-        let pages = whole_order("all", (&cover, Language::English), &[], |outline| {
+        let pages = whole_order("all", &cover, Language::English, &[], |outline| {
             outline.parts[0].status = status.clone();
             *outline = serde_json::from_str(&serde_json::to_string(outline).unwrap()).unwrap();
         });

@@ -42,7 +42,7 @@ pub(super) async fn show(
     let path = format!("/v1/arrivals/{id}/coverage");
     let coverage: HoldCoverage = visit.post(&path, &asked).await?;
     let Preservation { lookup, .. } =
-        Preservation::new(&visit, (id, &draft), &stand, &[], &[]).await?;
+        Preservation::new(&visit, id, &draft, &stand, &[], &[]).await?;
     let holdings = lookup.holdings(&accounts_of(subjects));
     let confirmation = Confirmation::new(subjects, &coverage, &holdings);
 
@@ -68,7 +68,7 @@ pub(super) async fn show(
         sheet.note(visit.say(NO_ADDRESS));
     }
     let body = |language| confirmation.paragraphs(&asked.kinds, language);
-    let editor = letter(&visit, (id, &draft), &stationery, SUBJECT, body);
+    let editor = letter(&visit, id, &draft, &stationery, SUBJECT, body);
     sheet.add(Part::Letter(editor));
     let mut form = Form::new(&visit, &visit.path, Vec::new(), w::SENT);
     form.buttons[0].colour = "";

@@ -87,7 +87,7 @@ pub(super) async fn show(
             .map(str::to_owned)
             .collect()
     };
-    let editor = letter(&visit, (id, &draft), &stationery, w::SUBJECT, body);
+    let editor = letter(&visit, id, &draft, &stationery, w::SUBJECT, body);
     sheet.add(Part::Letter(editor));
     Ok(sheet.show())
 }

@@ -148,7 +148,8 @@ pub(super) fn letter_path(id: Digest, stand: &DraftStatus) -> String {
 /// Drafts a letter about an order that has no request. `body` returns its paragraphs in a language.
 pub(super) fn letter(
     visit: &Visit,
-    (id, draft): (Digest, &OrderDraft),
+    id: Digest,
+    draft: &OrderDraft,
     stationery: &Stationery,
     subject: Text,
     body: impl FnOnce(Language) -> Vec<String>,
@@ -272,7 +273,7 @@ pub(super) async fn show(
             .map(|text| language.of(*text).to_owned())
             .collect()
     };
-    let editor = letter(&visit, (id, &draft), &stationery, w::SUBJECT, say);
+    let editor = letter(&visit, id, &draft, &stationery, w::SUBJECT, say);
     sheet.add(Part::Letter(editor));
     Ok(sheet.show())
 }
