@@ -18,11 +18,12 @@ use bailiwick_envelope::certificate::{
     CertificateBody, CertificateError, Member, MemberSignature, TrustedMember, VerifiedCertificate,
 };
 use bailiwick_envelope::header::VerifiedHeader;
+use bailiwick_envelope::key_check::KeyCheck;
 use bailiwick_envelope::offer::KeyOffer;
 use bailiwick_envelope::{EncapsulationKey, IdentityKey, SigningKey};
 use bailiwick_threshold::{DecapsulationKey, acknowledge, hpke};
 use bailiwick_types::limits::CERTIFICATE_PERIODS;
-use bailiwick_types::{CertificateId, Digest, Jurisdiction, KeyId, Name, Role, Slot};
+use bailiwick_types::{CertificateId, Digest, Jurisdiction, KeyId, Name, RequestId, Role, Slot};
 use rand_core::CryptoRng;
 use zeroize::Zeroizing;
 
@@ -431,6 +432,11 @@ impl MemberKeys {
         kid: KeyId,
     ) -> Option<&DecapsulationKey> {
         self.periods.get(&(jurisdiction, kid))
+    }
+
+    /// Signs the result of checking this member's disk, with the requests that wait for it.
+    pub fn sign_key_check(&self, check: &mut KeyCheck, waiting: &[(RequestId, String)]) {
+        check.sign(waiting, &self.identity);
     }
 
     pub(crate) fn signing_key(&self) -> &SigningKey {

@@ -33,8 +33,8 @@ pub use committee::departed_members as former;
 #[cfg(any(feature = "full", not(keyholder_build)))]
 pub use committee::{authorisation, residency};
 pub use committee::{
-    certificate, departed_members, enrolment, offer, people, reserve, resupply, roster, schedule,
-    signers, trust_table,
+    certificate, departed_members, enrolment, key_check, offer, people, reserve, resupply, roster,
+    schedule, signers, trust_table,
 };
 pub use encoding::{Canonical, DecodeError, Decoder, Encoder};
 pub use fields::Field;

@@ -8,6 +8,7 @@ pub mod departed_members;
 pub(crate) mod effective_threshold;
 pub mod enrolment;
 pub(crate) mod extended_roster;
+pub mod key_check;
 pub mod offer;
 pub mod people;
 pub mod reserve;
