@@ -3,9 +3,10 @@
 //! Edges, approvers and desks send a report to every vault every few seconds. Vaults keep the latest one in memory.
 //!
 //! # Security
-//! Reports are neither signed nor logged, and a vault can invent them. They inform people; nothing is released or trusted
-//! because of them.
+//! Reports are not logged, and only an approver's [`KeyCheck`] is signed, so a vault can invent the rest. They inform people;
+//! nothing is released or trusted because of them.
 
+use bailiwick_envelope::key_check::KeyCheck;
 use bailiwick_types::{
     Digest, Jurisdiction, Name, PeerRole, RequestId, Role, ShardId, Threshold, Timestamp,
 };
@@ -27,6 +28,18 @@ pub struct ServiceReport {
     pub revocations_expire: Option<Timestamp>,
     /// The jurisdictions that the service serves.
     pub jurisdictions: Vec<JurisdictionReport>,
+}
+
+/// The arguments of `Procedure::ReportHealth`, which replaces `Operation::ReportService`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct TimedReport {
+    /// The service's report.
+    pub report: ServiceReport,
+    /// The time by the service's clock.
+    pub sent_at: Timestamp,
+    /// An approver's checks for the jurisdictions in which the receiving vault votes.
+    pub key_checks: Vec<KeyCheck>,
 }
 
 /// A service's configuration and state in one jurisdiction.

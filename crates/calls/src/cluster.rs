@@ -362,7 +362,7 @@ impl Cluster {
         loop {
             if let Some(address) = waiting.next() {
                 let ask =
-                    self.call_once(None, address, Procedure::Directory, Bytes::new(), deadline);
+                    self.call_once(&[], address, Procedure::Directory, Bytes::new(), deadline);
                 asked.push(async move { (address, ask.await) });
             }
             let answer = match tokio::time::timeout(STAGGER, asked.next()).await {
@@ -547,7 +547,7 @@ impl Cluster {
     ) -> BoxFuture<'a, Result<Bytes, CallFailure>> {
         Box::pin(async move {
             match self
-                .call_once(None, address, procedure, payload, deadline)
+                .call_once(&[], address, procedure, payload, deadline)
                 .await
             {
                 Ok((_, reply)) => Ok(reply),
@@ -578,9 +578,16 @@ impl Cluster {
             .saturating_duration_since(Instant::now())
             .min(ATTEMPT_TIMEOUT + wait)
             .max(Duration::from_millis(1));
-        self.call_once(shard, &address, procedure, payload.clone(), deadline)
-            .await
-            .map_err(|error| self.handle_failure(shard, procedure, &address, error))
+        let jurisdiction = shard.map(|shard| shard.jurisdiction);
+        self.call_once(
+            jurisdiction.as_slice(),
+            &address,
+            procedure,
+            payload.clone(),
+            deadline,
+        )
+        .await
+        .map_err(|error| self.handle_failure(shard, procedure, &address, error))
     }
 
     /// Decides whether a failed attempt should be retried, redirected or reported, and updates the
@@ -821,9 +828,10 @@ impl Cluster {
             })
     }
 
+    /// Makes one call, unless the vault may not get the calls of one of these jurisdictions.
     async fn call_once(
         &self,
-        shard: Option<ShardId>,
+        jurisdictions: &[Jurisdiction],
         address: &str,
         procedure: Procedure,
         payload: Bytes,
@@ -838,16 +846,15 @@ impl Cluster {
         {
             return Err(AskError::Connect("its region is not allowed".to_owned()));
         }
-        if let Some(ShardId { jurisdiction, .. }) = shard
-            && !self
-                .may_serve(jurisdiction, connection.peer(), deadline)
-                .await
-        {
-            self.mark_unreachable(address);
-            return Err(AskError::Connect(format!(
-                "{} is neither among the trust file's voters of {jurisdiction} nor in their regions",
-                connection.peer().id
-            )));
+        let vault = connection.peer();
+        for jurisdiction in jurisdictions {
+            if !self.may_serve(*jurisdiction, vault, deadline).await {
+                self.mark_unreachable(address);
+                return Err(AskError::Connect(format!(
+                    "{} is neither among the trust file's voters of {jurisdiction} nor in their regions",
+                    vault.id
+                )));
+            }
         }
         let left = deadline
             .saturating_sub(begun.elapsed())

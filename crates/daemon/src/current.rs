@@ -5,7 +5,9 @@
 use std::sync::Arc;
 
 use bailiwick_api::services::JurisdictionReport;
+use bailiwick_envelope::key_check::KeyCheck;
 use bailiwick_types::{Jurisdiction, Name};
+use futures::future::BoxFuture;
 use tokio::sync::watch;
 
 use crate::health::{Health, ServiceKind};
@@ -83,6 +85,10 @@ impl<T: Reporting> Reporting for Current<T> {
 
     fn warnings(&self) -> Vec<String> {
         self.get().warnings()
+    }
+
+    fn key_checks<'a>(&'a self, reports: &'a [JurisdictionReport]) -> BoxFuture<'a, Vec<KeyCheck>> {
+        Box::pin(async move { self.get().key_checks(reports).await })
     }
 
     fn certificate_added(self: Arc<Self>, jurisdiction: Jurisdiction) {

@@ -448,6 +448,10 @@ operations! {
     ReadReplicaStatus = 0x023f, "read-replica-status", &[Operator, Auditor, Vault] => Vault;
     /// Read which of the groups that a vault leads refuse new records.
     ReadRefusingGroups = 0x0254, "read-refusing-groups", &[Edge, Operator, Auditor] => Vault;
+    /// Report a service's health together with its clock, and an approver's checks of its keys.
+    ReportHealth = 0x0255, "report-health", &[Edge, Intake, ApproverWorkflow, ApproverLegalReview] => Vault;
+    /// Read from a home group's leader which members it expects, and what they have reported.
+    ReadHealth = 0x0256, "read-health", &[Operator, Auditor] => Vault;
     /// Read how far behind the backups of the groups that a vault leads are.
     ReadBackups = 0x0280, "read-backups", &[Operator, Auditor] => Vault;
     /// Read when the backups of the groups that a vault leads were checked and rehearsed.

@@ -68,9 +68,25 @@ impl Cluster {
         call: Call<Request, Reply>,
         request: &Request,
     ) -> Result<Reply, SendError> {
+        let jurisdictions = [shard.jurisdiction];
+        self.send_to_member_of(&jurisdictions, address, call, request, ATTEMPT_TIMEOUT)
+            .await
+    }
+
+    /// Works like [`Cluster::send_to_node_within`], but only if that vault may get the calls of all these
+    /// jurisdictions.
+    #[doc(hidden)]
+    pub async fn send_to_member_of<Request: Serialize, Reply: DeserializeOwned>(
+        &self,
+        jurisdictions: &[Jurisdiction],
+        address: &str,
+        call: Call<Request, Reply>,
+        request: &Request,
+        deadline: Duration,
+    ) -> Result<Reply, SendError> {
         let procedure = call.procedure();
         let payload = encode_request(procedure, request).map_err(SendError::Failed)?;
-        self.call_once(Some(shard), address, procedure, payload, ATTEMPT_TIMEOUT)
+        self.call_once(jurisdictions, address, procedure, payload, deadline)
             .await
             .map_err(|error| error.into_failure(procedure, address))
             .and_then(|(_, reply)| decode_reply(procedure, &reply))
@@ -90,7 +106,7 @@ impl Cluster {
         let (addresses, procedure) = (self.addresses(), call.procedure());
         let mut asked = FuturesUnordered::new();
         for address in &addresses {
-            asked.push(self.call_once(None, address, procedure, bytes::Bytes::new(), CONNECT));
+            asked.push(self.call_once(&[], address, procedure, bytes::Bytes::new(), CONNECT));
         }
         while let Some(answer) = asked.next().await {
             if let Ok((vault, reply)) = answer

@@ -9,16 +9,16 @@ use std::time::Duration;
 
 use bailiwick_api::cluster::ClusterDescription;
 use bailiwick_api::compat::WARNING;
-use bailiwick_api::services::{JurisdictionReport, ReportAnswer, ServiceReport};
-use bailiwick_calls::Cluster;
+use bailiwick_api::services::{JurisdictionReport, ReportAnswer, ServiceReport, TimedReport};
 #[cfg(feature = "full")]
 use bailiwick_calls::TrustFile;
-use bailiwick_calls::calls;
+use bailiwick_calls::{Cluster, SendError, calls};
 use bailiwick_envelope::certificate::TrustRoster;
+use bailiwick_envelope::key_check::KeyCheck;
 use bailiwick_envelope::sha256;
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::{Digest, Jurisdiction, Role, ShardId};
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
@@ -41,6 +41,11 @@ pub trait Reporting: Health {
     /// Returns the lines that `status` shows, although the service is healthy.
     fn warnings(&self) -> Vec<String> {
         Vec::new()
+    }
+
+    /// Returns an approver's signed check of its keys for each of these reports.
+    fn key_checks<'a>(&'a self, _: &'a [JurisdictionReport]) -> BoxFuture<'a, Vec<KeyCheck>> {
+        Box::pin(async { Vec::new() })
     }
 
     /// Called when a jurisdiction has a new key certificate.
@@ -174,14 +179,16 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
             }
             vaults = addresses;
         }
-        let reports: Vec<(&String, ServiceReport)> = vaults
-            .iter()
-            .map(|(address, hosted)| (address, report_for_vault(&report, hosted)))
-            .collect();
-        let calls = reports.iter().map(|(address, report)| {
-            cluster.send_to_node_within(address, calls::REPORT_SERVICE, report, REPORT_PERIOD)
+        let checks = service.key_checks(&report.jurisdictions).await;
+        let calls = vaults.iter().map(|(address, hosted)| {
+            send(
+                &cluster,
+                address,
+                hosted,
+                report_for_vault(&report, &checks, hosted),
+            )
         });
-        // Vaults that are down, or of an earlier release, are left out.
+        // Vaults that are down, or too old for any report, are left out.
         let answers: Vec<ReportAnswer> = join_all(calls).await.into_iter().flatten().collect();
         if !answers.is_empty() {
             let differing = answers.iter().flat_map(|answer| &answer.other_trust);
@@ -196,13 +203,32 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
     }
 }
 
+/// Sends a report, unless the vault's certificate shows that it may not host these jurisdictions.
+async fn send(
+    cluster: &Cluster,
+    address: &str,
+    hosted: &[Jurisdiction],
+    timed: TimedReport,
+) -> Result<ReportAnswer, SendError> {
+    let call = calls::REPORT_HEALTH;
+    let sent = cluster.send_to_member_of(hosted, address, call, &timed, REPORT_PERIOD);
+    match sent.await {
+        Err(SendError::TooOld(_)) => {
+            let (call, report) = (calls::REPORT_SERVICE, &timed.report);
+            let sent = cluster.send_to_member_of(hosted, address, call, report, REPORT_PERIOD);
+            sent.await
+        }
+        answer => answer,
+    }
+}
+
 /// Returns the addresses of the voters of these jurisdictions' home groups, each with the
 /// jurisdictions in which it votes.
 fn home_voter_addresses(
     cluster: &ClusterDescription,
     served: &[JurisdictionReport],
-) -> BTreeMap<String, BTreeSet<Jurisdiction>> {
-    let mut vaults: BTreeMap<String, BTreeSet<Jurisdiction>> = BTreeMap::new();
+) -> BTreeMap<String, Vec<Jurisdiction>> {
+    let mut vaults: BTreeMap<String, Vec<Jurisdiction>> = BTreeMap::new();
     for jurisdiction in served.iter().map(|entry| entry.jurisdiction) {
         let voters = cluster
             .group(ShardId::home(jurisdiction))
@@ -212,24 +238,30 @@ fn home_voter_addresses(
             vaults
                 .entry(node.address.clone())
                 .or_default()
-                .insert(jurisdiction);
+                .push(jurisdiction);
         }
     }
     vaults
 }
 
-/// Tailors the report for one vault, which must not learn of requests in jurisdictions that it does
-/// not host.
-fn report_for_vault(report: &ServiceReport, hosted: &BTreeSet<Jurisdiction>) -> ServiceReport {
-    let mut report = report.clone();
-    for entry in report
-        .jurisdictions
-        .iter_mut()
-        .filter(|entry| !hosted.contains(&entry.jurisdiction))
-    {
-        entry.waiting.clear();
+/// Tailors the report for one vault, which must not learn of requests or key periods in jurisdictions
+/// that it does not host.
+fn report_for_vault(
+    report: &ServiceReport,
+    checks: &[KeyCheck],
+    hosted: &[Jurisdiction],
+) -> TimedReport {
+    let mut timed = TimedReport::default();
+    timed.report = report.clone();
+    for entry in &mut timed.report.jurisdictions {
+        if !hosted.contains(&entry.jurisdiction) {
+            entry.waiting.clear();
+        }
     }
-    report
+    let is_hosted = |check: &&KeyCheck| hosted.contains(&check.jurisdiction);
+    timed.key_checks = checks.iter().filter(is_hosted).cloned().collect();
+    timed.sent_at = crate::clock::now();
+    timed
 }
 
 /// The number of each jurisdiction's newest key certificate.
@@ -265,7 +297,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_vault_hears_only_of_requests_in_its_own_jurisdictions() {
+    fn a_vault_hears_only_of_requests_and_keys_in_its_own_jurisdictions() {
         let jurisdictions =
             ["FR", "US"].map(|jurisdiction| jurisdiction.parse::<Jurisdiction>().expect("a code"));
         let mut report = ServiceReport::default();
@@ -276,8 +308,12 @@ mod tests {
                 .push((bailiwick_types::RequestId([1; 32]), "a reason".to_owned()));
             report.jurisdictions.push(entry);
         }
-        let sent = report_for_vault(&report, &BTreeSet::from([jurisdictions[0]])).jurisdictions;
+        let now = crate::clock::now();
+        let checks = jurisdictions.map(|code| KeyCheck::new(code, now, false, Vec::new()));
+        let timed = report_for_vault(&report, &checks, &jurisdictions[..1]);
+        let sent = timed.report.jurisdictions;
         assert_eq!((sent[0].waiting.len(), sent[1].waiting.len()), (1, 0));
+        assert_eq!(timed.key_checks, checks[..1]);
     }
 
     #[test]
