@@ -27,6 +27,7 @@ const PURE: &[&str] = &[
     "answer",
     "signature",
     "topology",
+    "health",
     "shard",
     "disclosure",
 ];

@@ -3,6 +3,7 @@
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_client::calls::Call;
+use bailiwick_health::Observation;
 use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_topology::ClusterView;
 use bailiwick_transport::Procedure;
@@ -12,6 +13,8 @@ pub use crate::packed_evidence::READ_PACKED_EVIDENCE;
 
 /// The call of [`Procedure::ReadDirectory`].
 pub const READ_DIRECTORY: Call<(), ClusterView> = Call::new(Procedure::ReadDirectory);
+/// The call of [`Procedure::ReadHealth`].
+pub const READ_HEALTH: Call<ShardId, Observation> = Call::new(Procedure::ReadHealth);
 /// The call of [`Procedure::ListApprovers`].
 pub const LIST_APPROVERS: Call<(), Vec<(PeerRole, Name)>> = Call::new(Procedure::ListApprovers);
 /// The call of [`Procedure::NoteRequest`].

@@ -2,7 +2,7 @@
 
 use bailiwick_api::Refusal;
 use bailiwick_client::VaultRefusal;
-use bailiwick_types::{Jurisdiction, RejectionCode};
+use bailiwick_types::RejectionCode;
 
 use crate::http::ApiError;
 
@@ -28,11 +28,7 @@ impl ApiError {
     }
 }
 
-/// Returns the jurisdiction that a line of a service's report is about, or `None` if it is about
-/// all. Such a line begins with the jurisdiction's code or the name of one of its groups.
-pub fn jurisdiction_of(line: &str) -> Option<Jurisdiction> {
-    line.split([':', '/']).next()?.parse().ok()
-}
+pub use bailiwick_health::jurisdiction_of;
 
 #[cfg(test)]
 mod tests {

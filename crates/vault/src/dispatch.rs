@@ -15,7 +15,7 @@ use bailiwick_api::session::{AcknowledgeSession, OfferKeys, SignCertificate};
 use bailiwick_client::calls::{self, Call, SignedCall};
 use bailiwick_daemon::{clock, publishing};
 use bailiwick_envelope::authorisation::Authorisation;
-use bailiwick_service::calls::{LIST_APPROVERS, READ_DIRECTORY, READ_PACKED_EVIDENCE};
+use bailiwick_service::calls::{LIST_APPROVERS, READ_DIRECTORY, READ_HEALTH, READ_PACKED_EVIDENCE};
 use bailiwick_shard::query::{lasting_certificates, newest_certificates};
 use bailiwick_shard::{CommandBody, Proof};
 use bailiwick_transport::{Handler, Operation, Procedure, StreamReceiver, StreamSender};
@@ -24,7 +24,7 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use tokio::task::spawn_blocking;
+use tokio::task::{block_in_place, spawn_blocking};
 use tokio::time::Instant;
 
 use super::Vault;
@@ -126,8 +126,10 @@ impl Vault {
         if peer.role == PeerRole::Vault && procedure == COPY_SIGNERS.procedure() {
             return answer(COPY_SIGNERS, payload, |m| self.copy_signers(peer, m)).await;
         }
-        if procedure == calls::REPORT_SERVICE.procedure() {
-            check_report_size(payload)?;
+        if procedure == calls::REPORT_SERVICE.procedure()
+            || procedure == calls::REPORT_HEALTH.procedure()
+        {
+            check_report_size(peer, payload)?;
         }
         route! {
             procedure, payload;
@@ -162,7 +164,9 @@ impl Vault {
             answer(calls::NAME_VOTERS, |m| self.name_voters(peer, m));
             reply(calls::READ_FOLLOWERS, || ready(Ok(self.read_followers())));
             reply(calls::READ_VERSIONS, || self.read_versions());
-            answer(calls::REPORT_SERVICE, |m| ready(self.report_service(peer, &m)));
+            answer(calls::REPORT_SERVICE, |m| ready(self.report_service(peer, m.into())));
+            answer(calls::REPORT_HEALTH, |m| ready(self.report_service(peer, m.into())));
+            answer(READ_HEALTH, |m| ready(block_in_place(|| self.observe(m))));
             reply(calls::READ_SERVICES, || ready(self.read_services()));
             reply(LIST_APPROVERS, || ready(Ok(self.services.connected_approvers())));
             answer(calls::READ_OBSTACLES, |m| self.read_obstacles(peer, m));

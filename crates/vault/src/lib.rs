@@ -70,6 +70,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use cluster::disk_file::DiskFile;
+use cluster::health::HealthWatch;
 use cluster::relay::Relays;
 use cluster::services::ServiceBoard;
 use cluster::versions::Versions;
@@ -118,6 +119,7 @@ pub struct Vault {
     disk: DiskFile,
     versions: Arc<Versions>,
     services: ServiceBoard,
+    health: HealthWatch,
     backends: access::thefts::KnownBackends,
     relays: Relays,
     metrics: VaultMetrics,

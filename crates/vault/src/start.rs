@@ -22,6 +22,7 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 use super::cluster::disk_file::DiskFile;
+use super::cluster::health::HealthWatch;
 use super::cluster::pressure::reserve_bytes;
 use super::cluster::relay::Relays;
 use super::cluster::services::ServiceBoard;
@@ -109,6 +110,7 @@ pub fn run_with_regions(
         host.severed = abandoned_nodes(&config.data)
             .context("cannot read which nodes were given up for lost")?;
         let host = Host::start(host).context("cannot open the stores")?;
+        let watched_bundle = accepted.clone();
         let roster_regions = RosterRegions::load(accepted.clone(), regions_file, &host)?;
         if roster_regions.is_missing()
             && config.seeds.iter().any(|seed| seed.region != config.region)
@@ -156,6 +158,7 @@ pub fn run_with_regions(
             host,
             allowed_regions: allowed,
             roster_regions,
+            health: HealthWatch::new(watched_bundle),
             learned_peers: Mutex::default(),
             retired: ArcSwap::default(),
             disk,
@@ -206,6 +209,7 @@ pub fn run_with_regions(
             work.spawn(vault.clone().run_backups());
             work.spawn(vault.clone().reconcile());
             work.spawn(vault.clone().expire_partials());
+            work.spawn(vault.clone().probe_voters());
             stop.cancelled().await;
             tracing::info!("vault node is stopping");
         }

@@ -12,6 +12,7 @@ use bailiwick_daemon::failure::{Failure, FailureKind, WithRemedy};
 use bailiwick_envelope::certificate::{CertificateBody, TrustedCommittee};
 use bailiwick_envelope::offer::{CommitteePlan, PlannedMember};
 use bailiwick_envelope::schedule::{self, Retention};
+use bailiwick_health::MemberState;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::limits::CERTIFICATE_PERIODS;
 use bailiwick_types::{
@@ -26,6 +27,7 @@ use super::{DAY, lasting};
 use crate::caller::Caller;
 use crate::output;
 use crate::setup::command_key;
+use crate::status::health::assess_one;
 
 /// `bailiwick key certify`.
 #[derive(Clone, Debug, Args)]
@@ -107,7 +109,23 @@ pub(super) async fn run(caller: &Caller, options: &CertifyOptions) -> Result<(),
         ("valid from", plan.not_before.to_string()),
         ("valid until", plan.not_after.to_string()),
     ]);
+    note_lost_keys(caller, jurisdiction).await;
     Ok(())
+}
+
+/// Says that the new keys do not help an approver whose disk lacks older ones.
+async fn note_lost_keys(caller: &Caller, jurisdiction: Jurisdiction) {
+    let trust = caller.profile.trust_file().ok();
+    let health = assess_one(&caller.cluster, jurisdiction, trust.as_ref()).await;
+    for member in health.iter().flat_map(|health| &health.members) {
+        if member.state == MemberState::LacksKeys {
+            output::note(&format!(
+                "The new keys are only for records that are stored from now on. {} still cannot open \
+                 older records from its disk, and `bailiwick status` says how to repair that.",
+                member.name
+            ));
+        }
+    }
 }
 
 /// Returns the display fields of a dry run: which approvers would be asked for which keys, and the

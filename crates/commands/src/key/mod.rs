@@ -35,6 +35,9 @@ use rotation::RotateOptions;
 #[derive(Debug, Subcommand)]
 pub enum KeyVerb {
     /// Ask the committees for keys for the coming days, and wait until all have signed.
+    ///
+    /// New keys are only for records that are stored from now on. They do not bring back the older
+    /// keys of an approver that has lost its disk: replace that approver.
     Certify(CertifyOptions),
     /// Show how long the keys of each jurisdiction last, and whose signatures are missing.
     List,

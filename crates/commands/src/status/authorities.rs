@@ -23,19 +23,19 @@ pub(super) async fn judge(document: &mut Document, cluster: &Cluster, bundle: &B
             .provider
             .jurisdictions
             .iter()
-            .find(|served| served.code == row.jurisdiction)
+            .find(|served| served.code == row.health.jurisdiction)
             .and_then(|served| served.parsed_policy().ok());
         let Some(policy) = policy.filter(|policy| policy.law().is_some()) else {
             continue;
         };
         if !row.has_quorums_with_register {
-            row.answers_orders = false;
+            row.health.answers_orders = false;
         } else if has_authority(cluster, bundle, &policy).await == Some(false) {
-            row.answers_orders = false;
+            row.health.answers_orders = false;
             system.lacks_register = true;
             system.warnings.push(format!(
                 "{0}: no authority that the policy accepts is in effect: see `bailiwick authority list {0}`",
-                row.jurisdiction
+                row.health.jurisdiction
             ));
         }
     }

@@ -7,6 +7,7 @@ mod backups;
 mod bundles;
 mod custody;
 mod faults;
+pub(crate) mod health;
 mod losses;
 mod margins;
 mod older_records;
@@ -260,7 +261,7 @@ impl Document {
         unable.extend(
             rows.clone()
                 .filter(|row| !can(row))
-                .map(|row| row.jurisdiction),
+                .map(|row| row.health.jurisdiction),
         );
         unable.extend(
             self.unreported
@@ -286,7 +287,7 @@ impl Document {
 
     fn ability_to_store(&self) -> Ability {
         self.ability(
-            |row| row.stores_records,
+            |row| row.health.stores_records,
             UncheckedJurisdiction::refuses_records,
             |_| true,
         )
@@ -300,7 +301,7 @@ impl Document {
             .collect();
         let mut waiting: BTreeSet<Jurisdiction> = self.thefts.waiting().collect();
         match self.ability(
-            |row| row.answers_orders,
+            |row| row.health.answers_orders,
             UncheckedJurisdiction::refuses_orders,
             |group| group.refuses_orders,
         ) {
@@ -508,6 +509,8 @@ async fn read_status(
     let faults = leaderless_groups(&description, &nodes, only);
     let unreported =
         UncheckedJurisdiction::read_all(cluster, &description, &nodes, services.as_ref()).await;
+    let observations = health::observe_all(cluster, services.as_ref(), &nodes, only).await;
+    let now = bailiwick_client::now();
     let mut document = Document {
         stopped: description
             .groups
@@ -525,7 +528,7 @@ async fn read_status(
         stores_records: None,
         answers_orders: None,
         system: services
-            .map(|services| Overview::evaluate(&services, trust, only, bailiwick_client::now())),
+            .map(|services| Overview::evaluate(&services, &observations, trust, only, now)),
         unreported,
         without_root: Vec::new(),
         thefts: TheftReport::default(),
@@ -552,14 +555,14 @@ async fn read_status(
         let working = system
             .jurisdictions
             .iter_mut()
-            .filter(|row| !document.stopped.contains(&row.jurisdiction));
+            .filter(|row| !document.stopped.contains(&row.health.jurisdiction));
         system.older_records = OlderRecords::read(cluster, trust, &nodes, working).await;
     }
     let working = document
         .system
         .iter()
         .flat_map(|system| &system.jurisdictions)
-        .map(|row| row.jurisdiction)
+        .map(|row| row.health.jurisdiction)
         .filter(|jurisdiction| !document.stopped.contains(jurisdiction))
         .collect();
     let shards: Vec<ShardId> = description
@@ -577,7 +580,7 @@ async fn read_status(
         .system
         .iter()
         .flat_map(|system| &system.jurisdictions)
-        .filter(|row| !document.stopped.contains(&row.jurisdiction))
+        .filter(|row| !document.stopped.contains(&row.health.jurisdiction))
         .collect();
     let (key_reserves, pseudonym_keys, without_root, losses, thefts) = tokio::join!(
         Box::pin(ReserveRow::read(&operator, trust, reported)),

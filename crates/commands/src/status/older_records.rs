@@ -83,9 +83,10 @@ impl OlderRecords {
             .collect();
         let mut found = Self::default();
         let mut reads = Vec::new();
-        for row in rows.filter(|row| row.answers_orders && with_records.contains(&row.jurisdiction))
-        {
-            let jurisdiction = row.jurisdiction;
+        for row in rows.filter(|row| {
+            row.health.answers_orders && with_records.contains(&row.health.jurisdiction)
+        }) {
+            let jurisdiction = row.health.jurisdiction;
             let Some(trusted) = trust.and_then(|file| file.jurisdiction(jurisdiction)) else {
                 found.unknown.insert(jurisdiction);
                 found.warnings.push(format!(
@@ -102,7 +103,7 @@ impl OlderRecords {
         }
         let mut results = futures::stream::iter(reads).buffered(CONCURRENT_READS);
         while let Some((row, margins)) = results.next().await {
-            let jurisdiction = row.jurisdiction;
+            let jurisdiction = row.health.jurisdiction;
             match margins {
                 Ok(Margins {
                     margins,
@@ -110,10 +111,10 @@ impl OlderRecords {
                     unclosed_since,
                 }) => {
                     found.note_new_reviewers(jurisdiction, &margins, &uncertified);
-                    row.answers_orders =
+                    row.health.answers_orders =
                         found.evaluate(jurisdiction, &margins, &row.ready_approvers);
                     if let Some(due) = unclosed_since {
-                        row.answers_orders = false;
+                        row.health.answers_orders = false;
                         found.problems.push(format!(
                             "{jurisdiction}: an order waits if it covers a record whose keys are \
                              due, because the vaults have not begun to destroy those due since \

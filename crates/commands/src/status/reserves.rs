@@ -4,13 +4,14 @@ use bailiwick_client::TrustFile;
 use bailiwick_client::operator::Operator;
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_envelope::reserve::{PeriodKind, ReserveSummary};
+use bailiwick_health::days_left;
 use bailiwick_types::{Jurisdiction, Name, Role, Timestamp};
 use futures::future::join_all;
 use serde::Serialize;
 use tokio::time::timeout;
 
 use super::MAX_ELECTION_TIME;
-use super::services::{JurisdictionRow, days_left};
+use super::services::JurisdictionRow;
 use crate::key::reserves::find_reserve;
 
 /// The keys that one approver has in reserve for a jurisdiction.
@@ -32,8 +33,8 @@ impl ReserveRow {
         jurisdictions: Vec<&JurisdictionRow>,
     ) -> Vec<Self> {
         let asked = jurisdictions.into_iter().map(|row| async move {
-            let roster = &trust?.jurisdiction(row.jurisdiction)?.roster;
-            let reading = operator.reserves(row.jurisdiction);
+            let roster = &trust?.jurisdiction(row.health.jurisdiction)?.roster;
+            let reading = operator.reserves(row.health.jurisdiction);
             let reserves = timeout(MAX_ELECTION_TIME, reading).await.ok()?.ok()?;
             Some(Self::list(row, roster, &reserves, bailiwick_client::now()))
         });
@@ -72,7 +73,7 @@ impl ReserveRow {
                     })
                     .filter(|until| *until > now);
                 Self {
-                    jurisdiction: row.jurisdiction,
+                    jurisdiction: row.health.jurisdiction,
                     approver: member.name.clone(),
                     is_ready: row.ready_approvers.contains(&member.name),
                     until: until.map(|until| until.to_string()),

@@ -1,20 +1,20 @@
-//! Evaluates the health of committees, edges, keys, certificates and configuration for
-//! `bailiwick status`, from the reports that services send to the vaults.
+//! Builds the part of `bailiwick status` that comes from the services' reports: each jurisdiction's
+//! health, the expiry of certificates, and the comparison of configurations.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_api::compat::{EMPTY_REGISTER, NO_DESK_BACKUP, WARNING};
 use bailiwick_api::services::{ConnectedService, JurisdictionNeeds, Services};
 use bailiwick_client::TrustFile;
+use bailiwick_health::{
+    Assessment, Headcount, Member, MemberKind, Observation, applies_to, assess, days_left, is_ready,
+};
 use bailiwick_types::{Digest, Jurisdiction, Name, PeerRole, Role, Timestamp};
 use serde::Serialize;
 
 use super::older_records::OlderRecords;
 use crate::output::Output;
 
-const DAY_SECONDS: u64 = 24 * 60 * 60;
-/// Keys that end within this many days are reported as a problem.
-const KEY_WARNING_DAYS: u64 = 5;
 /// Certificates and revocation lists that expire within this many days are reported as a problem.
 const EXPIRY_WARNING_DAYS: u64 = 7;
 
@@ -45,13 +45,8 @@ pub(super) struct Overview {
 
 #[derive(Debug, Serialize)]
 pub(super) struct JurisdictionRow {
-    pub(super) jurisdiction: Jurisdiction,
-    pub(super) stores_records: bool,
-    pub(super) answers_orders: bool,
-    workflow: Headcount,
-    legal_review: Headcount,
-    edges: Headcount,
-    key_days_left: u64,
+    #[serde(flatten)]
+    pub(super) health: Assessment,
     #[serde(skip)]
     pub(super) ready_approvers: BTreeSet<Name>,
     /// Whether each committee has enough ready approvers that know an active authority.
@@ -59,22 +54,8 @@ pub(super) struct JurisdictionRow {
     pub(super) has_quorums_with_register: bool,
 }
 
-/// The number of services of one kind that are ready, that exist, and that are needed.
-#[derive(Debug, Serialize)]
-struct Headcount {
-    ready: usize,
-    all: usize,
-    needed: usize,
-}
-
-impl Headcount {
-    fn is_enough(&self) -> bool {
-        self.ready >= self.needed.max(1)
-    }
-
-    fn describe(&self) -> String {
-        format!("{} of {}, needs {}", self.ready, self.all, self.needed)
-    }
+fn describe(count: &Headcount) -> String {
+    format!("{} of {}, needs {}", count.ready, count.all, count.needed)
 }
 
 #[derive(Debug, Serialize)]
@@ -93,23 +74,12 @@ struct Expiry {
     days_left: u64,
 }
 
-/// Returns the number of whole days from `now` until `end`.
-pub(super) fn days_left(end: Timestamp, now: Timestamp) -> u64 {
-    end.since(now).as_secs() / DAY_SECONDS
-}
-
-/// Returns the problem to report if a jurisdiction's keys end soon.
-pub(super) fn key_problem(jurisdiction: Jurisdiction, days_left: u64) -> Option<String> {
-    (days_left < KEY_WARNING_DAYS).then(|| {
-        format!("{jurisdiction} has keys for less than {KEY_WARNING_DAYS} days: run `bailiwick key rotate`")
-    })
-}
-
 impl Overview {
     /// Evaluates the services' reports. The trust file, if there is one, supplies the names of the
     /// expected approvers.
     pub(super) fn evaluate(
         services: &Services,
+        observations: &[Observation],
         trust: Option<&TrustFile>,
         only: Option<Jurisdiction>,
         now: Timestamp,
@@ -125,7 +95,10 @@ impl Overview {
             .iter()
             .filter(|needs| is_shown(needs.jurisdiction))
         {
-            overview.add_jurisdiction(needs, &services.connected, trust, now);
+            let mut observed = observations.iter();
+            let observed = observed.find(|seen| seen.needs.jurisdiction == needs.jurisdiction);
+            let observation = super::health::complete(observed, needs, services, trust);
+            overview.add_jurisdiction(assess(&observation, now), &services.connected);
             overview.compare_configurations(needs, &services.connected);
         }
         let shown: Vec<&ConnectedService> = services
@@ -147,80 +120,33 @@ impl Overview {
         overview
     }
 
-    fn add_jurisdiction(
-        &mut self,
-        needs: &JurisdictionNeeds,
-        connected: &[ConnectedService],
-        trust: Option<&TrustFile>,
-        now: Timestamp,
-    ) {
-        let jurisdiction = needs.jurisdiction;
-        let [workflow, legal_review] = [Role::Workflow, Role::LegalReview]
-            .map(|role| self.count_committee(role, needs, connected, trust));
-        let edges = Headcount {
-            ready: self.count_ready(
-                PeerRole::Edge,
-                if needs.retired { &[] } else { &needs.edges },
-                jurisdiction,
-                connected,
-            ),
-            all: needs.edges.len(),
-            needed: 1,
+    fn add_jurisdiction(&mut self, health: Assessment, connected: &[ConnectedService]) {
+        // `status --check` gives the first problem as its reason, and a missing quorum stops all work.
+        let place = if health.has_quorums() {
+            self.problems.len()
+        } else {
+            0
         };
-        let key_days_left = days_left(needs.keys_until, now);
-        let has_keys = needs.keys_until > now;
-        if needs.frozen {
-            self.problems.push(format!("{jurisdiction} is frozen"));
-        }
-        if !needs.retired && needs.edges.is_empty() {
-            self.problems
-                .push(format!("{jurisdiction} has no enrolled edge"));
-        }
-        if !needs.retired {
-            self.problems
-                .extend(key_problem(jurisdiction, key_days_left));
-        }
-        let has_budget = |role, count: &Headcount| {
-            let without = connected
-                .iter()
-                .filter(|member| {
-                    member.role == PeerRole::approver(role) && is_ready(member, jurisdiction)
-                })
-                .filter(|member| {
-                    member
-                        .in_jurisdiction(jurisdiction)
-                        .is_some_and(|report| report.lacks_order_budget)
-                });
-            count.ready >= count.needed + without.count()
-        };
-        let unregistered = self.find_empty_registers(jurisdiction, connected);
+        self.problems
+            .splice(place..place, health.problems.iter().cloned());
+        self.warnings.extend(health.warnings.iter().cloned());
+        self.same_policy &= !health.members.iter().any(|member| member.lacks_policy);
+        let unregistered = self.find_empty_registers(health.jurisdiction, connected);
         let has_register = |role, count: &Headcount| {
             let without = unregistered
                 .iter()
                 .filter(|member| member.role == PeerRole::approver(role));
             count.ready >= count.needed + without.count()
         };
-        let works = !needs.frozen && workflow.is_enough() && legal_review.is_enough();
+        let is_ready_approver = |member: &&Member| {
+            member.is_ready && matches!(member.role, MemberKind::Workflow | MemberKind::LegalReview)
+        };
+        let ready_approvers = health.members.iter().filter(is_ready_approver);
         self.jurisdictions.push(JurisdictionRow {
-            jurisdiction,
-            // A retired jurisdiction is not meant to store records, so it must not turn the overall
-            // verdict to "NO".
-            stores_records: needs.retired || (works && has_keys && edges.is_enough()),
-            answers_orders: works
-                && has_budget(Role::Workflow, &workflow)
-                && has_budget(Role::LegalReview, &legal_review),
-            has_quorums_with_register: has_register(Role::Workflow, &workflow)
-                && has_register(Role::LegalReview, &legal_review),
-            workflow,
-            legal_review,
-            edges,
-            key_days_left,
-            ready_approvers: connected
-                .iter()
-                .filter(|member| Role::ALL.map(PeerRole::approver).contains(&member.role))
-                .filter(|member| is_ready(member, jurisdiction))
-                .map(|member| member.name.clone())
-                .collect(),
+            has_quorums_with_register: has_register(Role::Workflow, &health.workflow)
+                && has_register(Role::LegalReview, &health.legal_review),
+            ready_approvers: ready_approvers.map(|member| member.name.clone()).collect(),
+            health,
         });
     }
 
@@ -252,82 +178,6 @@ impl Overview {
         found
     }
 
-    fn count_committee(
-        &mut self,
-        role: Role,
-        needs: &JurisdictionNeeds,
-        connected: &[ConnectedService],
-        trust: Option<&TrustFile>,
-    ) -> Headcount {
-        let jurisdiction = needs.jurisdiction;
-        let peer_role = PeerRole::approver(role);
-        let count = if let Some(trusted) = trust.and_then(|trust| trust.jurisdiction(jurisdiction))
-        {
-            let committee = trusted.roster.committee(role);
-            let names: Vec<Name> = committee
-                .members
-                .iter()
-                .map(|member| member.name.clone())
-                .collect();
-            Headcount {
-                ready: self.count_ready(peer_role, &names, jurisdiction, connected),
-                all: names.len(),
-                needed: committee.needed.into(),
-            }
-        } else {
-            let threshold = needs
-                .thresholds
-                .iter()
-                .find(|(of, _)| *of == role)
-                .map(|(_, threshold)| threshold);
-            let ready = connected
-                .iter()
-                .filter(|member| member.role == peer_role && is_ready(member, jurisdiction))
-                .count();
-            let all = threshold.map_or(ready, |threshold| threshold.members().into());
-            if ready < all {
-                self.problems.push(format!(
-                    "{jurisdiction}: only {ready} of {all} {role} members are ready"
-                ));
-            }
-            Headcount {
-                ready,
-                all,
-                needed: threshold.map_or(2, |threshold| threshold.needed().into()),
-            }
-        };
-        if !count.is_enough() {
-            // `status --check` gives the first problem as its reason, and this one stops all work.
-            let problem = format!("{jurisdiction}: the {role} committee has no quorum");
-            self.problems.insert(0, problem);
-        }
-        count
-    }
-
-    /// Counts the named services that are ready for a jurisdiction, and records a problem for each
-    /// that is not connected.
-    fn count_ready(
-        &mut self,
-        role: PeerRole,
-        names: &[Name],
-        jurisdiction: Jurisdiction,
-        connected: &[ConnectedService],
-    ) -> usize {
-        let mut ready = 0;
-        for name in names {
-            match connected
-                .iter()
-                .find(|service| service.role == role && service.name == *name)
-            {
-                Some(service) => ready += usize::from(is_ready(service, jurisdiction)),
-                None => self
-                    .problems
-                    .push(format!("{name} is down, or cannot reach any vault")),
-            }
-        }
-        ready
-    }
-
     fn compare_configurations(
         &mut self,
         needs: &JurisdictionNeeds,
@@ -341,27 +191,6 @@ impl Overview {
             };
             let name = service.name.as_str();
             by_trust.entry(report.trust).or_default().push(name);
-            if service.role != PeerRole::Edge
-                && needs
-                    .policy
-                    .is_some_and(|policy| !report.policies.contains(&policy))
-            {
-                self.same_policy = false;
-                self.problems.push(format!(
-                    "{name}: {jurisdiction}: it does not have the policy in force"
-                ));
-            }
-            if let Some(reason) = &report.refused_keys {
-                self.problems.push(format!(
-                    "{name}: {jurisdiction}: it refuses to sign new keys: {reason}"
-                ));
-            }
-            if let Some((_, reason)) = report.waiting.first() {
-                let count = report.waiting.len();
-                self.problems.push(format!(
-                    "{name}: {jurisdiction}: approved requests wait ({count}): {reason}"
-                ));
-            }
         }
         if by_trust.len() > 1 {
             self.same_trust = false;
@@ -382,9 +211,7 @@ impl Overview {
         let lines = report
             .into_iter()
             .flat_map(|report| report.missing.iter().chain(&report.degraded))
-            .filter(|line| {
-                only.is_none_or(|jurisdiction| applies_to_jurisdiction(line, jurisdiction))
-            });
+            .filter(|line| only.is_none_or(|jurisdiction| applies_to(line, jurisdiction)));
         for line in lines {
             match line.strip_prefix(WARNING) {
                 Some(NO_DESK_BACKUP) => self.lacks_desk_backup = true,
@@ -441,15 +268,28 @@ impl Overview {
             output.list(
                 &self.jurisdictions,
                 &[
-                    ("code", |row| row.jurisdiction.to_string()),
-                    ("workflow", |row| row.workflow.describe()),
-                    ("legal review", |row| row.legal_review.describe()),
+                    ("code", |row| row.health.jurisdiction.to_string()),
+                    ("workflow", |row| describe(&row.health.workflow)),
+                    ("legal review", |row| describe(&row.health.legal_review)),
                     ("edges", |row| {
-                        format!("{} of {}", row.edges.ready, row.edges.all)
+                        format!("{} of {}", row.health.edges.ready, row.health.edges.all)
                     }),
-                    ("days of keys", |row| row.key_days_left.to_string()),
+                    ("days of keys", |row| row.health.key_days_left.to_string()),
                 ],
             );
+        }
+        for health in self.jurisdictions.iter().map(|row| &row.health) {
+            // A committee that has the larger margin is shown too if one of its approvers is named.
+            let margins = &health.key_margins;
+            let smallest = margins.iter().min_by_key(|margin| margin.least);
+            for margin in margins {
+                if Some(margin) == smallest
+                    || !margin.lacking.is_empty()
+                    || !margin.unknown.is_empty()
+                {
+                    super::say_wrapped(output, &margin.describe(health.jurisdiction));
+                }
+            }
         }
         if let Some(Expiry {
             what, days_left, ..
@@ -493,23 +333,6 @@ impl Overview {
     }
 }
 
-/// Returns whether a line of a health report applies to this jurisdiction.
-fn applies_to_jurisdiction(line: &str, jurisdiction: Jurisdiction) -> bool {
-    bailiwick_service::compat::jurisdiction_of(line).is_none_or(|named| named == jurisdiction)
-}
-
-/// Returns whether a service is ready for a jurisdiction. A connected service that sends no report
-/// counts as ready.
-fn is_ready(service: &ConnectedService, jurisdiction: Jurisdiction) -> bool {
-    service.report.as_ref().is_none_or(|report| {
-        service.in_jurisdiction(jurisdiction).is_some()
-            && !report
-                .missing
-                .iter()
-                .any(|line| applies_to_jurisdiction(line, jurisdiction))
-    })
-}
-
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
@@ -521,7 +344,7 @@ mod tests {
     const POLICY: Digest = Digest([9; 32]);
 
     fn day(number: u64) -> Timestamp {
-        Timestamp::from_seconds(number * DAY_SECONDS)
+        Timestamp::from_seconds(number * 24 * 60 * 60)
     }
 
     /// Evaluates a system with the sample trust file's six approvers and one edge on day 0, after
@@ -557,7 +380,7 @@ mod tests {
         ));
         services.jurisdictions.push(needs);
         change(&mut services);
-        Overview::evaluate(&services, Some(&trust), None, day(0))
+        Overview::evaluate(&services, &[], Some(&trust), None, day(0))
     }
 
     fn report(services: &mut Services, index: usize) -> &mut ServiceReport {
@@ -566,7 +389,7 @@ mod tests {
 
     /// Returns whether records can be stored, and whether orders can be answered.
     fn verdict(overview: &Overview) -> (bool, bool) {
-        let row = &overview.jurisdictions[0];
+        let row = &overview.jurisdictions[0].health;
         (row.stores_records, row.answers_orders)
     }
 
@@ -637,7 +460,7 @@ mod tests {
                 .push("DE: not connected to a leader".to_owned());
             services.connected.remove(3);
         });
-        assert_eq!(committee.jurisdictions[0].legal_review.ready, 1);
+        assert_eq!(committee.jurisdictions[0].health.legal_review.ready, 1);
         assert_eq!(verdict(&committee), (false, false));
     }
 

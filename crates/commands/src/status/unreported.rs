@@ -8,13 +8,13 @@ use bailiwick_api::cluster::{ClusterDescription, NodeStatus};
 use bailiwick_api::services::Services;
 use bailiwick_client::operator::Operator;
 use bailiwick_client::{Cluster, SendError, calls};
+use bailiwick_health::{days_left, key_problem};
 use bailiwick_service::calls::READ_DIRECTORY;
 use bailiwick_topology::JurisdictionState;
 use bailiwick_types::{Jurisdiction, Timestamp};
 use serde::Serialize;
 use tokio::time::timeout;
 
-use super::services::{days_left, key_problem};
 use super::{MAX_ELECTION_TIME, has_frozen_partition};
 use crate::key::sealing_keys::SealingKeys;
 
@@ -252,7 +252,7 @@ mod tests {
             bundles: Vec::new(),
             stores_records: None,
             answers_orders: None,
-            system: services.map(|services| Overview::evaluate(services, None, None, day(0))),
+            system: services.map(|services| Overview::evaluate(services, &[], None, None, day(0))),
             unreported,
             without_root: Vec::new(),
             thefts: Default::default(),

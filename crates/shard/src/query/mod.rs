@@ -12,6 +12,7 @@ mod labels;
 mod numbers;
 mod overview;
 mod requests;
+mod stored_periods;
 
 use std::ops::Bound;
 
@@ -104,6 +105,7 @@ pub use requests::{
     order_files, order_for, page_of_tokens, records_of_tokens, release_quorum, request,
     request_state, requests, requests_about, requests_named, selected, whole_records,
 };
+pub use stored_periods::{newest_committees, seat_successors, stored_periods};
 
 pub use crate::cases::extensions::request_extensions;
 pub use crate::requests::file_parts::cover_note_part;

@@ -4,6 +4,7 @@
 mod differing_replicas;
 pub(crate) mod directory;
 pub(crate) mod disk_file;
+pub(super) mod health;
 mod joining;
 mod peers;
 pub(super) mod pressure;

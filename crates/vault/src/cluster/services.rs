@@ -8,13 +8,16 @@ use bailiwick_api::Refusal;
 use bailiwick_api::request::ReadRequest;
 use bailiwick_api::services::{
     ConnectedService, JurisdictionNeeds, Obstacles, ReportAnswer, ServiceReport, Services,
+    TimedReport,
 };
 use bailiwick_daemon::clock;
 use bailiwick_daemon::reporting::report_of;
+use bailiwick_envelope::key_check::KeyCheck;
+use bailiwick_health::Sighting;
 use bailiwick_shard::query;
 use bailiwick_transport::{Operation, ServerHandle, allowed};
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Digest, Identity, Jurisdiction, Name, PeerRole, Role, ShardId};
+use bailiwick_types::{Digest, Identity, Jurisdiction, Name, PeerRole, Role, ShardId, Timestamp};
 use tokio::time::Instant;
 
 use crate::queries::{read_in_place, read_inline};
@@ -24,16 +27,53 @@ use crate::{Vault, lock};
 const REPORT_LIFETIME: Duration = Duration::from_secs(30);
 /// The maximum size of a report in bytes, enough for 250 jurisdictions with a few lines each.
 const REPORT_BYTES: usize = 256 << 10;
-/// The maximum number of reports kept. It equals the server's connection limit, and bounds the
-/// memory at 256 MiB.
+/// The maximum size of an approver's report, which also has 41 to 50 bytes for each key certificate.
+const APPROVER_REPORT_BYTES: usize = 1 << 20;
+/// The maximum number of reports kept. It equals the server's connection limit.
 const REPORTS: usize = 1024;
 
-type Reports = BTreeMap<(PeerRole, Name), (Instant, ServiceReport)>;
+/// A service's report as this vault has received it.
+pub(crate) struct Received {
+    at: Instant,
+    report: ServiceReport,
+    clock_offset_ms: Option<i64>,
+    key_checks: Vec<KeyCheck>,
+}
+
+impl From<ServiceReport> for Received {
+    fn from(report: ServiceReport) -> Self {
+        Self {
+            at: Instant::now(),
+            report,
+            clock_offset_ms: None,
+            key_checks: Vec::new(),
+        }
+    }
+}
+
+impl From<TimedReport> for Received {
+    fn from(timed: TimedReport) -> Self {
+        Self {
+            clock_offset_ms: Some(clock_offset_ms(timed.sent_at)),
+            key_checks: timed.key_checks,
+            ..timed.report.into()
+        }
+    }
+}
+
+/// Returns how far a time that another machine has just sent is ahead of this vault's clock.
+pub(super) fn clock_offset_ms(sent: Timestamp) -> i64 {
+    (sent.0 / 1000) as i64 - (clock::now().0 / 1000) as i64
+}
+
+type Reports = BTreeMap<(PeerRole, Name), Received>;
 
 /// The edges, approvers and desks that are connected to this vault, with their latest reports.
 #[derive(Default)]
 pub(crate) struct ServiceBoard {
     reports: Mutex<Reports>,
+    /// The desks that have reported since this vault started.
+    desks: Mutex<BTreeSet<Name>>,
     server: OnceLock<Weak<ServerHandle>>,
 }
 
@@ -45,40 +85,43 @@ impl ServiceBoard {
 
     /// Stores a service's status report. Returns the jurisdictions in which the digest of its trust
     /// file differs from that of most approvers.
-    fn store_report(
-        &self,
-        role: PeerRole,
-        name: Name,
-        report: &ServiceReport,
-    ) -> Vec<Jurisdiction> {
+    fn store_report(&self, role: PeerRole, name: Name, received: Received) -> Vec<Jurisdiction> {
+        if role == PeerRole::Intake {
+            let mut desks = lock(&self.desks);
+            if desks.len() < REPORTS {
+                desks.insert(name.clone());
+            }
+        }
+        let entries = received.report.jurisdictions.iter();
+        let own: Vec<_> = entries.map(|own| (own.jurisdiction, own.trust)).collect();
         let from = (role, name);
         let mut reports = lock(&self.reports);
-        reports.retain(|_, (at, _)| at.elapsed() < REPORT_LIFETIME);
+        reports.retain(|_, received| received.at.elapsed() < REPORT_LIFETIME);
         if reports.len() < REPORTS || reports.contains_key(&from) {
-            reports.insert(from, (Instant::now(), report.clone()));
+            reports.insert(from, received);
         }
         let mut digests: BTreeMap<Jurisdiction, Vec<Digest>> = BTreeMap::new();
         let of_approvers = reports
             .iter()
             .filter(|((role, _), _)| role.committee().is_some())
-            .flat_map(|(_, (_, report))| &report.jurisdictions);
+            .flat_map(|(_, received)| &received.report.jurisdictions);
         for entry in of_approvers {
             digests
                 .entry(entry.jurisdiction)
                 .or_default()
                 .push(entry.trust);
         }
-        report
-            .jurisdictions
-            .iter()
-            .filter(|own| {
-                let all = digests
-                    .get(&own.jurisdiction)
-                    .map_or(&[][..], Vec::as_slice);
-                2 * all.iter().filter(|digest| **digest != own.trust).count() > all.len()
+        own.into_iter()
+            .filter(|(jurisdiction, trust)| {
+                let all = digests.get(jurisdiction).map_or(&[][..], Vec::as_slice);
+                2 * all.iter().filter(|digest| *digest != trust).count() > all.len()
             })
-            .map(|own| own.jurisdiction)
+            .map(|(jurisdiction, _)| jurisdiction)
             .collect()
+    }
+
+    pub(super) fn has_reported_as_desk(&self, name: &Name) -> bool {
+        lock(&self.desks).contains(name)
     }
 
     /// Returns the approvers that are connected now.
@@ -101,6 +144,35 @@ impl ServiceBoard {
 
     /// Returns the services that are connected now, each with its latest report.
     fn connected_services(&self) -> Vec<ConnectedService> {
+        self.map_connected(|role, name, received| {
+            ConnectedService::new(role, name, received.map(|received| received.report.clone()))
+        })
+    }
+
+    /// Returns the services that are connected now, with what they report of one jurisdiction.
+    pub(super) fn sightings(&self, jurisdiction: Jurisdiction) -> Vec<Sighting> {
+        let mut sightings = self.map_connected(|role, name, received| {
+            let mut seen = Sighting::from(ConnectedService::new(role, name, None));
+            if let Some(received) = received {
+                let report = seen.service.report.insert(received.report.clone());
+                report
+                    .jurisdictions
+                    .retain(|entry| entry.jurisdiction == jurisdiction);
+                seen.clock_offset_ms = received.clock_offset_ms;
+                let mut checks = received.key_checks.iter();
+                seen.key_check = checks
+                    .find(|check| check.jurisdiction == jurisdiction)
+                    .cloned();
+            }
+            seen
+        });
+        // A service can have several connections.
+        sightings.sort_by_key(|seen| (seen.service.role, seen.service.name.clone()));
+        sightings.dedup_by_key(|seen| (seen.service.role, seen.service.name.clone()));
+        sightings
+    }
+
+    fn map_connected<T>(&self, map: impl Fn(PeerRole, Name, Option<&Received>) -> T) -> Vec<T> {
         let server = self.server.get().and_then(Weak::upgrade);
         let reports = lock(&self.reports);
         server
@@ -108,21 +180,24 @@ impl ServiceBoard {
             .flat_map(|server| server.peers())
             .filter(|peer| allowed(peer.role, Operation::ReportService))
             .map(|peer| {
-                let report = reports
+                let received = reports
                     .get(&(peer.role, peer.id.clone()))
-                    .filter(|(at, _)| at.elapsed() < REPORT_LIFETIME)
-                    .map(|(_, report)| report.clone());
-                ConnectedService::new(peer.role, peer.id, report)
+                    .filter(|received| received.at.elapsed() < REPORT_LIFETIME);
+                map(peer.role, peer.id, received)
             })
             .collect()
     }
 }
 
 /// Refuses a service's report that is too long. Call it before decoding the report.
-pub(crate) fn check_report_size(payload: &[u8]) -> Result<(), Refusal> {
-    if payload.len() > REPORT_BYTES {
+pub(crate) fn check_report_size(peer: &Identity, payload: &[u8]) -> Result<(), Refusal> {
+    let limit = match peer.role.committee() {
+        Some(_) => APPROVER_REPORT_BYTES,
+        None => REPORT_BYTES,
+    };
+    if payload.len() > limit {
         return Err(Refusal::Malformed(format!(
-            "a report has at most {REPORT_BYTES} bytes"
+            "a report has at most {limit} bytes"
         )));
     }
     Ok(())
@@ -132,8 +207,9 @@ impl Vault {
     pub(crate) fn report_service(
         &self,
         peer: &Identity,
-        report: &ServiceReport,
+        received: Received,
     ) -> Result<ReportAnswer, Refusal> {
+        let report = &received.report;
         // This bounds the work for one report by the number of jurisdictions that exist.
         let mut seen = BTreeSet::new();
         if !report
@@ -146,9 +222,6 @@ impl Vault {
             ));
         }
         let mut answer = ReportAnswer::default();
-        answer.other_trust = self
-            .services
-            .store_report(peer.role, peer.id.clone(), report);
         if peer.role == PeerRole::Edge {
             let newest = |jurisdiction| {
                 let store = self
@@ -166,6 +239,9 @@ impl Vault {
                 .filter_map(|entry| newest(entry.jurisdiction))
                 .collect();
         }
+        answer.other_trust = self
+            .services
+            .store_report(peer.role, peer.id.clone(), received);
         Ok(answer)
     }
 
@@ -226,7 +302,7 @@ impl Vault {
     }
 }
 
-fn read_needs(
+pub(super) fn read_needs(
     jurisdiction: Jurisdiction,
     store: &dyn ReadStore,
 ) -> Result<JurisdictionNeeds, StoreError> {
@@ -259,7 +335,7 @@ mod tests {
                 Digest([trust; 32]),
             )];
             !board
-                .store_report(role, name.parse().expect("a name"), &report)
+                .store_report(role, name.parse().expect("a name"), report.into())
                 .is_empty()
         };
         assert!(

@@ -4,6 +4,7 @@
 
 pub(super) mod counters;
 mod groups;
+mod health;
 mod jurisdictions;
 mod retention;
 
@@ -37,6 +38,7 @@ impl Collector for Scrape {
         encode_times(&mut metrics, &host.group_measures())?;
         encode_log(&mut metrics, &host.log_statistics())?;
         self.encode_jurisdictions(&mut metrics, &statuses)?;
+        health::encode(&mut metrics, &self.vault)?;
         self.vault.encode_snapshots(&mut metrics, &statuses)?;
         self.vault.encode_backups(&mut metrics, &statuses)?;
         self.encode_public(&mut metrics)?;

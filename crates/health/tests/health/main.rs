@@ -1,0 +1,6 @@
+//! Tests of the assessment of a jurisdiction.
+#![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+
+mod margins;
+mod members;
+mod samples;
