@@ -135,6 +135,7 @@ struct Approver {
     /// The reason why the console's socket could not be served, if it failed.
     console_fault: Arc<OnceLock<String>>,
     reasons: Arc<report::WaitReasons>,
+    disk_check: Arc<keys::disk_check::DiskCheck>,
 }
 
 type FollowedLogs = BTreeMap<Jurisdiction, Arc<ArcSwapOption<LogFollower>>>;
@@ -193,6 +194,7 @@ pub fn run_with(
             followed: empty_followed_logs(&config),
             console_fault: Arc::default(),
             reasons: Arc::default(),
+            disk_check: Arc::default(),
             keys: Arc::new(Mutex::new(keys)),
             keystore: Arc::new(keystore),
             source,
@@ -210,8 +212,11 @@ pub fn run_with(
             tls: approver.tls.clone(),
             deadline: reporting::REPORT_PERIOD,
         });
+        approver.limit_to_voters(&cluster);
         revocations::follow_cluster(&cluster, stop.clone());
         let current = Current::new(approver.clone());
+        let checks = keys::disk_check::run(current.clone());
+        tokio::spawn(stop.clone().run_until_cancelled_owned(checks));
         let followers = reload::Followers::start(current.clone(), stop.clone()).await?;
         process::register(&mut registry, current.clone(), &approver.tls, &config.data);
         health::serve(&config.health, current.clone(), registry, stop.clone()).await?;
@@ -299,6 +304,16 @@ impl Approver {
         self.trust_file
             .jurisdiction(jurisdiction)
             .with_context(|| format!("the trust file has no jurisdiction {jurisdiction}"))
+    }
+
+    /// Makes a client send each jurisdiction's calls only to the regions of its voters in the trust file.
+    fn limit_to_voters(&self, cluster: &Cluster) {
+        for jurisdiction in &self.config.jurisdictions {
+            if let Ok(trust) = self.jurisdiction_trust(*jurisdiction) {
+                let names = trust.voters().iter().map(|voter| voter.name().parse());
+                cluster.set_voters(*jurisdiction, names.flatten().collect());
+            }
+        }
     }
 
     /// Publishes a copy of a followed log for the console's pages, so that they need not read the

@@ -242,8 +242,9 @@ impl ApproverMetrics {
             }
             is_set(&self.keyless, jurisdiction).then(|| {
                 format!(
-                    "{jurisdiction}: this member's private keys are missing; restore its data \
-                     folder, or run `bailiwick key certify {jurisdiction}`"
+                    "{jurisdiction}: this member's private keys are missing; replace this approver \
+                     (docs/operators/replace-an-approver.md); `bailiwick key certify {jurisdiction}` \
+                     gives it keys only for new records"
                 )
             })
         });

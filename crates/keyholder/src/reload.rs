@@ -107,6 +107,7 @@ impl Followers {
         }
         next.vaults.set_seeds(next.config.seeds.clone());
         cluster.set_seeds(next.config.seeds.clone());
+        next.limit_to_voters(cluster);
         self.current.replace(next.clone()).replaced.cancel();
         for jurisdiction in &next.config.jurisdictions {
             if !self.started.contains(jurisdiction) {
@@ -189,6 +190,7 @@ impl Approver {
             followed,
             console_fault: self.console_fault.clone(),
             reasons: self.reasons.clone(),
+            disk_check: self.disk_check.clone(),
             config,
         };
         for jurisdiction in &next.config.jurisdictions {

@@ -8,9 +8,11 @@ use bailiwick_api::compat::EMPTY_REGISTER;
 use bailiwick_api::services::JurisdictionReport;
 use bailiwick_daemon::publishing::confirmation;
 use bailiwick_daemon::reporting::{Reporting, TrustComparison, trust_digest};
+use bailiwick_envelope::key_check::KeyCheck;
 use bailiwick_envelope::ticket::DRILL;
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_types::{Jurisdiction, RequestId};
+use futures::future::BoxFuture;
 
 use crate::{Approver, read_register};
 
@@ -119,6 +121,18 @@ impl Reporting for Approver {
             })
             .map(|trust| format!("{}: {EMPTY_REGISTER}", trust.jurisdiction()))
             .collect()
+    }
+
+    fn key_checks<'a>(&'a self, reports: &'a [JurisdictionReport]) -> BoxFuture<'a, Vec<KeyCheck>> {
+        Box::pin(async move {
+            let keys = self.keys.lock().await;
+            let sign = |report: &JurisdictionReport| {
+                let mut check = self.disk_check.result(report.jurisdiction);
+                keys.sign_key_check(&mut check, &report.waiting);
+                check
+            };
+            reports.iter().map(sign).collect()
+        })
     }
 
     fn trust_comparison(&self) -> &TrustComparison {

@@ -499,6 +499,11 @@ impl Keystore {
             .map_err(io_error_for(&self.parts_path(shard, kid)))
     }
 
+    /// Returns whether the disk has a part of every session up to the number `last`.
+    pub(super) fn has_parts(&self, shard: ShardId, kid: KeyId, last: u32) -> bool {
+        last == 0 || self.parts.reaches(&self.parts_path(shard, kid), last)
+    }
+
     /// Looks up the re-supplied parts of these sessions. `None` means that no member could supply
     /// the part. A session that is absent from the result has not been processed yet.
     pub(crate) fn find_supplied_parts(

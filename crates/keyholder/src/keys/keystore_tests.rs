@@ -76,7 +76,7 @@ pub(crate) fn held_periods(store: &Keystore) -> Result<Vec<usize>, KeystoreError
 }
 
 /// Stores a draft's keys and then turns them into a certificate's keys, as the follower does.
-fn adopt_draft(store: &Keystore) -> (DraftKeys, CertificateId) {
+pub(super) fn adopt_draft(store: &Keystore) -> (DraftKeys, CertificateId) {
     let keys = DraftKeys::generate(&mut bailiwick_random::rng(), 2);
     store.keep_draft(france(), DRAFT, &keys).expect("kept");
     let certificate = certificate();

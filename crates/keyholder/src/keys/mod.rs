@@ -3,6 +3,9 @@
 //! held records that outlive them.
 
 pub(super) mod certificates;
+pub(super) mod disk_check;
+#[cfg(test)]
+mod disk_check_tests;
 pub(super) mod erasures;
 mod hold_store;
 mod holds;

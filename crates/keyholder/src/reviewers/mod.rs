@@ -130,14 +130,10 @@ impl ReviewService {
             tls: approver.tls.clone(),
             deadline: DEADLINE,
         });
+        approver.limit_to_voters(&cluster);
         let mut custodies = BTreeMap::new();
         for jurisdiction in &config.jurisdictions {
             let trust = approver.jurisdiction_trust(*jurisdiction)?;
-            let voters = trust
-                .voters()
-                .iter()
-                .filter_map(|voter| voter.name().parse().ok());
-            cluster.set_voters(*jurisdiction, voters.collect());
             let custody = CustodyData {
                 policies: policy_copies(config, trust)?,
                 earlier: Mutex::default(),

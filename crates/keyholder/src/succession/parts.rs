@@ -110,6 +110,14 @@ impl PartsFolder {
         Ok(PartsFile { file, last })
     }
 
+    /// Returns whether a file can be read, and has a part of every session up to the number `last`.
+    pub(crate) fn reaches(&self, path: &Path, last: u32) -> bool {
+        let mut indexes = self.lock_indexes();
+        let index = indexes.entry(path.to_owned()).or_default();
+        let indexed = File::open(path).and_then(|file| index.index_new_entries(&file));
+        indexed.is_ok() && index.lost.is_none() && index.last >= last
+    }
+
     /// Looks up the stored parts of these sessions. A session that is absent from the result has
     /// not been asked for yet.
     ///

@@ -390,6 +390,8 @@ impl Resupplier {
                 return Ok(false);
             }
         }
+        let check = &self.approver.disk_check;
+        check.note_collected(self.shard, kid, file.last());
         if file.last() > last_stored {
             tracing::info!(shard = %self.shard, period = %kid, "received this member's parts of the period's older sessions");
             self.period_collected.notify_one();

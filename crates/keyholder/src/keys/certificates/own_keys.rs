@@ -21,6 +21,7 @@ use super::Certificates;
 use crate::follow::connections::LinkError;
 use crate::follow::jurisdiction_follower::FollowerError;
 use crate::follow::leader_connection::LeaderConnection;
+use crate::keys::disk_check::{Place, Places};
 use crate::keys::keystore::{OfferPurpose, insert_seeds};
 
 impl Certificates {
@@ -247,10 +248,10 @@ impl Certificates {
         self.fetch_logged_certificates(connection).await?;
         let jurisdiction = self.member.shard.jurisdiction;
         let kid = self.current_sealing_period(connection.log(), clock::now());
-        // If the keys are locked, skip this check and wait for the next one.
-        let Ok(keys) = self.member.approver.keys.try_lock() else {
-            return Ok(());
-        };
+        let keys = self.member.approver.keys.lock().await;
+        let places = self.places(connection.log(), &keys.identity());
+        let disk_check = &self.member.approver.disk_check;
+        disk_check.expect(jurisdiction, places, connection.log());
         let has_key = kid.is_none_or(|kid| keys.has_period_key(jurisdiction, kid));
         drop(keys);
         let before = self.keys_held.replace(has_key);
@@ -268,8 +269,8 @@ impl Certificates {
                     shard = %self.member.shard,
                     %period,
                     "alarm: this member's private keys are missing, so it cannot open sessions or \
-                     records: restore its data folder, or run `bailiwick key certify \
-                     {jurisdiction}`"
+                     records: replace this approver (docs/operators/replace-an-approver.md); \
+                     `bailiwick key certify {jurisdiction}` gives it keys only for new records"
                 );
             }
             _ if before.is_some() => {
@@ -278,6 +279,22 @@ impl Certificates {
             _ => {}
         }
         Ok(())
+    }
+
+    /// Returns this approver's place in each verified certificate.
+    fn places(&self, follower: &LogFollower, identity: &IdentityKey) -> Places {
+        let seat = self.member.seat;
+        let successions: Vec<_> = follower.key_lifecycle().successions(identity).collect();
+        let place = |(id, certificate): (&CertificateId, &VerifiedCertificate)| {
+            let body = &certificate.certificate().body;
+            let place = match body.committee(seat.role).member(seat.slot) {
+                Some(first) if first.identity == *identity => Place::Original,
+                _ if successions.contains(id) => Place::Successor,
+                _ => Place::None,
+            };
+            (*id, body.periods.len() as u16, place)
+        };
+        self.verified.iter().map(place).collect()
     }
 
     /// Returns the key period that edges use at `now`, from the newest certificate of the current

@@ -1,0 +1,142 @@
+//! Tests what the check of the disk finds in a real data folder.
+
+use std::collections::BTreeMap;
+
+use bailiwick_daemon::files;
+use bailiwick_disclosure::KeyLifecycle;
+use bailiwick_envelope::certificate::kid;
+use bailiwick_envelope::closing::{HeldInPeriod, PeriodClosed};
+use bailiwick_envelope::key_check::Holding::{self, Held, Lost, NotReceived};
+use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_types::{Digest, HoldId, KeyId, ShardId, Timestamp};
+use tempfile::TempDir;
+
+use super::disk_check::{Disk, Place};
+use super::keystore::Keystore;
+use super::keystore_tests::{adopt_draft, certificate, france, held_periods};
+use crate::succession::parts::tests::sample_supplied_part;
+use crate::wrapping::MasterSource;
+
+/// An approver with the keys of one certificate of two periods.
+struct Member {
+    _folder: TempDir,
+    store: Keystore,
+    is_locked: bool,
+    collected: BTreeMap<(ShardId, KeyId), u32>,
+    lifecycle: KeyLifecycle,
+}
+
+fn period(index: u16) -> KeyId {
+    kid(&certificate().body.id(), index)
+}
+
+impl Member {
+    fn new(is_wrapped: bool) -> Self {
+        let folder = tempfile::tempdir().expect("a folder");
+        let master = folder.path().join("master.key");
+        files::write_secret(&master, &[2; 32]).expect("written");
+        let source = is_wrapped.then_some(MasterSource::KeyFile(master));
+        let store = Keystore::open(&folder.path().join("data"), source.as_ref()).expect("opens");
+        adopt_draft(&store);
+        Self {
+            _folder: folder,
+            store,
+            is_locked: false,
+            collected: BTreeMap::new(),
+            lifecycle: KeyLifecycle::default(),
+        }
+    }
+
+    fn check(&self, place: Place) -> [Holding; 2] {
+        let disk = Disk {
+            keystore: &self.store,
+            jurisdiction: france(),
+            is_locked: self.is_locked,
+            collected: &self.collected,
+            partitions: 1,
+            lifecycle: &self.lifecycle,
+            log_time: Timestamp(0),
+        };
+        let keys = disk.check_certificate(certificate().body.id(), 2, place);
+        [0, 1].map(|index| keys.period(index))
+    }
+}
+
+#[test]
+fn the_check_finds_the_keys_that_a_restart_would_load() {
+    for is_wrapped in [false, true] {
+        let member = Member::new(is_wrapped);
+        let store = &member.store;
+        assert_eq!(member.check(Place::Original), [Held, Held]);
+        store
+            .destroy_period_key(france(), period(0))
+            .expect("destroyed");
+        assert_eq!(member.check(Place::Original), [Lost, Held]);
+        assert_eq!(held_periods(store).expect("loaded"), [1]);
+        let id = certificate().body.id();
+        std::fs::remove_file(store.data.join(format!("FR/{id}.certificate"))).expect("removed");
+        assert_eq!(member.check(Place::Original), [Lost, Lost]);
+        assert_eq!(member.check(Place::Successor), [Lost, Lost]);
+        assert_eq!(member.check(Place::None), [NotReceived, NotReceived]);
+        assert!(held_periods(store).expect("loaded").is_empty());
+    }
+}
+
+#[test]
+fn a_damaged_key_and_a_missing_wrapping_key_count_as_lost() {
+    let mut member = Member::new(true);
+    let wrap = member
+        .store
+        .data
+        .join(format!("FR/wraps/{}.wrap", Digest(period(1).0)));
+    let mut bytes = std::fs::read(&wrap).expect("read");
+    *bytes.last_mut().expect("a byte") ^= 1;
+    std::fs::write(&wrap, bytes).expect("written");
+    assert_eq!(member.check(Place::Original), [Held, Lost]);
+    member.is_locked = true;
+    assert_eq!(member.check(Place::Original), [Lost, Lost]);
+}
+
+#[test]
+fn a_successor_holds_a_period_only_while_it_has_all_its_parts() {
+    let mut member = Member::new(true);
+    let shard = ShardId::home(france());
+    assert_eq!(member.check(Place::Successor), [NotReceived, NotReceived]);
+    let mut file = member.store.open_parts(shard, period(0)).expect("opened");
+    file.append(&[sample_supplied_part(1)]).expect("appended");
+    member.collected = [((shard, period(0)), 1), ((shard, period(1)), 0)].into();
+    assert_eq!(member.check(Place::Successor), [Held, Held]);
+    let mut unsupplied = sample_supplied_part(2);
+    unsupplied.part = None;
+    file.append(&[unsupplied]).expect("appended");
+    assert_eq!(member.check(Place::Successor), [NotReceived, Held]);
+    std::fs::remove_dir_all(member.store.data.join("FR/parts")).expect("removed");
+    assert_eq!(member.check(Place::Successor), [NotReceived, Held]);
+}
+
+#[test]
+fn capsules_stand_in_for_the_key_of_a_due_period() {
+    let mut member = Member::new(true);
+    let hold = HoldId([1; 32]);
+    let closed = PeriodClosed {
+        kid: period(0),
+        holds: vec![HeldInPeriod {
+            hold,
+            count: 1,
+            root: Digest([2; 32]),
+        }],
+        others: 0,
+    };
+    let leaf = OpenedLeaf::new(Timestamp(0), LeafContent::PeriodClosed(closed), &[7; 32], 0);
+    member.lifecycle.fold(&leaf);
+    let store = &member.store;
+    store
+        .destroy_period_key(france(), period(0))
+        .expect("destroyed");
+    store
+        .keep_capsules(france(), (hold, period(0)), &[])
+        .expect("kept");
+    assert_eq!(member.check(Place::Original), [Lost, Held]);
+    store.new_hold_key(france(), hold).expect("drawn");
+    assert_eq!(member.check(Place::Original), [Held, Held]);
+}
