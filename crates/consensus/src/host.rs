@@ -567,11 +567,20 @@ impl Host {
     pub fn group_status(&self) -> Vec<GroupStatus> {
         self.all()
             .into_iter()
-            .map(|group| GroupStatus {
-                leader: self.acting_leader(&group),
-                ..group.status()
-            })
+            .map(|group| self.describe(&group))
             .collect()
+    }
+
+    /// Returns the status of one group, or `None` if this node does not host it.
+    pub fn status_of(&self, id: GroupId) -> Option<GroupStatus> {
+        self.find_group(id).map(|group| self.describe(&group))
+    }
+
+    fn describe(&self, group: &HostedGroup) -> GroupStatus {
+        GroupStatus {
+            leader: self.acting_leader(group),
+            ..group.status()
+        }
     }
 
     /// Returns the write-ahead log's counters.

@@ -538,19 +538,18 @@ impl RecordStore {
         }
     }
 
-    /// Returns the total length of the store's files in bytes.
+    /// Returns the total length of the store's files in bytes. The cost does not grow with their
+    /// number.
     ///
     /// # Errors
     /// [`StoreError`] when the disk fails.
     pub fn file_bytes(&self) -> Result<u64, StoreError> {
+        let Base { redb, catalogue } = self.inner.base();
         let folder = &self.inner.folder;
-        let file = folder.disk.open(&folder.store_path).map_err(store_error)?;
-        let catalogue = self.inner.catalogue();
-        let segments: u64 = catalogue
-            .segments()
-            .map(|segment| segment.description.length())
-            .sum();
-        Ok(file.length().map_err(store_error)? + segments)
+        // The stand-in for a damaged store does not have the file open.
+        let by_path = || folder.disk.open(&folder.store_path)?.length();
+        let length = redb.database().length().unwrap_or_else(by_path);
+        Ok(length.map_err(store_error)? + catalogue.bytes())
     }
 
     /// Prepares the store for the deletion of its files. Once this returns, the store changes no

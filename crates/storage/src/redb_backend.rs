@@ -82,6 +82,11 @@ impl RedbFile {
         })
     }
 
+    /// Returns the file's length in bytes, or `None` if the database is only in memory.
+    pub(crate) fn length(&self) -> Option<io::Result<u64>> {
+        self.file.as_ref().map(|checked| checked.file.length())
+    }
+
     /// Returns whether the disk has failed a call. redb then refuses all writes until it is opened again.
     pub(crate) fn has_failed(&self) -> bool {
         let file = self.file.as_ref();

@@ -181,6 +181,8 @@ struct State {
     power_cuts: u64,
     operations: u64,
     reads: u64,
+    opens: u64,
+    written_bytes: u64,
     /// The operation count at which the power fails, so that all further operations fail.
     power_fails_at: Option<u64>,
     planned: Vec<(Operation, u64, io::ErrorKind)>,
@@ -298,6 +300,16 @@ impl SimulatedDisk {
     /// Returns the number of file reads so far.
     pub fn reads(&self) -> u64 {
         self.lock().reads
+    }
+
+    /// Returns how often an existing file has been opened so far.
+    pub fn opens(&self) -> u64 {
+        self.lock().opens
+    }
+
+    /// Returns the number of bytes that have been written to files so far.
+    pub fn written_bytes(&self) -> u64 {
+        self.lock().written_bytes
     }
 
     /// Makes the `nth` next operation of this kind fail once, counting from 1. A failed sync loses
@@ -555,8 +567,9 @@ impl Disk for SimulatedDisk {
     }
 
     fn open(&self, path: &str) -> io::Result<Box<dyn DiskFile>> {
-        let state = self.lock_if_powered()?;
+        let mut state = self.lock_if_powered()?;
         let number = *state.names.get(path).ok_or_else(|| not_found_error(path))?;
+        state.opens += 1;
         let epoch = state.epoch;
         drop(state);
         Ok(self.file_handle(number, epoch))
@@ -714,7 +727,9 @@ impl DiskFile for SimulatedFile {
         self.apply_change(Change::Write {
             offset: offset as usize,
             bytes: bytes.to_vec(),
-        })
+        })?;
+        self.disk.lock().written_bytes += bytes.len() as u64;
+        Ok(())
     }
 
     fn read_at(&self, offset: u64, bytes: &mut [u8]) -> io::Result<()> {

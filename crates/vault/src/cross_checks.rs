@@ -12,7 +12,7 @@ use bailiwick_api::evidence::{
 };
 use bailiwick_api::session::{ConfirmSession, HeldSession};
 use bailiwick_client::{VaultRefusal, calls};
-use bailiwick_consensus::{GroupKind, GroupStatus};
+use bailiwick_consensus::GroupStatus;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::closing::ClosedPeriod;
 use bailiwick_envelope::evidence::Evidence;
@@ -199,10 +199,7 @@ impl Vault {
             }
             Ok(has_quorum(store, sid)?.then_some(HeldSession::Open))
         };
-        let status = || {
-            let mut groups = self.host.group_status().into_iter();
-            groups.find(|group| group.kind == GroupKind::Shard(asked.shard))
-        };
+        let status = || self.host.status_of(self.group(asked.shard).ok()?);
         let committed = status().map_or(u64::MAX, |group| group.applied + group.behind);
         if let Some(held) = self.wait_for_local_replica(asked.shard, held).await? {
             return Ok(held);
@@ -249,7 +246,7 @@ fn is_current_voter(node: NodeId, group: &GroupStatus, committed: u64) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_consensus::Lag;
+    use bailiwick_consensus::{GroupKind, Lag};
     use bailiwick_types::GroupId;
 
     use super::*;

@@ -359,6 +359,9 @@ impl World {
         for step in [Step::CloseViews, Step::Rewrite] {
             self.take_step(step, false)?;
         }
+        if self.store.file_bytes().ok() != Some(self.disk.bytes()) {
+            return Err("the store's size is not that of its files".to_owned());
+        }
         let is_live = |row: &u32| {
             let (table, key) = table_and_key(*row);
             self.model.get(table, &key).is_ok_and(|row| row.is_some())

@@ -38,6 +38,8 @@ pub(crate) struct Catalogue {
     /// Whether the redb file has much unused space, because tables have left it.
     pub(crate) is_bloated: bool,
     tables: BTreeMap<Table, TableRuns>,
+    /// The total length of all segment files in bytes.
+    bytes: u64,
     /// The number of checkpoints since the store was opened.
     checkpoints: u64,
 }
@@ -45,6 +47,8 @@ pub(crate) struct Catalogue {
 #[derive(Clone)]
 struct TableRuns {
     runs: Arc<[Run]>,
+    /// The total length of the runs' files in bytes.
+    bytes: u64,
     /// The number of checkpoints at the time when the runs last changed.
     changed_at: u64,
 }
@@ -128,12 +132,17 @@ impl Catalogue {
     }
 
     pub(crate) fn set_runs(&mut self, table: Table, runs: Vec<Run>) {
+        self.bytes -= self.tables.remove(&table).map_or(0, |old| old.bytes);
         if runs.is_empty() {
-            self.tables.remove(&table);
             return;
         }
+        let bytes = all_segments(&runs)
+            .map(|segment| segment.description.length())
+            .sum();
+        self.bytes += bytes;
         let table_runs = TableRuns {
             runs: runs.into(),
+            bytes,
             changed_at: self.checkpoints,
         };
         self.tables.insert(table, table_runs);
@@ -156,6 +165,11 @@ impl Catalogue {
 
     pub(crate) fn count_checkpoint(&mut self) {
         self.checkpoints += 1;
+    }
+
+    /// Returns the total length of the segment files in bytes, without visiting them.
+    pub(crate) fn bytes(&self) -> u64 {
+        self.bytes
     }
 
     pub(crate) fn segments(&self) -> impl Iterator<Item = &Arc<Segment>> {

@@ -341,14 +341,19 @@ impl Segment {
         Ok(!self.must_zero())
     }
 
+    /// Cuts off the bytes of an unfinished erasure, if there are any.
+    ///
+    /// A killed process may have cut them off without syncing, so a power cut can bring them back.
+    /// That is harmless. They are copies of rows that this version has too, and erasing one of
+    /// those syncs or removes the file.
     fn trim_file(&self, path: &str) -> io::Result<()> {
         let file = self.folder.disk.open(path)?;
         let length = self.description.length();
         if file.length()? > length {
             file.set_length(length)?;
+            file.sync_data()?;
         }
-        // Sync in any case, because a killed process may have truncated the file without syncing.
-        file.sync_data()
+        Ok(())
     }
 
     /// Reads up to `limit` bytes of the file for another replica. The parts that this version does

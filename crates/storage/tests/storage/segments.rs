@@ -258,6 +258,58 @@ fn erasing_a_record_changes_only_its_pages_and_waits_for_views() {
 }
 
 #[test]
+fn the_size_of_a_store_is_known_without_opening_a_file() {
+    let disk = SimulatedDisk::new(0);
+    let store = with_files(&disk, 8192);
+    add(&store, 0..500);
+    erase(&store, 77);
+    let before = disk.opens();
+    assert_eq!(store.file_bytes().expect("bytes"), disk.bytes());
+    assert_eq!(disk.opens() - before, 0);
+}
+
+#[test]
+fn a_restart_writes_and_syncs_no_more_with_many_files() {
+    let [few, many] = [200, 2000].map(|records| {
+        let disk = SimulatedDisk::new(0);
+        add(&with_files(&disk, 8192), 0..records);
+        let before = disk.operations();
+        let store = open(&disk);
+        finish_maintenance(&store);
+        (segment_paths(&disk).len(), disk.operations() - before)
+    });
+    assert!(many.0 > 5 * few.0 && many.1 == few.1, "{few:?} {many:?}");
+}
+
+/// An unfinished erasure leaves copies of rows at a file's end.
+#[test]
+fn the_end_of_an_unfinished_erasure_does_not_keep_an_erased_row() {
+    for is_cut_without_sync in [false, true] {
+        let disk = SimulatedDisk::new(0);
+        add(&with_files(&disk, 256 << 10), 0..1000);
+        let [(_, _, row), ..] = record_rows(77);
+        let has_row = |path: &String| {
+            let bytes = disk.content(path).expect("a file");
+            bytes.windows(row.len()).any(|window| window == row)
+        };
+        let path = segment_paths(&disk).into_iter().find(has_row);
+        let file = disk.open(&path.expect("a file")).expect("opens");
+        let length = file.length().expect("a length");
+        file.write_at(length + 50_000, &row).expect("written");
+        file.sync_data().expect("synced");
+        if is_cut_without_sync {
+            file.set_length(length).expect("cut");
+        }
+
+        let store = open(&disk);
+        finish_maintenance(&store);
+        assert_eq!(file.length().expect("a length"), length);
+        erase(&store, 77);
+        assert!(!is_on_disk(&disk.durable_copy(), 77));
+    }
+}
+
+#[test]
 fn dropping_tables_removes_their_files() {
     let disk = SimulatedDisk::new(0);
     let store = with_files(&disk, 8192);

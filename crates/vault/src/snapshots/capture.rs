@@ -144,8 +144,7 @@ impl Vault {
         let (view, header) = self.describe_group(&asked).await?;
         let (group, data) = (header.group, self.config.data.clone());
         let free = move || space::free_bytes(&data).unwrap_or(u64::MAX);
-        let statuses = self.host.group_status();
-        let status = statuses.into_iter().find(|status| status.id == group);
+        let status = self.host.status_of(group);
         if !status.is_some_and(|status| space::is_ample(status.store_bytes, free())) {
             let view = view.clone();
             let too_large = read_blocking(move || {
