@@ -9,6 +9,7 @@
 //! 1   each table of the record store is one tree
 //! 2   a table with random keys is split into pieces (crates/storage/src/pieces.rs)
 //! 3   large tables are runs of segment files (crates/storage/src/runs/mod.rs)
+//! 4   the index of a segment file can have a patch (crates/storage/src/runs/patch.rs)
 //! ```
 //!
 //! To write the folder of a version that has none, set `BAILIWICK_WRITE_FIXTURES`, as in
@@ -30,6 +31,11 @@ use bytes::Bytes;
 
 /// The version whose record store splits a table into pieces.
 const IN_PIECES: u32 = 2;
+/// The first version whose record store has a patched index.
+const WITH_PATCHES: u32 = 4;
+/// The table with that index. It had the rows 0 to 99, and [`ERASED`] was erased.
+const PATCHED: Table = Table::of_period(24, 4);
+const ERASED: u8 = 50;
 /// The table that is split into pieces, or into runs.
 const SCATTERED: Table = Table::new(26);
 /// The rows written to that table before each store checkpoint. The second range overlaps the
@@ -95,8 +101,12 @@ fn rows(version: u32) -> Vec<Row> {
                 .into_iter()
                 .map(|(key, value)| (SCATTERED, key, value)),
         );
-        rows.sort();
     }
+    if version >= WITH_PATCHES {
+        let kept = (0..100).filter(|row| *row != ERASED);
+        rows.extend(kept.map(|row| (PATCHED, vec![row], vec![row; 30])));
+    }
+    rows.sort();
     rows
 }
 
@@ -173,6 +183,14 @@ fn write(version: u32) -> anyhow::Result<()> {
             store.checkpoint()?;
         }
     }
+    if version >= WITH_PATCHES {
+        store.allow_patches();
+        store.write_durably(|store| {
+            (0..100).try_for_each(|row| store.put(PATCHED, &[row], &[row; 30]))
+        })?;
+        store.write_durably(|store| store.delete(PATCHED, &[ERASED]))?;
+        store.rewrite()?;
+    }
     write_snapshot(&*disk, "group.snapshot", METADATA, &store.read())?;
     let snapshot = std::fs::read(to.join("group.snapshot"))?;
     let (mut encoder, mut bytes) = BackupEncoder::begin(HEADER, snapshot.len() as u64)?;
@@ -213,6 +231,9 @@ fn files_of_every_version_are_read() -> anyhow::Result<()> {
             .windows(last_piece.len())
             .any(|bytes| bytes == last_piece.as_bytes());
         ensure!(is_in_pieces == (version == IN_PIECES), "{last_piece}");
+        let mark = b"patches, which has format version 4";
+        let has_patches = file.windows(mark.len()).any(|bytes| bytes == mark);
+        ensure!(has_patches == (version >= WITH_PATCHES));
         ensure!(store.has_files() == (version > IN_PIECES));
         // Converting the store changes none of its rows.
         drop(view);

@@ -81,6 +81,15 @@ pub trait StateMachine: Send + Sync + 'static {
     ) -> Result<Option<Layout>, StoreError> {
         Ok(None)
     }
+
+    /// Returns whether the group's store may patch the indexes of its segment files. It may not while
+    /// a node could still be downgraded to a release that cannot read a patch.
+    ///
+    /// # Errors
+    /// [`StoreError`] when the disk fails; the process then ends.
+    fn allows_patches(&self, _store: &dyn ReadStore) -> Result<bool, StoreError> {
+        Ok(false)
+    }
 }
 
 /// The part of a state that only ever grows, such as an audit log, and the record of its losses.
@@ -182,6 +191,10 @@ impl StateMachine for Shard {
         // it.
         let has_segment_files = Feature::SegmentFiles.is_in(adopted_version(store)?);
         Ok(has_segment_files.then(|| shard_layout(group)))
+    }
+
+    fn allows_patches(&self, store: &dyn ReadStore) -> Result<bool, StoreError> {
+        Ok(Feature::IndexPatches.is_in(adopted_version(store)?))
     }
 }
 
@@ -300,6 +313,10 @@ impl StateMachine for EarlierBuild {
 
     fn layout(&self, store: &dyn ReadStore, group: GroupId) -> Result<Option<Layout>, StoreError> {
         self.machine.layout(store, group)
+    }
+
+    fn allows_patches(&self, store: &dyn ReadStore) -> Result<bool, StoreError> {
+        self.machine.allows_patches(store)
     }
 }
 

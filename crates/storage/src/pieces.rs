@@ -19,6 +19,8 @@ use redb::TableHandle;
 /// The name of the redb table that lists the segment files. Earlier releases refuse to open a file
 /// with an unknown table, and print its name.
 pub(crate) const CATALOGUE: &str = "catalogue, which has format version 3";
+/// The name of an empty redb table that says that the catalogue may list patches of indexes.
+pub(crate) const PATCHES: &str = "patches, which has format version 4";
 
 /// For each table, the numbers of the redb tables that store its rows, latest first.
 pub(crate) type PieceNumbers = BTreeMap<Table, Vec<u32>>;
@@ -44,7 +46,7 @@ pub(crate) fn piece_numbers_by_table(
     handles: impl Iterator<Item = impl TableHandle>,
 ) -> Result<PieceNumbers, StoreFault> {
     let mut numbers = PieceNumbers::new();
-    for handle in handles.filter(|handle| handle.name() != CATALOGUE) {
+    for handle in handles.filter(|handle| ![CATALOGUE, PATCHES].contains(&handle.name())) {
         let name = handle.name();
         let (table, number) = parse(name)
             .ok_or_else(|| StoreFault::Failed(format!("this store has no table {name:?}")))?;

@@ -421,6 +421,13 @@ impl RecordStore {
         )
     }
 
+    /// Lets erasures patch the indexes of segment files instead of writing them anew, until the store
+    /// is closed. Releases up to 1.5.0 refuse to open a store that has such a patch.
+    pub fn allow_patches(&self) {
+        let folder = &self.inner.folder;
+        folder.allows_patches.store(true, Ordering::Relaxed);
+    }
+
     /// Returns whether the store keeps its large tables in segment files.
     pub fn uses_files(&self) -> bool {
         self.inner.catalogue().layout.is_some()

@@ -17,7 +17,7 @@ use redb::{
 
 use crate::damage::StoreFault;
 use crate::merge::{RowVersion, Source, Sources};
-use crate::pieces::{self, CATALOGUE, PieceNumbers};
+use crate::pieces::{self, CATALOGUE, PATCHES, PieceNumbers};
 use crate::redb_backend::RedbFile;
 
 type Bytes = &'static [u8];
@@ -221,6 +221,12 @@ impl<'transaction> RedbWriter<'transaction> {
     pub(crate) fn open_catalogue(&self) -> Result<OpenTable<'transaction>, StoreFault> {
         let table = self.transaction.open_table(table_definition(CATALOGUE));
         Ok(OpenTable(vec![table.map_err(store_error)?]))
+    }
+
+    /// Makes the releases that cannot read a patched index refuse the file.
+    pub(crate) fn mark_patches(&self) -> Result<(), StoreFault> {
+        let table = self.transaction.open_table(table_definition(PATCHES));
+        table.map(drop).map_err(store_error)
     }
 
     /// Removes a table, which must not be open.

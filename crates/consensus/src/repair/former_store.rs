@@ -180,9 +180,12 @@ fn copy_rows(source: &dyn ReadStore, put: &mut PutRow<'_>) -> Result<(), StoreEr
 fn keep_store(machine: &GroupMachine) -> io::Result<PinnedStore> {
     let pinned = machine.store().pin().map_err(io::Error::other)?;
     let path_of = |file: &FileEntry| pinned.path(file);
-    drop(build_store(machine, pinned.files(), path_of, |put| {
-        copy_rows(pinned.rows(), put).map_err(io::Error::other)
-    })?);
+    drop(build_store(
+        machine,
+        &pinned.local_files(),
+        path_of,
+        |put| copy_rows(pinned.rows(), put).map_err(io::Error::other),
+    )?);
     let disk = machine.disk();
     let names = machine.remove_files(|name| name.starts_with(FORMER_STORE))?;
     // The redb file comes last, because its name says that the store is complete.

@@ -489,9 +489,12 @@ impl GroupMachine {
         }));
     }
 
-    /// Makes the store use segment files as soon as the state machine allows them.
+    /// Makes the store use segment files and patches as soon as the state machine allows them.
     fn follow_layout(&self) -> Result<(), StoreError> {
         let options = &self.0.options;
+        if options.machine.allows_patches(&self.view())? {
+            self.0.store.allow_patches();
+        }
         let layout = options.machine.layout(&self.view(), options.group)?;
         layout.map_or(Ok(()), |layout| self.0.store.use_files(&layout))
     }

@@ -40,7 +40,7 @@ impl CommandVersion {
     /// The first version, which every build supports.
     pub const FIRST: Self = Self(1);
     /// The newest version that this build supports.
-    pub const NEWEST: Self = Self(20);
+    pub const NEWEST: Self = Self(21);
 }
 
 // Releases have the versions 7, 13, 16, 17, 18, 19 and 20, and a released feature never changes its version.
@@ -305,4 +305,7 @@ features! {
     ExactEndsOfDeletions = 20,
     /// An ending can say until when this jurisdiction kept the records of its country.
     EarlierCustodies = 20,
+
+    /// An erasure can patch the index of a segment file, which earlier releases cannot read.
+    IndexPatches = 21,
 }

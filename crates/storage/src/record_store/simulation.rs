@@ -37,6 +37,8 @@ pub(crate) enum Fault {
     UnlinkBeforeCommit,
     /// The catalogue does not record that a segment still has erased bytes.
     LostErasure,
+    /// A new index replaces a patch, but the index from before the patch stays in the file.
+    ForgottenBase,
 }
 
 thread_local! {
@@ -55,6 +57,8 @@ enum Step {
     Put(u32),
     /// Deletes this many rows.
     Delete(u32),
+    /// Deletes the row with this number.
+    DeleteRow(u32),
     DropTable,
     /// Runs a transaction that fails.
     GiveUp,
@@ -85,11 +89,16 @@ struct World {
     views: Vec<(StoreView, MemoryStore)>,
     /// The number of rows that have been written so far.
     rows: u32,
+    /// Whether erasures may patch an index.
+    allows_patches: bool,
 }
 
-fn open(disk: &SimulatedDisk) -> Result<RecordStore, StoreError> {
+fn open(disk: &SimulatedDisk, allows_patches: bool) -> Result<RecordStore, StoreError> {
     let store = RecordStore::open(&disk.shared(), PATH, &RecordStoreOptions::default())?;
     store.check_files()?;
+    if allows_patches {
+        store.allow_patches();
+    }
     Ok(store)
 }
 
@@ -144,14 +153,16 @@ fn copy_rows(view: &dyn ReadStore) -> Result<MemoryStore, StoreError> {
 impl World {
     fn new(seed: u64) -> Self {
         let disk = SimulatedDisk::new(seed);
+        let allows_patches = seed % 4 != 3;
         Self {
             random: StdRng::seed_from_u64(seed),
-            store: open(&disk).expect("an empty disk has room"),
+            store: open(&disk, allows_patches).expect("an empty disk has room"),
             disk,
             model: MemoryStore::default(),
             possible: vec![MemoryStore::default()],
             views: Vec::new(),
             rows: 0,
+            allows_patches,
         }
     }
 
@@ -221,6 +232,7 @@ impl World {
         match step {
             Step::Put(rows) => self.write_random_changes(rows, 0)?,
             Step::Delete(rows) => self.write_random_changes(0, rows)?,
+            Step::DeleteRow(row) => self.write(|rows| apply(rows, &[(row, None)]))?,
             Step::DropTable => {
                 let table = TABLES[self.random.random_range(0..TABLES.len())];
                 self.write(|rows| rows.drop_table(table))?;
@@ -331,7 +343,7 @@ impl World {
             }
         }
         let lost = |error: StoreError| format!("rows were lost: {error}");
-        self.store = open(&self.disk).map_err(lost)?;
+        self.store = open(&self.disk, self.allows_patches).map_err(lost)?;
         self.model = copy_rows(&self.store.read()).map_err(lost)?;
         let Some(index) = self.possible.iter().position(|rows| *rows == self.model) else {
             return Err("rows were lost: the state is that of no recent checkpoint".to_owned());
@@ -458,15 +470,20 @@ fn run_random_history(seed: u64) -> Result<(), Violation> {
     world.check_reads()
 }
 
-/// Runs [`SCRIPT`] until the power fails, after `cut` disk operations of the step `cut_step`.
+/// Runs a script until the power fails, after `cut` disk operations of the step `cut_step`.
 /// Returns whether that interrupted the step.
-fn run_script_with_power_cut(seed: u64, cut_step: usize, cut: u64) -> Result<bool, Violation> {
+fn run_script_with_power_cut(
+    script: &[Step],
+    seed: u64,
+    cut_step: usize,
+    cut: u64,
+) -> Result<bool, Violation> {
     let mut world = World::new(0);
-    for step in &SCRIPT[..cut_step] {
+    for step in &script[..cut_step] {
         world.take_step(*step, false)?;
     }
     world.disk.fail_power_after(cut);
-    let was_cut = world.perform_step(SCRIPT[cut_step]).is_err();
+    let was_cut = world.perform_step(script[cut_step]).is_err();
     world.random = StdRng::seed_from_u64(seed);
     world.restart()?;
     world.check_erased()?;
@@ -492,20 +509,60 @@ const SCRIPT: [Step; 13] = [
     Step::Ship,
 ];
 
-#[test]
-fn a_power_cut_at_every_write_loses_nothing_and_keeps_no_erased_row() {
+/// Three erasures from one file. The first patches its index, and the second replaces the patch. The
+/// third removes the first row of a page, and so needs a new index.
+const PATCH_SCRIPT: [Step; 9] = [
+    Step::UseFiles,
+    Step::Put(1500),
+    Step::Checkpoint,
+    Step::DeleteRow(3),
+    Step::Rewrite,
+    Step::DeleteRow(35),
+    Step::Rewrite,
+    Step::DeleteRow(1),
+    Step::Rewrite,
+];
+
+/// Cuts the power at each disk operation of the script, from the step `first` on. Returns the
+/// number of cuts.
+fn cut_power_at_every_write(script: &[Step], first: usize) -> u64 {
     let mut cuts = 0;
-    // The steps before these use only the redb file, which has a test of its own.
-    for step in 2..SCRIPT.len() {
+    for step in first..script.len() {
         for cut in 0.. {
             cuts += 1;
-            match run_script_with_power_cut(cuts, step, cut) {
+            match run_script_with_power_cut(script, cuts, step, cut) {
                 Ok(true) => {}
                 Ok(false) => break,
                 Err(violation) => panic!("after {cut} writes of step {step}: {violation}"),
             }
         }
     }
+    cuts
+}
+
+#[test]
+fn a_power_cut_at_every_write_loses_nothing_and_keeps_no_erased_row() {
+    // The first two steps use only the redb file, which has a test of its own.
+    let cuts = cut_power_at_every_write(&SCRIPT, 2);
+    assert!(cuts > 100, "{cuts}");
+}
+
+#[test]
+fn a_power_cut_at_every_write_of_a_patch_loses_nothing_and_keeps_no_erased_row() {
+    // First make sure that the script does what it says.
+    let mut world = World::new(0);
+    let mut versions = Vec::new();
+    for step in PATCH_SCRIPT {
+        world.take_step(step, false).expect("no failure");
+        if matches!(step, Step::Rewrite) {
+            let catalogue = world.store.inner.catalogue();
+            let file = &catalogue.runs(TABLES[1])[0][0].description;
+            versions.push((file.number, file.patched.is_some()));
+        }
+    }
+    assert_eq!(versions, [(1, true), (1, true), (1, false)]);
+
+    let cuts = cut_power_at_every_write(&PATCH_SCRIPT, 3);
     assert!(cuts > 100, "{cuts}");
 }
 
@@ -546,4 +603,13 @@ fn an_unlink_before_the_commit_is_found() {
 fn a_lost_erasure_is_found() {
     let violation = first_violation_with(Fault::LostErasure);
     assert!(violation.starts_with("erased row"), "{violation}");
+}
+
+#[test]
+fn an_index_that_outlives_its_patch_is_found() {
+    PLANTED.set(Some(Fault::ForgottenBase));
+    let result = run_script_with_power_cut(&PATCH_SCRIPT, 0, PATCH_SCRIPT.len() - 1, 1_000_000);
+    PLANTED.set(None);
+    let violation = result.expect_err("the old index has the erased key");
+    assert!(violation.starts_with("erased row 1 "), "{violation}");
 }

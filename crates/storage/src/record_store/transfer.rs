@@ -76,12 +76,25 @@ impl PinnedStore {
         &self.rows
     }
 
-    /// Returns the segment files.
+    /// Returns the segment files, as [`PinnedStore::read`] gives them.
     pub fn files(&self) -> &FileList {
         &self.list
     }
 
-    /// Returns the path of one of [`PinnedStore::files`].
+    /// Returns the segment files as they are on this disk, for a store that is made of links to
+    /// them. This list must not be sent to another replica.
+    pub fn local_files(&self) -> FileList {
+        let mut list = self.list.clone();
+        for FileEntry { description, .. } in &mut list.files {
+            if let Some(segment) = self.segments.get(&description.number) {
+                description.patched = segment.description.patched;
+                description.dead_bytes = segment.description.dead_bytes;
+            }
+        }
+        list
+    }
+
+    /// Returns the path of one of [`PinnedStore::local_files`].
     pub fn path(&self, file: &FileEntry) -> Option<String> {
         Some(self.segments.get(&file.description.number)?.path())
     }
@@ -125,7 +138,7 @@ impl RecordStore {
         for (table, run, segment) in catalogue.entries() {
             let description = Description {
                 must_zero: false,
-                ..segment.description.clone()
+                ..segment.description.without_patch()
             };
             segments.insert(description.number, segment);
             files.push(FileEntry {

@@ -5,16 +5,17 @@
 //! key                                                      value, in bincode
 //! 0                                                        Layout
 //! 1                                                        (empty), while the redb file should be rewritten
-//! 2 | kind u16 | period u32 | run u32 | segment u32        Description
+//! 2 | kind u16 | period u32 | run u32 | segment u32        Description | PatchedIndex?
 //! ```
 //! Integers in keys are big-endian. Runs are numbered from the oldest. A store without a layout has
-//! no catalogue, and earlier releases can open it.
+//! no catalogue, and earlier releases can open it. A `PatchedIndex` is written together with the
+//! table [`PATCHES`](crate::pieces::PATCHES), which makes releases without patches refuse the file.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use bailiwick_types::codec;
+use bailiwick_types::codec::{self, CodecError};
 use bailiwick_types::store::Table;
 
 use super::folder::Folder;
@@ -74,7 +75,7 @@ impl Catalogue {
             } else {
                 let place = parse_key(&key).filter(|_| catalogue.layout.is_some());
                 let (table, run) = place.ok_or_else(damaged)?;
-                let description: Description = codec::decode_file(&value).map_err(|_| damaged())?;
+                let description = decode_entry(&value).map_err(|_| damaged())?;
                 let segment = Segment::new(folder, folder.claim(description.number), description);
                 segment.must_trim.store(true, Ordering::Release);
                 entries.push((table, run, Arc::new(segment)));
@@ -97,6 +98,7 @@ impl Catalogue {
         if self.is_bloated != before.is_bloated {
             rows.apply((BLOATED_KEY, self.is_bloated.then_some(&[][..])))?;
         }
+        let mut has_patches = false;
         let tables: BTreeSet<Table> = self.tables().chain(before.tables()).collect();
         for table in tables {
             let old = before.runs(table);
@@ -110,11 +112,15 @@ impl Catalogue {
             }
             for (run, segments) in new.iter().enumerate().skip(same) {
                 for (index, segment) in segments.iter().enumerate() {
-                    let value = codec::encode_file(&segment.current_description());
+                    has_patches |= segment.description.patched.is_some();
+                    let value = encode_entry(&segment.current_description());
                     let value = value.map_err(store_error)?;
                     rows.apply((&key(table, run, index), Some(&value[..])))?;
                 }
             }
+        }
+        if has_patches {
+            redb.mark_patches()?;
         }
         Ok(())
     }
@@ -196,6 +202,21 @@ impl Catalogue {
             self.add_run(run[0].0, Some(segments.collect()));
         }
     }
+}
+
+fn encode_entry(description: &Description) -> Result<Vec<u8>, CodecError> {
+    match description.patched {
+        Some(patched) => codec::encode_file(&(description, patched)),
+        None => codec::encode_file(description),
+    }
+}
+
+fn decode_entry(bytes: &[u8]) -> Result<Description, CodecError> {
+    let (mut description, rest): (Description, _) = codec::decode_start(bytes)?;
+    if !rest.is_empty() {
+        description.patched = Some(codec::decode(rest)?);
+    }
+    Ok(description)
 }
 
 fn key(table: Table, run: usize, segment: usize) -> Vec<u8> {

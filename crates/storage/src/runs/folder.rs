@@ -45,6 +45,8 @@ pub(crate) struct Folder {
     most_open: usize,
     /// Whether background work must end.
     pub(crate) is_stopping: AtomicBool,
+    /// Whether an erasure may append a [patch](super::patch) instead of an index.
+    pub(crate) allows_patches: AtomicBool,
 }
 
 #[derive(Default)]
@@ -112,6 +114,7 @@ impl Folder {
             open: Mutex::default(),
             cache_bytes: cache_bytes.max(MIN_CACHE_BYTES),
             is_stopping: AtomicBool::new(false),
+            allows_patches: AtomicBool::new(false),
         })
     }
 

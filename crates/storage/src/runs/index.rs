@@ -20,6 +20,15 @@ pub(crate) struct Extent {
 }
 
 impl Extent {
+    /// Returns the extent that these bytes have at `offset`. They must be fewer than 4 GiB.
+    pub(super) fn of(offset: u32, bytes: &[u8]) -> Self {
+        Self {
+            offset,
+            length: bytes.len() as u32,
+            checksum: crc32c::crc32c(bytes),
+        }
+    }
+
     pub(super) fn start(self) -> u64 {
         self.offset.into()
     }
@@ -67,6 +76,11 @@ impl Index {
 
     pub(super) fn first_key(&self, page: usize) -> &[u8] {
         self.key(self.key_places[page])
+    }
+
+    /// Returns whether both indexes have as many pages, with the same first keys.
+    pub(super) fn has_same_keys(&self, other: &Self) -> bool {
+        self.key_places == other.key_places && self.keys == other.keys
     }
 
     /// Returns the number of the only page that can have a key.

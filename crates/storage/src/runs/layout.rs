@@ -3,8 +3,8 @@
 use bailiwick_types::store::Table;
 use serde::{Deserialize, Serialize};
 
-/// The usual size of a segment file in bytes. Erasing a row rewrites its file's index, which is
-/// about a hundredth of this.
+/// The usual size of a segment file in bytes. Erasing a row can rewrite its file's index, which
+/// is about a hundredth of this.
 const FILE_BYTES: u32 = 8 << 20;
 /// The size in bytes at which a page ends. A lookup reads one page.
 const PAGE_BYTES: usize = 4096;

@@ -4,7 +4,7 @@
 //! run to every table that it changes, with a marker for each deleted row. If several runs have a
 //! key, the newest decides. This is a log-structured merge tree (O'Neil et al., 1996).
 //!
-//! - [`page`], [`index`] and [`segment`] define and read the files, and [`writer`] writes them.
+//! - [`page`], [`index`], [`patch`] and [`segment`] define the files, and [`writer`] writes them.
 //! - [`catalogue`] lists each table's runs, and [`folder`] names and removes the files.
 //! - [`merging`] keeps the number of runs small, and [`purging`] removes deleted rows.
 //! - [`salvaging`] saves the sound pages of a damaged file.
@@ -16,6 +16,7 @@ mod index;
 mod layout;
 pub(crate) mod merging;
 mod page;
+mod patch;
 pub(crate) mod purging;
 pub(crate) mod salvaging;
 mod segment;

@@ -7,10 +7,12 @@
 use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use super::cursor::{RunCursor, SegmentCursor};
 use super::folder::Allowance;
 use super::merging::merge;
+use super::patch::Patch;
 use super::segment::{Description, OpenSegment, Segment};
 use super::writer::{RunWriter, SegmentWriter, Target};
 use super::{Run, all_segments};
@@ -179,8 +181,7 @@ fn append_version_without_hits(
 ) -> Result<Arc<Segment>, StoreFault> {
     let old = &segment.description;
     let mut writer = SegmentWriter::append_to(target, segment)?;
-    // The old index is retired too, because it has the first key of each page.
-    let mut retired = vec![old.index];
+    let mut retired = Vec::from_iter(old.patched.map(|index| index.patch));
     let mut last_page = 0;
     for (page, extent) in opened.index.pages.iter().enumerate() {
         let pages_before = writer.index.pages.len();
@@ -200,6 +201,16 @@ fn append_version_without_hits(
         key.clone_into(&mut last);
         Ok(())
     })?;
+    let base = old.patched.map_or(old.index, |index| index.base);
+    if target.folder.allows_patches.load(Ordering::Relaxed)
+        && Patch::suffices(base, &opened.index, &writer.index)
+    {
+        writer.base = Some(base);
+    } else {
+        // The old index is retired too, because it has the first key of each page.
+        retired.push(base);
+        planted!(ForgottenBase => retired.retain(|part| old.patched.is_none() || *part != base));
+    }
     let dead_bytes = old.dead_bytes + retired.iter().map(|extent| extent.length).sum::<u32>();
     if segment.must_zero() {
         retired.extend_from_slice(&opened.index.retired);

@@ -53,11 +53,7 @@ impl LostPart {
             {
                 encoder.push(&mut page, row);
             }
-            let extent = Extent {
-                offset,
-                length: page.len() as u32,
-                checksum: crc32c::crc32c(&page),
-            };
+            let extent = Extent::of(offset, &page);
             if !self.is_whole_file {
                 return (extent.checksum, extent.length) == (self.checksum, self.length);
             }

@@ -1,15 +1,16 @@
 //! A segment, which is a file of rows with ascending keys.
 //!
 //! ```text
-//! file    = header | page+ | filter? | index | (page* | index)*
+//! file    = header | page+ | filter? | index | (page* | (index or patch))*
 //! header  = magic "BWKROWS\n" | version u32 | owner u32, both little-endian
 //! ```
 //! The catalogue has the place and checksum of the index and the filter, and the index has those of
 //! the pages. Every byte that is read is thus checked against the catalogue.
 //!
-//! Bytes that are in use never change. An erasure appends new pages and a new index, which gives a
-//! new *version* of the segment. The replaced parts are overwritten with zeros once that version is
-//! durable and no view reads an older one. A power cut during either step damages nothing in use.
+//! Bytes that are in use never change. An erasure appends new pages, and a new index or a
+//! [patch](super::patch) of the last one. This gives a new *version* of the segment. The replaced
+//! parts are overwritten with zeros once that version is durable and no view reads an older one. A
+//! power cut during either step damages nothing in use.
 
 use std::io;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
@@ -22,6 +23,7 @@ use super::cursor::SegmentCursor;
 use super::folder::{Claim, Folder, Slot};
 use super::index::{Extent, Index};
 use super::layout::Layout;
+use super::patch::{Patch, PatchedIndex};
 use crate::damage::{StoreFault, Suspicion, damaged, read_error, wrong_checksum};
 use crate::disk::{Disk, DiskFile};
 use crate::filter::{Filter, KeyHash};
@@ -29,7 +31,8 @@ use crate::lock::lock_ignoring_poison;
 use crate::merge::{LookupResult, Source};
 
 const MAGIC: &[u8; 8] = b"BWKROWS\n";
-/// The format version, which is that of the record store as a whole.
+/// The format version of a segment file. A patch does not change it, because only the catalogue
+/// leads to one.
 const VERSION: u32 = 3;
 pub(super) const HEADER_BYTES: usize = 16;
 /// A filter is loaded after one lookup for this many of its bytes. Until then, reading pages is
@@ -41,8 +44,13 @@ const FILTER_BYTES_PER_LOOKUP: u32 = 8192;
 pub(crate) struct Description {
     /// The number in the file's name.
     pub(crate) number: u64,
-    /// The index, which is the last part of this version of the file.
+    /// The index, which is the last part of this version of the file. If it is `patched`, only the
+    /// copy that another replica gets has these bytes.
     pub(crate) index: Extent,
+    /// The parts that the file has in place of `index`. The catalogue stores them after the other
+    /// fields, and other replicas never get them.
+    #[serde(skip)]
+    pub(crate) patched: Option<PatchedIndex>,
     pub(crate) filter: Option<Extent>,
     /// The number of rows, including those that mark a deletion.
     pub(crate) rows: u32,
@@ -58,7 +66,17 @@ pub(crate) struct Description {
 impl Description {
     /// Returns the file's length in bytes.
     pub(crate) fn length(&self) -> u64 {
-        self.index.end()
+        self.patched.map_or(self.index, |index| index.patch).end()
+    }
+
+    /// Describes the copy that [`Segment::read_for_sending`] gives.
+    pub(crate) fn without_patch(&self) -> Self {
+        let base_bytes = self.patched.map_or(0, |index| index.base.length);
+        Self {
+            patched: None,
+            dead_bytes: self.dead_bytes + base_bytes,
+            ..self.clone()
+        }
     }
 }
 
@@ -357,28 +375,36 @@ impl Segment {
     }
 
     /// Reads up to `limit` bytes of the file for another replica. The parts that this version does
-    /// not use come as zeros, so no erased row is sent and the bytes are the same each time.
+    /// not use come as zeros, so no erased row is sent and the bytes are the same each time. The
+    /// copy ends with a complete index, even if the file has a patch.
     pub(crate) fn read_for_sending(
         &self,
         offset: u64,
         limit: usize,
     ) -> Result<Vec<u8>, StoreFault> {
-        let left = self.description.length().saturating_sub(offset);
+        let index = self.description.index;
+        let left = index.end().saturating_sub(offset);
         let mut bytes = vec![0; left.min(limit as u64) as usize];
         if bytes.is_empty() {
             return Ok(bytes);
         }
         let opened = self.open()?;
-        let file = &opened.file;
-        file.read_at(offset, &mut bytes)
-            .map_err(read_error("reading", &opened.path))?;
-        let mut used = opened.used_extents(&self.description);
-        used.sort_unstable_by_key(|extent| extent.offset);
         let end = offset + bytes.len() as u64;
         let place = |position: u64| (position.clamp(offset, end) - offset) as usize;
+        let (body, tail) = bytes.split_at_mut(place(index.start()));
+        if !body.is_empty() {
+            let read = opened.file.read_at(offset, body);
+            read.map_err(read_error("reading", &opened.path))?;
+        }
+        if !tail.is_empty() {
+            let start = offset.saturating_sub(index.start()) as usize;
+            tail.copy_from_slice(&opened.index.to_bytes()[start..start + tail.len()]);
+        }
+        let mut used = opened.pages_and_filter(&self.description);
+        used.sort_unstable_by_key(|extent| extent.offset);
         let mut unused_from = HEADER_BYTES as u64;
-        for extent in used {
-            if let Some(unused) = bytes.get_mut(place(unused_from)..place(extent.start())) {
+        for extent in used.into_iter().chain([index]) {
+            if let Some(unused) = body.get_mut(place(unused_from)..place(extent.start())) {
                 unused.fill(0);
             }
             unused_from = extent.end();
@@ -391,7 +417,7 @@ impl OpenSegment {
     fn new(disk: &dyn Disk, path: String, description: &Description) -> Result<Self, StoreFault> {
         let file = disk.open(&path).map_err(read_error("opening", &path))?;
         let is_inside = |extent: &Extent| extent.end() <= description.index.start();
-        let index = Index::from_bytes(&read(&*file, &path, description.index)?)
+        let index = read_index(&*file, &path, description)?
             .filter(|index| index.pages.iter().chain(&index.retired).all(is_inside))
             .ok_or_else(|| damaged_extent_error(&path, description.index))?;
         Ok(Self {
@@ -402,18 +428,33 @@ impl OpenSegment {
         })
     }
 
+    /// Verifies the parts that opening the file has not verified.
     fn verify(&self, description: &Description) -> Result<(), StoreFault> {
-        let mut used = self.used_extents(description).into_iter();
+        let mut used = self.pages_and_filter(description).into_iter();
         used.try_for_each(|extent| read(&*self.file, &self.path, extent).map(drop))
     }
 
-    fn used_extents(&self, description: &Description) -> Vec<Extent> {
+    fn pages_and_filter(&self, description: &Description) -> Vec<Extent> {
         let pages = self.index.pages.iter().copied();
-        pages
-            .chain(description.filter)
-            .chain([description.index])
-            .collect()
+        pages.chain(description.filter).collect()
     }
+}
+
+/// Reads and verifies a segment's index, and applies its patch. Returns `None` if either is
+/// malformed, or if the result is not the index that the catalogue describes.
+fn read_index(
+    file: &dyn DiskFile,
+    path: &str,
+    description: &Description,
+) -> Result<Option<Index>, StoreFault> {
+    let expected = description.index;
+    let Some(PatchedIndex { base, patch }) = description.patched else {
+        return Ok(Index::from_bytes(&read(file, path, expected)?));
+    };
+    let patch = read(file, path, patch)?;
+    Ok(Index::from_bytes(&read(file, path, base)?)
+        .and_then(|base| Patch::apply(&patch, base))
+        .filter(|index| Extent::of(expected.offset, &index.to_bytes()) == expected))
 }
 
 /// Opens a copy of a segment file, and verifies its length, header and index.

@@ -10,6 +10,7 @@ use super::folder::{Allowance, Claim, Folder};
 use super::index::{Extent, Index};
 use super::layout::{Access, Layout};
 use super::page::Encoder;
+use super::patch::{Patch, PatchedIndex};
 use super::segment::{Description, Segment, file_header, io_error};
 use super::{Run, run_from_segments};
 use crate::damage::{StoreFault, read_error};
@@ -46,6 +47,8 @@ pub(super) struct SegmentWriter {
     page_key: Vec<u8>,
     encoder: Encoder,
     pub(super) index: Index,
+    /// The file's last complete index, if a patch of it is written instead of a new one.
+    pub(super) base: Option<Extent>,
     /// The hashes of all keys, if the file gets a new filter.
     hashes: Option<Vec<KeyHash>>,
     rows: u32,
@@ -65,6 +68,7 @@ impl SegmentWriter {
             page_key: Vec::new(),
             encoder: Encoder::default(),
             index: Index::default(),
+            base: None,
             hashes: None,
             rows: 0,
             deletions: 0,
@@ -147,18 +151,25 @@ impl SegmentWriter {
                 self.path
             )));
         }
-        let bytes = &self.buffer[start..];
-        Ok(Extent {
-            offset: (self.written + start as u64) as u32,
-            length: bytes.len() as u32,
-            checksum: crc32c::crc32c(bytes),
-        })
+        let offset = (self.written + start as u64) as u32;
+        Ok(Extent::of(offset, &self.buffer[start..]))
     }
 
     fn add(&mut self, bytes: &[u8]) -> Result<Extent, StoreFault> {
         let start = self.buffer.len();
         self.buffer.extend_from_slice(bytes);
         self.extent_from(start)
+    }
+
+    /// Adds the index or its patch, and returns how the catalogue describes it.
+    fn add_index(&mut self) -> Result<(Extent, Option<PatchedIndex>), StoreFault> {
+        let index = self.index.to_bytes();
+        let Some(base) = self.base else {
+            return Ok((self.add(&index)?, None));
+        };
+        let patch = self.add(&Patch::new(base, &self.index).to_bytes()?)?;
+        let patched = PatchedIndex { base, patch };
+        Ok((Extent::of(patch.offset, &index), Some(patched)))
     }
 
     fn write(&mut self) -> Result<(), StoreFault> {
@@ -189,12 +200,13 @@ impl SegmentWriter {
             .take()
             .map(|keys| Filter::from_hashes(&keys).to_bytes());
         let filter = filter.map(|bytes| self.add(&bytes)).transpose()?;
-        let index = self.add(&self.index.to_bytes())?;
+        let (index, patched) = self.add_index()?;
         self.write()?;
         self.sync()?;
         let description = amend(Description {
             number: self.claim.0,
             index,
+            patched,
             filter,
             rows: self.rows,
             deletions: self.deletions,

@@ -3,6 +3,7 @@
 mod common;
 
 mod damage;
+mod patches;
 mod record_store;
 mod segments;
 mod wal_calls_and_damage;

@@ -7,8 +7,8 @@ use bailiwick_storage::{
 };
 use bailiwick_types::store::{ALL_KEYS, ReadStore, StoreError, Table};
 
-const PATH: &str = "records.redb";
-const RECORDS: Table = Table::of_period(24, 1);
+pub(crate) const PATH: &str = "records.redb";
+pub(crate) const RECORDS: Table = Table::of_period(24, 1);
 const SUBJECTS: Table = Table::of_period(25, 1);
 const IDS: Table = Table::of_period(26, 1);
 const KINDS: [(u16, Access); 3] = [
@@ -17,11 +17,11 @@ const KINDS: [(u16, Access); 3] = [
     (26, Access::Lookups),
 ];
 
-fn open(disk: &SimulatedDisk) -> RecordStore {
+pub(crate) fn open(disk: &SimulatedDisk) -> RecordStore {
     RecordStore::open(&disk.shared(), PATH, &RecordStoreOptions::default()).expect("opens")
 }
 
-fn with_files(disk: &SimulatedDisk, file_bytes: u32) -> RecordStore {
+pub(crate) fn with_files(disk: &SimulatedDisk, file_bytes: u32) -> RecordStore {
     let store = open(disk);
     let layout = Layout::new(7, &KINDS).with_file_bytes(file_bytes);
     store.use_files(&layout).expect("durable");
@@ -40,7 +40,7 @@ fn subject(record: u64) -> [u8; 16] {
 }
 
 /// Returns the three rows of an IP record, as a shard writes them. Two sessions take turns.
-fn record_rows(record: u64) -> [(Table, Vec<u8>, Vec<u8>); 3] {
+pub(crate) fn record_rows(record: u64) -> [(Table, Vec<u8>, Vec<u8>); 3] {
     let position = (((record / 100 % 2) << 32) | record).to_be_bytes();
     let id = scattered_id(record);
     let subject = subject(record);
@@ -56,7 +56,7 @@ fn record_rows(record: u64) -> [(Table, Vec<u8>, Vec<u8>); 3] {
     ]
 }
 
-fn add(store: &RecordStore, records: std::ops::Range<u64>) {
+pub(crate) fn add(store: &RecordStore, records: std::ops::Range<u64>) {
     let written = store.write_durably(|rows| {
         let mut all = records.flat_map(record_rows);
         all.try_for_each(|(table, key, value)| rows.put(table, &key, &value))
@@ -64,7 +64,7 @@ fn add(store: &RecordStore, records: std::ops::Range<u64>) {
     written.expect("written");
 }
 
-fn erase(store: &RecordStore, record: u64) {
+pub(crate) fn erase(store: &RecordStore, record: u64) {
     let deleted = store.write_durably(|rows| {
         let mut all = record_rows(record).into_iter();
         all.try_for_each(|(table, key, _)| rows.delete(table, &key))
@@ -73,18 +73,18 @@ fn erase(store: &RecordStore, record: u64) {
     store.rewrite().expect("rewritten");
 }
 
-fn finish_maintenance(store: &RecordStore) {
+pub(crate) fn finish_maintenance(store: &RecordStore) {
     while store.maintain().expect("maintained") {}
 }
 
-fn segment_paths(disk: &SimulatedDisk) -> Vec<String> {
+pub(crate) fn segment_paths(disk: &SimulatedDisk) -> Vec<String> {
     let mut paths = disk.paths();
     paths.retain(|path| is_segment_of(PATH, path));
     paths
 }
 
 /// Returns whether any file has the end of a record's subject or id. A page may omit their start.
-fn is_on_disk(disk: &SimulatedDisk, record: u64) -> bool {
+pub(crate) fn is_on_disk(disk: &SimulatedDisk, record: u64) -> bool {
     let marks = [subject(record), scattered_id(record)];
     disk.paths().iter().any(|path| {
         let bytes = disk.content(path).expect("a file");
