@@ -29,6 +29,7 @@ all:
 
       [backup.eu]
       key = "backup.writer"
+      large_group_gib = 10
       bucket = { endpoint = "https://s3.example.org", name = "bailiwick-eu", credentials = "bucket.credentials" }
 
       [edge]

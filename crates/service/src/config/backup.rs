@@ -30,6 +30,10 @@ pub struct BackupSection {
     /// The time between two full copies of a group, at most half of `keep_days`.
     #[serde(default = "default_base_every_seconds")]
     pub base_every_seconds: u64,
+    /// The size from which a group gets a full copy only once in half of `keep_days`. Without this key, all groups
+    /// follow `base_every_seconds`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub large_group_gib: Option<u32>,
     /// How long a backup is kept. Vaults delete older files in a folder. A bucket needs a lifecycle rule with this age.
     #[serde(default = "default_keep_days")]
     pub keep_days: u32,
@@ -66,6 +70,20 @@ impl BackupSection {
         file.into_section(path).map(drop)
     }
 
+    /// Returns the time in seconds between two full copies of a group whose store has this size.
+    pub fn base_period_seconds(&self, store_bytes: u64) -> u64 {
+        match self.large_group_gib {
+            Some(gib) if store_bytes >= u64::from(gib) << 30 => self.longest_base_period_seconds(),
+            _ => self.base_every_seconds,
+        }
+    }
+
+    /// Returns the longest time between two full copies. It leaves as much time again to write the next
+    /// one before the last one expires.
+    fn longest_base_period_seconds(&self) -> u64 {
+        u64::from(self.keep_days) * DAY_SECONDS / 2
+    }
+
     /// Resolves the section's relative paths against the folder `base`.
     pub(super) fn rebase(&mut self, base: &Path) {
         let credentials = self.bucket.as_mut().map(|bucket| &mut bucket.credentials);
@@ -86,10 +104,13 @@ impl BackupSection {
         if self.keep_days == 0 {
             return Err(refuse(path, "backup.keep_days", "must be at least 1"));
         }
-        let longest = u64::from(self.keep_days) * DAY_SECONDS / 2;
+        let longest = self.longest_base_period_seconds();
         if !(1..=longest).contains(&self.base_every_seconds) {
             let reason = format!("must be between 1 and {longest}, which is half of keep_days");
             return Err(refuse(path, "backup.base_every_seconds", &reason));
+        }
+        if self.large_group_gib == Some(0) {
+            return Err(refuse(path, "backup.large_group_gib", "must be at least 1"));
         }
         self.bucket.iter().try_for_each(|bucket| bucket.check(path))
     }
@@ -203,6 +224,24 @@ mod tests {
     }
 
     #[test]
+    fn only_a_large_group_waits_for_half_of_the_days_that_are_kept() {
+        const GIB: u64 = 1 << 30;
+        for (keys, store_bytes, hours) in [
+            ("", 500 * GIB, 24),
+            ("large_group_gib = 10", 10 * GIB - 1, 24),
+            ("large_group_gib = 10", 10 * GIB, 84),
+            ("large_group_gib = 10\nkeep_days = 2", 10 * GIB, 24),
+            ("large_group_gib = 10\nkeep_days = 14", 10 * GIB, 168),
+            ("large_group_gib = 10\nbase_every_seconds = 3600", GIB, 1),
+        ] {
+            let file: BackupFile = toml::from_str(&FILE.replace('#', keys)).expect("parsed");
+            let section = file.into_section(Path::new("file")).expect("valid");
+            let period = section.base_period_seconds(store_bytes);
+            assert_eq!(period, hours * 3600, "{keys}, {store_bytes} bytes");
+        }
+    }
+
+    #[test]
     fn a_wrong_value_is_refused_by_its_key() {
         for (old, new, expected) in [
             ("#", "folder = '/mnt'", "backup: needs either"),
@@ -210,6 +249,7 @@ mod tests {
             ("#", "every_seconds = 121", "backup.every_seconds"),
             ("#", "keep_days = 0", "backup.keep_days"),
             ("#", "keep_days = 1", "between 1 and 43200"),
+            ("#", "large_group_gib = 0", "backup.large_group_gib"),
             ("#", "keep = 7", "unknown field `keep`"),
             ("https://", "", "backup.bucket.endpoint"),
             ("https://", "https://user:word@", "backup.bucket.endpoint"),

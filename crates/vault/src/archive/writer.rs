@@ -285,7 +285,8 @@ impl Vault {
                 let Some(chain) = backup.chain.filter(|chain| chain.term == group.term) else {
                     continue;
                 };
-                if is_base_due(&backup, chain, uploader.section.base_every_seconds, now) {
+                let period = uploader.section.base_period_seconds(group.store_bytes);
+                if is_base_due(&backup, chain, period, now) {
                     let result = self.write_base(uploader, &group, chain.id).await;
                     let ended = clock::now().seconds();
                     self.backups
