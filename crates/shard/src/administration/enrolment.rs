@@ -4,11 +4,13 @@
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::leaf::LeafContent;
+use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::theft::Sender;
 use bailiwick_envelope::{Encoder, HashTag, IdentityKey, hash};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Digest, Name, Slot};
 
+use super::root::root;
 use super::thefts::is_stolen;
 use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
@@ -279,6 +281,24 @@ fn encode_enrolment(encoder: &mut Encoder, enrolled: &Enrolled) {
             encoder.u8(seat.number()).bytes(&key.0);
         }
     }
+}
+
+/// Returns whether `name` is a service, which means that it is enrolled for intake and is not a
+/// caseworker. A clerk with her own card is enrolled too, but the root lets her make statements.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn is_service(store: &dyn ReadStore, name: &Name) -> Result<bool, StoreError> {
+    if find(store, Kind::Intake, name)?.is_none() {
+        return Ok(false);
+    }
+    let is_caseworker = root(store)?.is_some_and(|root| {
+        root.signers
+            .grants
+            .iter()
+            .any(|grant| grant.name == *name && Stated::KNOWN_WORDS.contains(&grant.right.as_str()))
+    });
+    Ok(!is_caseworker)
 }
 
 pub(crate) fn check_service(machine: &Machine<'_>) -> Result<(), Stop> {

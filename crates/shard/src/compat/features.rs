@@ -308,4 +308,6 @@ features! {
 
     /// An erasure can patch the index of a segment file, which earlier releases cannot read.
     IndexPatches = 21,
+    /// A desk can enter a request or a hold for a caseworker who is also enrolled for intake.
+    EnrolledClerks = 21,
 }

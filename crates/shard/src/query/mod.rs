@@ -46,7 +46,9 @@ pub use crate::administration::changes::{
     settled_statement as settled_policy,
 };
 pub use crate::administration::consents::{deletion_obstacle, unfreeze_obstacle};
-pub use crate::administration::enrolment::{all_enrolments as enrolments, revoked_enrolments};
+pub use crate::administration::enrolment::{
+    all_enrolments as enrolments, is_service, revoked_enrolments,
+};
 pub use crate::administration::pseudonym_keys::schedule as pseudonym_keys;
 pub use crate::administration::residency::{events as residency_events, status as residency};
 pub use crate::administration::root::{extended_rosters, root, rosters as signer_rosters};

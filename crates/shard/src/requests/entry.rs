@@ -16,8 +16,9 @@ use bailiwick_types::store::StoreError;
 use bailiwick_types::{Digest, Name};
 
 use super::submission;
-use crate::administration::enrolment::{Kind, check_service, find};
+use crate::administration::enrolment::{Kind, check_service, find, is_service};
 use crate::cases::{extensions, hold_rows, request_rows};
+use crate::compat::Feature;
 use crate::holds;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
@@ -86,14 +87,20 @@ fn log_person(machine: &mut Machine<'_>, id: [u8; 32], person: Name) -> Result<(
     Ok(())
 }
 
-/// Checks that the caller is an enrolled intake service, and that it acts for itself or for a
-/// person but not for another service.
+/// Checks that the caller is enrolled for intake, and acts for itself or for a person. Nobody may
+/// act for a service, and only a service may act for a clerk who has her own enrolment.
 fn check_person(machine: &Machine<'_>, person: &Name) -> Result<(), Stop> {
     check_service(machine)?;
-    let by = machine.by.clone();
-    if *person != by && find(machine.reader(), Kind::Intake, person)?.is_some() {
-        let entered_by = person.clone();
-        return Err(RequestRejection::OtherPerson { entered_by, by }.into());
+    let (store, by) = (machine.reader(), &machine.by);
+    if person == by || find(store, Kind::Intake, person)?.is_none() {
+        return Ok(());
     }
-    Ok(())
+    if machine.has(Feature::EnrolledClerks)?
+        && is_service(store, by)?
+        && !is_service(store, person)?
+    {
+        return Ok(());
+    }
+    let (entered_by, by) = (person.clone(), by.clone());
+    Err(RequestRejection::OtherPerson { entered_by, by }.into())
 }

@@ -1,6 +1,8 @@
 //! Tests who may enter requests and holds. An intake service enters them for itself or for a person
 //! whom it has authenticated, and neither of the two may then decide on them.
 
+use std::collections::BTreeSet;
+
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::hold::HoldAction;
 use bailiwick_envelope::leaf::LeafContent;
@@ -8,6 +10,7 @@ use bailiwick_envelope::order::{
     FILE_PART_BYTES, FILE_PARTS_BYTES, FILES_BYTES, FilePart, SealedFile,
 };
 use bailiwick_envelope::preservation::HoldOrigin;
+use bailiwick_envelope::signers::Right;
 use bailiwick_shard::rejection::{DecisionRejection, HoldRejection, RequestRejection};
 use bailiwick_shard::{
     CommandBody, Entry, Feature, OrderWithFiles, Outcome, Rejection, SubmittedOrder, query,
@@ -16,7 +19,9 @@ use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::store::{ReadStore, Table};
 use bailiwick_types::{Name, RequestId, RequestState, Role, Timestamp};
 
+use crate::compat::version_before;
 use crate::orders::stocked;
+use crate::signed::{grant, trust};
 use crate::world::*;
 use crate::{crashes, holds};
 
@@ -91,6 +96,45 @@ fn only_an_enrolled_service_enters_for_others_and_never_for_another_service() {
     let by = name("intake-1");
     let other = RequestRejection::OtherPerson { entered_by, by };
     assert_eq!(refused, other.into());
+}
+
+/// `intake-2` and `intake-3` are clerks with their own cards, and `intake-1` is a desk.
+#[test]
+fn only_a_desk_enters_for_a_clerk_with_a_card() {
+    let version = Feature::EnrolledClerks.version();
+    let before = version_before(Feature::EnrolledClerks);
+    let transcribes = Right::States("transcribed");
+    for (version, right, by, person, is_accepted) in [
+        (version, transcribes, "intake-1", "intake-2", true),
+        (before, transcribes, "intake-1", "intake-2", false),
+        (version, Right::Intake, "intake-1", "intake-2", false),
+        (version, transcribes, "intake-3", "intake-2", false),
+        (version, transcribes, "intake-2", "intake-1", false),
+    ] {
+        let mut world = stocked();
+        world.adopt_version(version);
+        let clerks = ["intake-2", "intake-3"].map(|clerk| grant(right, clerk));
+        trust(&mut world, BTreeSet::from(clerks));
+        let order = order(&world, person);
+        if !is_accepted {
+            let (entered_by, sender) = (name(person), name(by));
+            let other = RequestRejection::OtherPerson {
+                entered_by,
+                by: sender,
+            };
+            assert_eq!(rejected(enter(&mut world, by, order)), other.into());
+            continue;
+        }
+        entered(&mut world, by, order);
+        let leaves = query::leaves(&world.store, 0, 1000).unwrap();
+        let LeafContent::EnteredFor(logged) = &leaves.last().unwrap().content else {
+            panic!("{leaves:?}");
+        };
+        assert_eq!(
+            (logged.person.as_str(), logged.service.as_str()),
+            (person, by)
+        );
+    }
 }
 
 #[test]

@@ -33,7 +33,7 @@ impl Vault {
     }
 
     /// Returns the author of a statement: the caller, or the signer if an intake desk forwards it.
-    /// A desk cannot speak for another service.
+    /// A desk cannot speak for another service, but can for a clerk who has her own enrolment.
     pub(crate) async fn statement_author(
         &self,
         peer: &Identity,
@@ -44,10 +44,11 @@ impl Vault {
             return Ok(peer.clone());
         }
         self.check_enrolled(peer, shard).await?;
-        let enrolled = self.query(shard, |store| query::enrolments(store)).await?;
-        let service = |enrolment: &view::Enrolled| matches!(enrolment, view::Enrolled::Intake { name } if *name == statement.by);
-        let is_person = !enrolled.iter().any(service);
-        refuse_unless(is_person, RejectionCode::StatementPerson, || {
+        let by = statement.by.clone();
+        let is_service = self
+            .query(shard, move |store| query::is_service(store, &by))
+            .await?;
+        refuse_unless(!is_service, RejectionCode::StatementPerson, || {
             format!("statement.by: {} is a service, not a person", statement.by)
         })?;
         Ok(as_person(peer, statement.by.clone()))
