@@ -886,26 +886,32 @@ impl CaseAssembly<'_> {
     /// Returns the rights panel members in the approver's trust file who cleared this request and
     /// selection. A member who has also refused it is left out.
     fn clearing_panel_members(&self) -> Vec<Name> {
-        let trust = self.sources.trust;
-        let seated = |decision: &PanelDecision| {
-            let is_theirs =
-                |member: &&PanelMember| (member.seat, member.key) == (decision.seat, decision.key);
-            trust.panel().iter().find(is_theirs)
-        };
-        let mut lets_go_on: BTreeMap<&Name, bool> = BTreeMap::new();
-        for (decision, _) in self.logged.panel() {
-            let is_about = decision.selection == self.selection;
-            if let Some(member) = seated(decision).filter(|_| is_about)
-                && decision.verify_in(trust.origin()).is_ok()
-            {
-                let approves = decision.decision == Decision::Approve;
-                *lets_go_on.entry(&member.person).or_insert(true) &= approves;
-            }
-        }
-        lets_go_on
-            .into_iter()
-            .filter(|(_, approves)| *approves)
-            .map(|(person, _)| person.clone())
-            .collect()
+        let votes = self.logged.panel().iter().map(|(vote, _)| vote);
+        consenting_members(
+            self.sources.trust,
+            votes.filter(|vote| vote.selection == self.selection),
+        )
     }
+}
+
+/// Returns the rights panel members in `trust` who have signed a consent among `votes`, and no
+/// refusal. Each person is listed once.
+fn consenting_members<'a>(
+    trust: &JurisdictionTrust,
+    votes: impl Iterator<Item = &'a PanelDecision>,
+) -> Vec<Name> {
+    let mut consents: BTreeMap<&Name, bool> = BTreeMap::new();
+    for vote in votes {
+        let is_signer = |member: &&PanelMember| (member.seat, member.key) == (vote.seat, vote.key);
+        if let Some(member) = trust.panel().iter().find(is_signer)
+            && vote.verify_in(trust.origin()).is_ok()
+        {
+            *consents.entry(&member.person).or_insert(true) &= vote.decision == Decision::Approve;
+        }
+    }
+    consents
+        .into_iter()
+        .filter(|(_, approves)| *approves)
+        .map(|(person, _)| person.clone())
+        .collect()
 }

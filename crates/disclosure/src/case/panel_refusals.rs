@@ -10,9 +10,9 @@ use bailiwick_envelope::approval::Decision;
 use bailiwick_policy::case::PanelRefusal;
 use bailiwick_types::{RequestId, Role};
 
-use super::CaseAssembly;
 use super::assess::review_quorum;
 use super::earlier_requests::requests_logged_before;
+use super::{CaseAssembly, consenting_members};
 use crate::follower::LogFollower;
 use crate::subjects::SubjectsConfirmed;
 
@@ -33,9 +33,17 @@ impl CaseAssembly<'_> {
                 .filter_map(|place| self.sources.policies.get(place)?.quorum().rights_panel)
                 .fold(2, u8::max)
         };
+        let has_consent = |id: RequestId| {
+            let case = follower.order_history().case(id);
+            let votes = case
+                .into_iter()
+                .flat_map(|case| case.panel())
+                .map(|(vote, _)| vote);
+            consenting_members(self.sources.trust, votes).len() >= usize::from(quorum(id))
+        };
         let refused = requests_logged_before(follower, self.place)
             .filter_map(|(id, _)| {
-                refusal_leaf(follower, id, || quorum(id)).filter(|_| shares_subject(id))
+                refusal_leaf(follower, id, || has_consent(id)).filter(|_| shares_subject(id))
             })
             .min()?;
         Some(match self.is_approved_before(refused) {
@@ -71,25 +79,27 @@ impl CaseAssembly<'_> {
 /// Returns the index of the leaf that ended a request, if the panel refused it. The vaults log that
 /// leaf directly after the signed vote that decided the matter. A request that ends in another way
 /// between a vote against it and the panel's consent counts too, or a clerk could withdraw it in time.
-/// `quorum` gives the number of votes that make that consent.
+/// `has_consent` says whether the panel has given that consent.
 ///
 /// # Security
-/// The signer need not be in the trust file, because a refusal must outlast the members who made
-/// it. A vault that invents a member only sends more requests to the real panel.
+/// The signer of a vote against need not be in the trust file, because a refusal must outlast the
+/// members who made it. A vault that invents such a vote only sends more requests to the real panel.
+/// A consent must come from listed members, or invented ones could cancel a real refusal.
 fn refusal_leaf(
     follower: &LogFollower,
     request: RequestId,
-    quorum: impl Fn() -> u8,
+    has_consent: impl FnOnce() -> bool,
 ) -> Option<u64> {
     let history = follower.facts().request(request)?;
     let refusal = history.refusal().map(|(_, place)| place);
     let end = refusal.or(history.recall())?.index;
     let votes = follower.order_history().case(request)?.panel().iter();
-    let (consents, against): (Vec<_>, Vec<_>) = votes
-        .filter(|(vote, _)| vote.verify().is_ok())
-        .partition(|(vote, _)| vote.decision == Decision::Approve);
-    let is_deciding = refusal.is_some() && against.iter().any(|(_, place)| place.index + 1 == end);
-    (is_deciding || (!against.is_empty() && consents.len() < usize::from(quorum()))).then_some(end)
+    let against: Vec<u64> = votes
+        .filter(|(vote, _)| vote.decision != Decision::Approve && vote.verify().is_ok())
+        .map(|(_, place)| place.index)
+        .collect();
+    let is_deciding = refusal.is_some() && against.iter().any(|index| index + 1 == end);
+    (is_deciding || (!against.is_empty() && !has_consent())).then_some(end)
 }
 
 /// Returns the orders that were entered while the panel was deciding on `refused`, and that have
@@ -100,7 +110,7 @@ pub fn entered_meanwhile(follower: &LogFollower, refused: RequestId) -> Vec<Requ
         .facts()
         .request(refused)
         .and_then(|history| history.logged());
-    let Some((entry, refusal)) = entry.zip(refusal_leaf(follower, refused, || u8::MAX)) else {
+    let Some((entry, refusal)) = entry.zip(refusal_leaf(follower, refused, || false)) else {
         return Vec::new();
     };
     let meanwhile = entry.index + 1..refusal;

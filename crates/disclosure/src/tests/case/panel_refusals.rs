@@ -345,3 +345,28 @@ fn an_approval_before_the_refusal_needs_the_policys_quorum() {
     let found = assembled.unwrap().1.facts().unwrap().panel_refusal;
     assert_eq!(found, Some(PanelRefusal::BeforeApproval));
 }
+
+/// Attack: a vault logs consents between the deciding vote and the refusal, so that the members
+/// who refused seem to have been outvoted.
+#[test]
+fn only_different_members_of_the_trust_file_make_a_consent() {
+    for (consents, is_refused) in [
+        ([("invented-1", 1), ("invented-2", 2)], true),
+        ([("rita", 1), ("invented-2", 2)], true),
+        ([("rita", 1), ("rita", 1)], true),
+        ([("rita", 1), ("rosa", 4)], true),
+        ([("rita", 1), ("rolf", 3)], true),
+        ([("rita", 1), ("rosa", 2)], false),
+    ] {
+        let mut story = Story::new();
+        let first = story.submit_filing(story.filing(1));
+        story.log_panel_decision(&first, "rolf", 3, Decision::Refuse(CODE));
+        for (person, seat) in consents {
+            story.log_panel_decision(&first, person, seat, Decision::Approve);
+        }
+        end_as_refused(&mut story, &first);
+        let second = story.submit_filing(story.other_case(2));
+        let is_known = is_known_as_refused(&mut story, &second);
+        assert_eq!(is_known, is_refused, "{consents:?}");
+    }
+}
