@@ -83,6 +83,13 @@ impl WarningLine {
         Self::new("clerk_missing", message)
     }
 
+    /// Returns the warning that a sealed order was entered without the clerk whom the call names.
+    pub(super) fn clerk_not_needed() -> Self {
+        let message = "the original has the authority's electronic seal, so no clerk signs a transcription, and the \
+                       request is entered in the caller's name";
+        Self::new("clerk_not_needed", message)
+    }
+
     /// Returns the warning that the open request for an order has another clerk than the call names.
     pub(super) fn clerk_not_applied() -> Self {
         let message = "a request for this order is already open in the name in `entered_by`: to change its clerk, \

@@ -91,7 +91,8 @@ impl Described for EnterIn {
         let only = "Enter nothing, and reply with an `EntryPreparation` unless the desk would refuse the request. \
                     With `announce`, the arrival's case also stays open until the request is entered.";
         let clerk = "For a scanned order, the caseworker who signs its transcription. The request is entered in \
-                     that person's name, who can then neither call the authority back nor review.";
+                     that person's name, who can then neither call the authority back nor review. An order \
+                     with its authority's electronic seal needs no transcription, and is entered in the caller's name.";
         Object::new("Where to enter a request, and the arrival that it comes from.")
             .field::<Jurisdiction>(schemas, "jurisdiction", "The jurisdiction.", false)
             .field::<Option<Digest>>(schemas, "arrival", arrival, false)
@@ -357,7 +358,7 @@ impl Desk {
     pub(super) async fn enter(
         self: &Arc<Self>,
         caller: &Identity,
-        entered: Entered,
+        mut entered: Entered,
         ask: &EnterRequest,
         place: &EnterIn,
     ) -> Result<EntryReply, Problem> {
@@ -401,7 +402,14 @@ impl Desk {
                 warnings: about_case,
             });
         }
-        let named_clerk = place.clerk.as_ref().filter(|clerk| **clerk != caller.id);
+        let files = self.order_files(arrival, ask).await?;
+        let mut named_clerk = place.clerk.as_ref().filter(|clerk| **clerk != caller.id);
+        // A sealed order would go on without the clerk's signature, so it must not bear her name.
+        let is_sealed = named_clerk.is_some() && self.is_sealed(&entered, &files).await?;
+        if is_sealed {
+            named_clerk = None;
+            entered.request.entered_by = caller.id.clone();
+        }
         if let Some((clerk, id)) = named_clerk.zip(arrival) {
             let (role, object) = (AccessRole::Program.as_str(), format!("{id}/{clerk}"));
             let access = Access::new(caller.id.as_str(), role, "name-clerk", &object);
@@ -426,7 +434,6 @@ impl Desk {
         let accounts = entered.document.accounts.clone();
         let document = entered.document.digest();
         let scope = entered.request.scope.clone();
-        let files = self.order_files(arrival, ask).await?;
         let case = attributed(&entered.request.reference, &caller.id);
         let forum = self.policies.get(&entered.request.forum);
         let typed = kept
@@ -458,6 +465,8 @@ impl Desk {
             let (request, program) = ((jurisdiction, view.id), Some(caller.id.clone()));
             self.in_inbox(move |inbox| inbox.update_part(request, |part| part.typed_by = program))
                 .await?;
+        } else if is_sealed && view.request.entered_by == caller.id {
+            warnings.push(WarningLine::clerk_not_needed());
         } else if needs_clerk
             && view.request.entered_by == caller.id
             && !self.can_transcribe(jurisdiction, &caller.id)

@@ -3,20 +3,36 @@
 //!
 //! # Security
 //! Vaults and approvers never learn the program's id. A caller who could sign anything about the request
-//! may therefore name no clerk, and a clerk can be named only where a transcription counts.
+//! may therefore name no clerk, and a clerk can be named only where a transcription counts. An
+//! authority's seal replaces the transcription, so a sealed order is entered in the program's own name.
 
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use axum::http::StatusCode;
 use bailiwick_api::desk::EnterRequest;
 use bailiwick_casework::entry::Entered;
+use bailiwick_casework::submission::small_files;
 use bailiwick_client::trust::JurisdictionTrust;
 use bailiwick_daemon::access::Post;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::statement::Stated;
+use bailiwick_envelope::ticket::TicketPriority;
+use bailiwick_policy::Policy;
+use bailiwick_policy::emergency::EmergencyEvidence;
 use bailiwick_service::access::forbidden;
 use bailiwick_service::http::Problem;
-use bailiwick_types::{Digest, Identity, Jurisdiction, Name, Role};
+use bailiwick_types::seal::SealFailure;
+use bailiwick_types::{Digest, Identity, Jurisdiction, Name, Role, Timestamp};
 
 use super::Desk;
 use super::access::PERSON;
+
+/// How long a call waits for the verification of a seal.
+const SEAL_WAIT: Duration = Duration::from_secs(10);
+/// The time of a verification is rounded up to this many seconds, so that a repeated call finds its result.
+const SEAL_TIME_STEP_SECONDS: u64 = 600;
 
 /// Returns those of an arrival's `files` that an order names in `documents`: all of them, or a single one.
 fn named_files(files: &[Digest], documents: Digest) -> Vec<Digest> {
@@ -50,7 +66,84 @@ fn check_program(trust: Option<&JurisdictionTrust>, caller: &Identity) -> Result
     Ok(())
 }
 
+/// Returns whether the approvers would take a seal in place of the transcription. They make an exception
+/// for an emergency that only a call-back can prove.
+fn prefers_seal(
+    forum: &Policy,
+    custody: &Policy,
+    instrument: &Name,
+    priority: TicketPriority,
+) -> bool {
+    let accepted = EmergencyEvidence::under_both(forum, custody, instrument);
+    let needs_call =
+        priority == TicketPriority::Emergency && accepted.by_call_back && !accepted.by_seal;
+    let terms = forum.law().and_then(|law| law.instruments.get(instrument));
+    terms.is_some_and(|terms| terms.accepts_seals) && !needs_call
+}
+
+/// Returns whether one of `files` has one of these `seals`. Blocks for at most [`SEAL_WAIT`].
+fn has_seal(
+    files: &[Vec<u8>],
+    seals: &BTreeSet<Digest>,
+    now: Timestamp,
+) -> Result<bool, SealFailure> {
+    let files: Vec<&[u8]> = files.iter().map(Vec::as_slice).collect();
+    let at = Timestamp::from_seconds(now.seconds().next_multiple_of(SEAL_TIME_STEP_SECONDS));
+    Ok(bailiwick_sandbox::find_seal(&files, seals, at, SEAL_WAIT)?.is_some())
+}
+
+/// Refuses to name a clerk while it is unknown whether the order has a seal.
+fn seal_problem(failure: SealFailure) -> Problem {
+    if failure == SealFailure::Pending {
+        let reason = failure.to_string();
+        return Problem::new(
+            StatusCode::SERVICE_UNAVAILABLE,
+            "call",
+            "unavailable",
+            &reason,
+        );
+    }
+    let reason = format!("{failure}, or have a clerk enter the order in the console");
+    Problem::input("clerk", "seal_unknown", &reason)
+}
+
 impl Desk {
+    /// Returns whether the approvers would accept the order for its seal, and ask for no transcription.
+    pub(super) async fn is_sealed(
+        &self,
+        entered: &Entered,
+        files: &[Vec<u8>],
+    ) -> Result<bool, Problem> {
+        let request = &entered.request;
+        let policies = self
+            .policies
+            .get(&request.forum)
+            .zip(self.policies.get(&request.jurisdiction));
+        let counts =
+            entered
+                .ticket
+                .as_ref()
+                .zip(policies)
+                .is_some_and(|(ticket, (forum, custody))| {
+                    prefers_seal(
+                        &forum.policy,
+                        &custody.policy,
+                        &ticket.instrument,
+                        ticket.priority,
+                    )
+                });
+        let register = self.register.get();
+        let authority = register.authority(&request.authority);
+        let Some(authority) = authority.filter(|entry| counts && !entry.seals.is_empty()) else {
+            return Ok(false);
+        };
+        let (files, seals) = (small_files(entered, files), authority.seals.clone());
+        tokio::task::spawn_blocking(move || has_seal(&files, &seals, clock::now()))
+            .await
+            .unwrap_or(Err(SealFailure::Pending))
+            .map_err(seal_problem)
+    }
+
     /// Gives a call without `attachments` the files of its arrival that the order names in `documents`.
     pub(super) fn attach_files(
         &self,
@@ -122,6 +215,53 @@ mod tests {
         ] {
             let found = named_files(&[scan, annex], attachments_digest(named));
             assert_eq!(found, if is_found { named } else { &[] });
+        }
+    }
+
+    #[test]
+    fn only_a_registered_seal_on_the_unchanged_file_counts() {
+        let seal = include_bytes!("../../disclosure/src/tests/case/seals/seal.der");
+        let certificate = include_bytes!("../../disclosure/src/tests/case/seals/certificate.der");
+        let registered = bailiwick_envelope::sha256(certificate);
+        for (form, listed, expected) in [
+            ("account-1, please", registered, true),
+            ("account-2, please", registered, false),
+            ("account-1, please", Digest([1; 32]), false),
+        ] {
+            let files = [form.as_bytes().to_vec(), seal.to_vec()];
+            let at = Timestamp::from_seconds(1_798_000_000);
+            assert_eq!(
+                has_seal(&files, &BTreeSet::from([listed]), at),
+                Ok(expected),
+                "{form}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_seal_replaces_the_transcription_unless_an_emergency_needs_its_call() {
+        use TicketPriority::{Emergency, Routine};
+
+        let instrument = "european-production-order".parse().expect("a name");
+        let both = "accepts_seals = true\naccepts_call_backs = true";
+        let by_call = format!("{both}\nemergency_by_call_back = true");
+        let by_either = format!("{by_call}\nemergency_by_seal = true");
+        for (settings, priority, expected) in [
+            ("accepts_call_backs = true", Routine, false),
+            (both, Routine, true),
+            (by_call.as_str(), Routine, true),
+            (by_call.as_str(), Emergency, false),
+            (by_either.as_str(), Emergency, true),
+        ] {
+            let heading = "[instruments.european-production-order]\n";
+            let text = include_str!("../../../config/policies/EU.toml").replacen(
+                heading,
+                &format!("{heading}{settings}\n"),
+                1,
+            );
+            let policy = Policy::parse(&text).expect("a policy");
+            let prefers = prefers_seal(&policy, &policy, &instrument, priority);
+            assert_eq!(prefers, expected, "{settings}");
         }
     }
 

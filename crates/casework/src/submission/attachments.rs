@@ -26,11 +26,7 @@ impl SealedAttachments {
         files: &[Vec<u8>],
         forum_policy: Option<&Policy>,
     ) -> Result<Self, SubmissionError> {
-        let small = match &entered.found {
-            None => seal_files(&entered.document, files),
-            Some(proofs) => seal_files_and_proofs(&entered.document, files, proofs)
-                .ok_or(SubmissionError::ProofsTooLarge)?,
-        };
+        let small = seal_small(entered, files).ok_or(SubmissionError::ProofsTooLarge)?;
         let has_small_file = small.len() > usize::from(entered.found.is_some());
         if let Some(ticket) = &entered.ticket
             && ticket.signature.is_none()
@@ -42,6 +38,23 @@ impl SealedAttachments {
         let large = seal_large_files(&entered.document, files, &small);
         Ok(Self { small, large })
     }
+}
+
+/// Encrypts the files that are submitted with the request, and its proofs. Returns `None` if the proofs are too large.
+fn seal_small(entered: &Entered, files: &[Vec<u8>]) -> Option<Vec<SealedFile>> {
+    match &entered.found {
+        None => Some(seal_files(&entered.document, files)),
+        Some(proofs) => seal_files_and_proofs(&entered.document, files, proofs),
+    }
+}
+
+/// Returns those of an order's `files` on which the approvers look for the authority's electronic seal.
+pub fn small_files(entered: &Entered, files: &[Vec<u8>]) -> Vec<Vec<u8>> {
+    seal_small(entered, files)
+        .into_iter()
+        .flatten()
+        .filter_map(|sealed| files.get(usize::from(sealed.number)).cloned())
+        .collect()
 }
 
 /// Returns whether the forum's policy accepts a call-back as proof that the order is genuine.

@@ -45,6 +45,7 @@ use crate::letter_case::cover_other_cases;
 use attachments::{SealedAttachments, missing_files_warning};
 
 pub use arrival::add_arrival;
+pub use attachments::small_files;
 pub use error::{ClosingStep, SubmissionError};
 pub use warning::{MissingFilesCause, Warning};
 
