@@ -388,7 +388,10 @@ impl Desk {
                 Obstacle::OtherPart(_) => ("part_open", ": answer the whole order in one letter"),
                 Obstacle::UnreadMail => ("unread_mail", ": a clerk reads it on the case's page"),
                 Obstacle::Unchecked => ("no_letter", ": enter it again as the next generation"),
-                Obstacle::Undecided | Obstacle::Refused | Obstacle::Unread => ("no_letter", ""),
+                Obstacle::Undecided
+                | Obstacle::Refused
+                | Obstacle::Unread
+                | Obstacle::NotEntered => ("no_letter", ""),
             };
             conflict(code, &format!("{obstacle}{remedy}"))
         })

@@ -196,9 +196,9 @@ async fn write_letter(
     dispensable.extend(&unasked.named);
     let case = desk.inbox.of_request(asked.jurisdiction, asked.request);
     let left_out = case
-        .iter()
-        .flat_map(|(_, case, _)| &case.mail.versions.whereabouts.left_out);
-    dispensable.extend(left_out);
+        .map(|(_, case, _)| case.mail.versions.whereabouts.left_out.clone())
+        .unwrap_or_default();
+    dispensable.extend(&left_out);
     dispensable.retain(|place| places.contains(place));
     let silent = silent_places(&desk.cluster, &view, dispensable).await;
     places.retain(|place| !silent.contains(place));
@@ -208,6 +208,9 @@ async fn write_letter(
         Coverage::find_with_others(&desk.cluster, &view, &order, key, &places).await?;
     if is_denial(&view) || reply.code == RefusalCode::DataNotHeld {
         desk.check_denial(&view, is_unread, &order, &others)?;
+        if !left_out.is_empty() {
+            coverage.leave_out_jurisdiction();
+        }
     }
     coverage.unasked = unasked;
     let gaps = search_gaps(&desk.cluster, &view).await?;

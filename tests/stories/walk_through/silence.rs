@@ -258,22 +258,23 @@ async fn with_records_abroad(cluster: &Running) -> anyhow::Result<()> {
     let said = abroad.case.tries(INTAKE, deny).await?;
     ensure!(
         said.as_ref()
-            .is_err_and(|why| why.contains("records in US")),
+            .is_err_and(|why| why.contains("has not been entered") && !why.contains("in US")),
         "{said:?}"
     );
     let entered = abroad.enter("DE", "").await?;
     ensure!(entered["state"] == "no-data", "{entered}");
-    let deny = format!("{deny} 2026/193");
-    let said = abroad.case.tries(INTAKE, &deny).await?;
-    ensure!(
-        said.as_ref()
-            .is_err_and(|why| why.contains("records in US")),
-        "{said:?}"
-    );
-    abroad
-        .case
-        .types(INTAKE, &format!("{deny} --jurisdiction DE"))
-        .await?;
+    for command in [deny.to_owned(), format!("{deny} 2026/193")] {
+        let said = abroad.case.tries(INTAKE, &command).await?;
+        ensure!(
+            said.as_ref()
+                .is_err_and(|why| why.contains("records in US")),
+            "{said:?}"
+        );
+    }
+    let for_germany = format!("{deny} 2026/193 --jurisdiction DE --language en --out part.txt");
+    abroad.case.types(INTAKE, &for_germany).await?;
+    let letter = abroad.case.text("part.txt")?;
+    ensure!(letter.contains("part of your order"), "{letter}");
     ensure!(!abroad.is_final(&entered).await?);
     abroad.settle(&["US"]).await?;
     ensure!(abroad.is_final(&entered).await?);

@@ -198,6 +198,11 @@ impl Coverage {
         }
     }
 
+    /// Notes that a denial does not answer for a jurisdiction that may have records. It then speaks only of a part.
+    pub fn leave_out_jurisdiction(&mut self) {
+        self.other_parts = self.other_parts.max(OtherParts::Ended);
+    }
+
     /// Returns whether a letter must not speak of the whole order. A letter that `denies_records` is also wrong about
     /// records that were refused or not asked for.
     pub fn is_part(&self, denies_records: bool) -> bool {

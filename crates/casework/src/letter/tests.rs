@@ -292,6 +292,28 @@ fn a_letter_denies_only_what_its_writer_can_know() {
     );
 }
 
+#[test]
+fn a_denial_that_leaves_a_jurisdiction_out_answers_only_a_part() {
+    let (mut coverage, view) = (Coverage::default(), view(RequestState::NoData));
+    for is_left_out in [false, true] {
+        if is_left_out {
+            coverage.leave_out_jurisdiction();
+        }
+        let [letter, form] = [false, true].map(|annex_iii| {
+            let options = LetterRequest {
+                language: Some(Language::English),
+                annex_iii,
+                ..LetterRequest::default()
+            };
+            text_about(&view, &options, &coverage)
+        });
+        let answers_all = letter.contains("Answer to your order: no data");
+        assert_eq!(answers_all, !is_left_out, "{letter}");
+        let has_nothing = form.contains("[x] are not being preserved");
+        assert_eq!(has_nothing, !is_left_out, "{form}");
+    }
+}
+
 /// Records may exist that were stored before searching was supported, and that a search cannot
 /// find.
 #[test]

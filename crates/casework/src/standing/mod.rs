@@ -63,6 +63,9 @@ pub enum Obstacle {
     /// An e-mail may correct or withdraw the order.
     #[error("the desk has an unread e-mail, which may correct or withdraw the order")]
     UnreadMail,
+    /// No request is known, so nobody has checked the order.
+    #[error("the order has not been entered, so it has passed no checks")]
+    NotEntered,
 }
 
 /// Decides what may be said about an order that has these `parts`.
@@ -160,30 +163,30 @@ impl Standing {
         self.has_unread_mail && self.parts.iter().any(|part| part.stage.has_result())
     }
 
-    /// Checks that a letter about the part `own` may say that no data are held. Without a part, the
-    /// letter is about an order that was never entered.
+    /// Checks that a letter about the part `own` may say that no data are held. Without a part,
+    /// nothing shows that the order was cleared, so the check fails.
     ///
     /// # Errors
     /// Returns the first [`Obstacle`].
     pub fn check_denial(&self, own: Option<PartStanding>) -> Result<(), Obstacle> {
-        let is_released = match own.map(|own| own.stage) {
-            Some(Stage::Missing | Stage::Waiting) => return Err(Obstacle::Undecided),
-            Some(Stage::Refusal) => return Err(Obstacle::Refused),
-            Some(Stage::Unread) => return Err(Obstacle::Unread),
-            Some(Stage::Unchecked) => return Err(Obstacle::Unchecked),
-            Some(Stage::Uncompared) => return Err(Obstacle::Uncompared),
-            Some(Stage::Released) => true,
-            Some(Stage::Denial) | None => false,
+        let own = own.ok_or(Obstacle::NotEntered)?;
+        let is_released = match own.stage {
+            Stage::Missing | Stage::Waiting => return Err(Obstacle::Undecided),
+            Stage::Refusal => return Err(Obstacle::Refused),
+            Stage::Unread => return Err(Obstacle::Unread),
+            Stage::Unchecked => return Err(Obstacle::Unchecked),
+            Stage::Uncompared => return Err(Obstacle::Uncompared),
+            Stage::Released => true,
+            Stage::Denial => false,
         };
         // A letter about a request whose records were opened always says that it concerns only a part.
-        let is_about_part = is_released && own.is_some_and(|own| !own.is_search);
+        let is_about_part = is_released && !own.is_search;
         if let Some(part) = self.missing.first().filter(|_| !is_about_part) {
             return Err(Obstacle::Missing(part.jurisdiction));
         }
-        let here = own.map(|own| own.jurisdiction);
         // A part that lacks only its comparison has no records either.
         let may_have_records = |part: &&PartStanding| {
-            Some(part.jurisdiction) != here
+            part.jurisdiction != own.jurisdiction
                 && !part.stage.has_result()
                 && part.stage != Stage::Uncompared
         };

@@ -261,6 +261,15 @@ fn a_denial_needs_its_own_checks_and_those_of_the_other_parts() {
 }
 
 #[test]
+fn an_order_without_a_request_is_never_denied() {
+    let [de, ..] = places();
+    for parts in [&[][..], &[part(de, Stage::Denial)]] {
+        let standing = standing(&Whereabouts::default(), parts, false);
+        assert_eq!(standing.check_denial(None), Err(Obstacle::NotEntered));
+    }
+}
+
+#[test]
 fn mail_holds_back_records_and_denials_but_no_refusal() {
     for (stage, is_held_back) in [
         (Stage::Released, true),

@@ -137,6 +137,8 @@ pub async fn find_whereabouts(
 ///
 /// # Errors
 /// As [`find_whereabouts`].
+#[doc(hidden)]
+#[deprecated(note = "enter the order, and use `find_whereabouts`")]
 pub async fn look_up_order(
     profile: &Profile,
     cluster: &Cluster,

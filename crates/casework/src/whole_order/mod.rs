@@ -42,7 +42,9 @@ use crate::letter_case::one_spelling;
 use crate::standing::{Stage, refusal_of};
 
 pub use doubts::DoubtfulEvents;
-pub use missing::{MissingRequests, find_whereabouts, look_up, look_up_order};
+#[allow(deprecated, reason = "the path stays for earlier callers")]
+pub use missing::look_up_order;
+pub use missing::{MissingRequests, find_whereabouts, look_up};
 
 /// The people whom a search found for an order, without the proofs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,41 +1,100 @@
 //! Gathers the facts from which [`standing`] decides whether `bailiwick request letter` may say that no
 //! data are held, and explains its refusal.
 
-use bailiwick_casework::correspondence::OrderSaid;
+use std::collections::BTreeSet;
 
-use bailiwick_casework::order_file::read_order;
-use bailiwick_casework::profile::{Profile, policies, pseudonym_key};
+use bailiwick_casework::correspondence::OrderSaid;
+use bailiwick_casework::profile::policies;
 use bailiwick_casework::same_case::refusing_places;
 use bailiwick_casework::standing::{Obstacle, PartStanding, Stage, standing};
-use bailiwick_casework::whole_order::{SearchSummary, find_whereabouts, look_up, look_up_order};
+use bailiwick_casework::whole_order::{SearchSummary, find_whereabouts, look_up};
 use bailiwick_client::holdings::AskedAccounts;
-use bailiwick_client::intake::find_requests;
+use bailiwick_client::named::{FindError, RequestName, find_request};
 use bailiwick_client::now;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_policy::is_same_reference;
 use bailiwick_service::failure::OrFail;
-use bailiwick_threshold::named_pseudonym;
-use bailiwick_types::account::{named, number_or_address};
 use bailiwick_types::{Jurisdiction, RequestState};
 
 use super::letter::LetterOptions;
 use crate::caller::Caller;
 use crate::disclose::unread_mail::{has_unread_mail, held_back};
+use crate::lookup::read;
 
 const NOT_YET: &str = "the letter cannot be written yet";
 const NOT_TRUE: &str = "the letter cannot say that no data are held";
 
+/// Finds the request of an order by its authority and file number. It looks no account up, so its
+/// failure says nothing about records.
+pub(super) async fn request_of(
+    caller: &Caller,
+    order: &OrderSaid,
+    jurisdiction: Option<Jurisdiction>,
+) -> Result<RequestView, Failure> {
+    let name = RequestName::Short(order.reference.clone().ok_or_else(not_entered)?);
+    let ids = match find_request(&caller.cluster, &name, jurisdiction, None).await {
+        Err(FindError::Unknown { .. }) => Vec::new(),
+        Err(FindError::Ambiguous { requests, .. }) => requests
+            .iter()
+            .map(|summary| (summary.jurisdiction, summary.id))
+            .collect(),
+        found => vec![found.or_fail("could not find out whether the order has been entered")?],
+    };
+    let mut views = Vec::new();
+    for (place, id) in ids {
+        let view = read(&caller.cluster, place, id).await?;
+        let title = caller
+            .profile
+            .authority(view.request.authority.to_string())?;
+        if is_request_of(order, &view, &title) {
+            views.push(view);
+        }
+    }
+    if views.len() > 1 {
+        let ids: Vec<String> = views
+            .iter()
+            .map(|view| view.id.to_string()[..8].to_owned())
+            .collect();
+        return Err(Failure::refused(
+            NOT_YET,
+            format!("the order has several requests: {}", ids.join(", ")),
+            "name one of them, and add --whole-order to answer them all in one letter",
+        ));
+    }
+    views.pop().ok_or_else(not_entered)
+}
+
+/// Returns whether a request that still counts has the order's file number and authority. An order
+/// names its authority by its id or by its `title`.
+fn is_request_of(order: &OrderSaid, view: &RequestView, title: &str) -> bool {
+    let request = &view.request;
+    let is_issuer = |said: &str| said == request.authority.as_str() || said == title;
+    let is_reference = |said: &str| is_same_reference(said, &request.reference);
+    view.state != RequestState::Withdrawn
+        && order.authority.as_deref().is_some_and(is_issuer)
+        && order.reference.as_deref().is_some_and(is_reference)
+}
+
+fn not_entered() -> Failure {
+    Failure::refused(
+        NOT_TRUE,
+        Obstacle::NotEntered.to_string(),
+        "enter the order with `bailiwick order enter`. If it has been entered, name its request",
+    )
+}
+
 /// Refuses a denial that would be false or early. `own` is the letter's request with whether its order
-/// is unread, and `others` are the order's other requests.
+/// is unread, and `others` are the order's other requests. Returns a jurisdiction that may have records
+/// and that the letter does not answer for.
 pub(super) async fn check(
     caller: &Caller,
     options: &LetterOptions,
     order: &OrderSaid,
     own: Option<(&RequestView, bool)>,
     others: &[RequestView],
-) -> Result<(), Failure> {
+) -> Result<Option<Jurisdiction>, Failure> {
     let (profile, cluster) = (&caller.profile, &caller.cluster);
     if let Some(file) = &options.order
         && options
@@ -50,9 +109,7 @@ pub(super) async fn check(
             remedy,
         ));
     }
-    let Some((view, is_unread)) = own else {
-        return Box::pin(check_without_request(caller, options, order)).await;
-    };
+    let (view, is_unread) = own.ok_or_else(not_entered)?;
     order.check_is_of(view)?;
     let mut parts = PartStanding::of_others(others, &order.targets, now());
     // A reference can lead to a search that was taken back. The one that replaced it then decides.
@@ -78,73 +135,42 @@ pub(super) async fn check(
         let views = [others, std::slice::from_ref(view)].concat();
         whereabouts = find_whereabouts(profile, cluster, order, &views).await?;
     }
-    whereabouts.left_out = options.left_out(caller).await?;
+    let left_out = options.left_out(caller).await?;
+    whereabouts.left_out.clone_from(&left_out);
     // The letter names these jurisdictions itself.
     if view.request.asks_for_last_address() {
         whereabouts.left_out.extend(&options.unasked);
     }
     parts.push(part);
     let has_mail = has_unread_mail(profile, view).await?;
-    let checked = standing(&whereabouts, &parts, has_mail).check_denial(Some(part));
-    checked.map_err(|obstacle| explain(obstacle, view))
+    let standing = standing(&whereabouts, &parts, has_mail);
+    standing
+        .check_denial(Some(part))
+        .map_err(|obstacle| explain(obstacle, view))?;
+    let mut unchecked = left_out;
+    let needed = standing
+        .left_out()
+        .iter()
+        .map(|part| part.jurisdiction)
+        .find(|place| unchecked.contains(place));
+    // Without the order's targets, nothing could be looked up.
+    if order.targets.is_empty() && view.case.is_some() {
+        unchecked.extend(profile.keyed_jurisdictions());
+    }
+    let refusing = refusing_places(&policies(profile), view);
+    Ok(unanswered_place(unchecked, &refusing, &parts).or(needed))
 }
 
-/// Refuses a denial without a request, unless look-ups prove it. Such a letter names no jurisdiction,
-/// so none can be left out.
-async fn check_without_request(
-    caller: &Caller,
-    options: &LetterOptions,
-    order: &OrderSaid,
-) -> Result<(), Failure> {
-    let (profile, cluster) = (&caller.profile, &caller.cluster);
-    if !names_only_accounts(order) {
-        return Err(Failure::refused(
-            NOT_TRUE,
-            "without a request, only an order that names nothing but accounts can be checked",
-            "give such an order with --order, or enter the order or its search, and name that request",
-        ));
-    }
-    let file = options.order.as_deref();
-    let read = file.and_then(|file| read_order(file).ok());
-    let whereabouts = look_up_order(profile, cluster, order, read.as_ref()).await?;
-    let checked = standing(&whereabouts, &[], false).check_denial(None);
-    let remedy = "enter the order, and answer its request";
-    checked.map_err(|obstacle| Failure::refused(NOT_TRUE, obstacle.to_string(), remedy))?;
-    let failed = "could not find out whether the order has been entered";
-    let served = cluster.describe().await.or_fail(failed)?.jurisdictions();
-    let mut places: Vec<Jurisdiction> = profile.keyed_jurisdictions().collect();
-    places.retain(|place| served.contains(place) && !whereabouts.refusing.contains(place));
-    for place in places {
-        let key = pseudonym_key(profile, place)?;
-        let accounts = order.accounts.iter();
-        let subjects = accounts.map(|it| named_pseudonym(&key, it)).collect();
-        let found = find_requests(cluster, place, subjects, None).await;
-        let uncleared = found.or_fail(failed)?.requests.into_iter().find(|it| {
-            !matches!(it.state, RequestState::NoData | RequestState::Withdrawn)
-                && order
-                    .reference
-                    .iter()
-                    .all(|own| is_same_reference(own, &it.reference))
-        });
-        if let Some(request) = uncleared {
-            let id = &request.id.to_string()[..8];
-            let why = format!("the order has been entered in {place}");
-            let remedy = format!("answer its request: `bailiwick request letter {id}`");
-            return Err(Failure::refused(NOT_TRUE, why, remedy));
-        }
-    }
-    Ok(())
-}
-
-/// Returns whether look-ups of accounts cover all that an order names.
-fn names_only_accounts(order: &OrderSaid) -> bool {
-    let is_account = |target: &String| {
-        number_or_address(target).is_none() && !named(target).unwrap_or_default().is_empty()
-    };
-    !order.accounts.is_empty()
-        && !order.targets.is_empty()
-        && order.identifiers.is_empty()
-        && order.targets.iter().all(is_account)
+/// Returns one of the `unchecked` jurisdictions that accepts the order, and has none of its `parts`.
+/// The result does not depend on that jurisdiction's records.
+fn unanswered_place(
+    unchecked: BTreeSet<Jurisdiction>,
+    refusing: &[Jurisdiction],
+    parts: &[PartStanding],
+) -> Option<Jurisdiction> {
+    unchecked.into_iter().find(|place| {
+        !refusing.contains(place) && parts.iter().all(|part| part.jurisdiction != *place)
+    })
 }
 
 /// Returns whether an answered request has found no records of one of its accounts or kinds. Without
@@ -194,27 +220,11 @@ async fn lacks_some(
     Ok(false)
 }
 
-/// Returns a jurisdiction that accepts the order of `view`, and has none of its requests.
-pub(super) fn unchecked_place(
-    profile: &Profile,
-    view: &RequestView,
-    others: &[RequestView],
-) -> Option<Jurisdiction> {
-    let mut settled = refusing_places(&policies(profile), view);
-    settled.extend(
-        others
-            .iter()
-            .chain([view])
-            .map(|it| it.request.jurisdiction),
-    );
-    let mut places = profile.keyed_jurisdictions();
-    places.find(|place| view.case.is_some() && !settled.contains(place))
-}
-
 fn explain(obstacle: Obstacle, view: &RequestView) -> Failure {
     let id = &view.id.to_string()[..8];
     let (what, remedy) = match obstacle {
         Obstacle::UnreadMail => return held_back(NOT_YET),
+        Obstacle::NotEntered => return not_entered(),
         Obstacle::Refused => (NOT_TRUE, "leave out --code".to_owned()),
         Obstacle::Undecided | Obstacle::Unread => (
             NOT_YET,
@@ -245,24 +255,51 @@ fn explain(obstacle: Obstacle, view: &RequestView) -> Failure {
 
 #[cfg(test)]
 mod tests {
+    use bailiwick_testkit::views::view_about;
+    use bailiwick_types::SubjectPseudonym;
+
     use super::*;
 
     #[test]
-    fn only_an_order_for_accounts_can_be_denied_without_a_request() {
-        for (accounts, targets, expected) in [
-            ("ada bob", "ada bob", true),
-            ("", "", false),
-            ("", "ada", false),
-            ("", "203.0.113.7", false),
-            ("ada", "ada +4915100000001", false),
+    fn only_the_same_authoritys_request_stands_for_an_order() {
+        use RequestState::{NoData, Withdrawn};
+
+        let mut view = view_about(&[SubjectPseudonym([1; 16])]);
+        view.request.authority = "berlin".parse().expect("a name");
+        view.request.reference = "2026/7".to_owned();
+        for (authority, reference, state, expected) in [
+            (Some("berlin"), Some("2026/7"), NoData, true),
+            (Some("Amtsgericht Berlin"), Some("2026/7"), NoData, true),
+            (Some("berlin"), Some("2026/7"), Withdrawn, false),
+            (Some("berlin"), Some("2026/8"), NoData, false),
+            (Some("berlin"), None, NoData, false),
+            (Some("unknown-police"), Some("2026/7"), NoData, false),
+            (None, Some("2026/7"), NoData, false),
         ] {
-            let list = |text: &str| text.split_whitespace().map(str::to_owned).collect();
+            view.state = state;
             let order = OrderSaid {
-                accounts: list(accounts),
-                targets: list(targets),
+                authority: authority.map(str::to_owned),
+                reference: reference.map(str::to_owned),
                 ..OrderSaid::default()
             };
-            assert_eq!(names_only_accounts(&order), expected, "{targets}");
+            let is_found = is_request_of(&order, &view, "Amtsgericht Berlin");
+            assert_eq!(is_found, expected, "{authority:?} {reference:?} {state}");
         }
+    }
+
+    #[test]
+    fn a_jurisdiction_is_unanswered_if_it_accepts_the_order_and_has_no_part() {
+        let [de, fr, us] = ["DE", "FR", "US"].map(|code| code.parse().expect("a state"));
+        let part = |jurisdiction| PartStanding {
+            jurisdiction,
+            is_search: false,
+            stage: Stage::Denial,
+        };
+        let unanswered = |refusing: &[Jurisdiction], parts: &[PartStanding]| {
+            unanswered_place(BTreeSet::from([de, fr, us]), refusing, parts)
+        };
+        assert_eq!(unanswered(&[us], &[part(de)]), Some(fr));
+        assert_eq!(unanswered(&[fr, us], &[part(de)]), None);
+        assert_eq!(unanswered(&[us], &[part(de), part(fr)]), None);
     }
 }

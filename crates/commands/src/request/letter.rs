@@ -8,12 +8,11 @@ use std::path::{Path, PathBuf};
 use bailiwick_answer::last_address::Unasked;
 use bailiwick_answer::{Language, pdf};
 use bailiwick_casework::correspondence::OrderSaid;
-use bailiwick_casework::correspondence::coverage::{Coverage, OtherParts};
+use bailiwick_casework::correspondence::coverage::Coverage;
 use bailiwick_casework::correspondence::found::not_entered;
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::found::FoundFile;
 use bailiwick_casework::letter::{Letter, LetterRequest, write};
-use bailiwick_casework::losses::{Inquiry, READ_TIMEOUT};
 use bailiwick_casework::order_file::read_order;
 use bailiwick_casework::profile::{Profile, policies, pseudonym_key};
 use bailiwick_casework::reading::wait_for_reading;
@@ -40,9 +39,10 @@ use crate::output;
 #[derive(Clone, Debug, Default, Args)]
 pub struct LetterOptions {
     /// The request's id, at least 8 digits of it, or the case reference of its order. Leave it out for
-    /// an order that was never entered.
+    /// an order that was never entered. Its letter cannot say that no data are held.
     pub request: Option<RequestName>,
-    /// The custody jurisdiction; by default the request is looked for in all.
+    /// The custody jurisdiction; by default the request is looked for in all. The letter then leaves
+    /// the other jurisdictions out.
     #[arg(long)]
     pub jurisdiction: Option<Jurisdiction>,
     /// The order as the authority sent it, or as it was typed in: the authority's name, address,
@@ -159,9 +159,16 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
         .map(OrderSaid::read)
         .transpose()?
         .unwrap_or_default();
-    let (view, is_unread) = match &options.request {
-        Some(name) => {
-            let view = read_named(caller, name, options.jurisdiction).await?;
+    let is_stated_denial = options.code.as_deref() == Some(RefusalCode::DataNotHeld.as_str());
+    let view = match &options.request {
+        Some(name) => Some(read_named(caller, name, options.jurisdiction).await?),
+        None if is_stated_denial => {
+            Some(Box::pin(denial::request_of(caller, &order, options.jurisdiction)).await?)
+        }
+        None => None,
+    };
+    let (view, is_unread) = match view {
+        Some(view) => {
             let (view, is_unread) = wait_for_reading(&caller.cluster, view).await;
             (Some(view), is_unread)
         }
@@ -178,9 +185,9 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
         ))
         .await;
     }
-    let mut places: Vec<Jurisdiction> = caller.profile.keyed_jurisdictions().collect();
     let (mut coverage, others) = match &view {
         Some(view) => {
+            let mut places: Vec<Jurisdiction> = caller.profile.keyed_jurisdictions().collect();
             let mut dispensable = refusing_places(&policies(&caller.profile), view);
             dispensable.extend(&options.unasked);
             let silent = silent_places(&caller.cluster, view, dispensable).await;
@@ -196,33 +203,16 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
     let mut request = options.request()?;
     // A question, or a refusal for another reason, does not say that no data are held.
     let denies_records = match &request.code {
-        Some(code) => code == RefusalCode::DataNotHeld.as_str(),
+        Some(_) => is_stated_denial,
         None => request.questions.is_empty() && view.as_ref().is_some_and(is_denial),
     };
     if denies_records {
         let own = view.as_ref().map(|view| (view, is_unread));
-        Box::pin(denial::check(caller, options, &order, own, &others)).await?;
-    }
-    if let Some(view) = view
-        .as_ref()
-        .filter(|_| denies_records && order.targets.is_empty())
-        && options.jurisdiction.is_none()
-        && let Some(place) = denial::unchecked_place(&caller.profile, view, &others)
-    {
-        coverage.other_parts = coverage.other_parts.max(OtherParts::Ended);
-        output::note(&format!(
-            "{place} may have records too, so the letter speaks only of a part of the order. Add --order to have that checked"
-        ));
-    }
-    if denies_records && view.is_none() {
-        let inquiry = Inquiry::of_order(&order);
-        let reading = inquiry.losses_anywhere(&caller.cluster, &places);
-        match tokio::time::timeout(READ_TIMEOUT, reading).await {
-            Ok(Ok(losses)) => coverage.losses = losses,
-            _ => output::note(
-                "could not find out whether records have been lost: write the letter again when \
-                 the vaults answer, and do not send this one",
-            ),
+        if let Some(place) = Box::pin(denial::check(caller, options, &order, own, &others)).await? {
+            coverage.leave_out_jurisdiction();
+            output::note(&format!(
+                "{place} may have records too, so the letter speaks only of a part of the order. To have that checked, give --order without --jurisdiction"
+            ));
         }
     }
     if let Some(view) = &view {
