@@ -1,9 +1,16 @@
 //! Obtains an approver's master key from a PKCS#11 token. The token's key never leaves the token,
 //! which only computes `HMAC-SHA256(key, salt of the folder)`. The master key is derived from that
 //! value.
+//!
+//! Each use initialises the vendor's library and finalises it again, so that it finds the token as a
+//! new process would, and keeps no session. The library is never unloaded, because it may have left
+//! a thread or an exit handler behind.
 
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 use std::fmt;
 use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
 
 use cryptoki::context::{CInitializeArgs, CInitializeFlags, Pkcs11};
 use cryptoki::error::{Error, RvError};
@@ -15,6 +22,10 @@ use zeroize::Zeroizing;
 
 use super::pin::{PinFile, check_attempts};
 
+/// The libraries that this process has loaded. The lock is held for a whole use, because finalising
+/// a library ends all its sessions.
+static LIBRARIES: Mutex<BTreeMap<PathBuf, Pkcs11>> = Mutex::new(BTreeMap::new());
+
 /// The location of a key in a PKCS#11 token, and of the PIN for it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
@@ -23,7 +34,7 @@ pub struct TokenKey {
     pub module: PathBuf,
     /// The token's label.
     pub token: String,
-    /// The label of a generic secret key in the token. The token generates the key on first use.
+    /// The label of a secret key for HMAC in the token. The token generates the key on first use.
     pub key: String,
     /// A file whose first line is the user's PIN, readable by the approver's user only.
     pub pin_file: PathBuf,
@@ -131,13 +142,41 @@ impl TokenKey {
         make: bool,
         data: &Path,
     ) -> Result<Zeroizing<Vec<u8>>, TokenError> {
-        let session = self.open_session(data)?;
-        let key = match (self.find(&session)?, make) {
+        let mut libraries = LIBRARIES.lock().unwrap_or_else(PoisonError::into_inner);
+        let library = match libraries.entry(self.module.clone()) {
+            Entry::Occupied(loaded) => loaded.into_mut(),
+            Entry::Vacant(place) => {
+                place.insert(Pkcs11::new(&self.module).map_err(token_error_for("load"))?)
+            }
+        };
+        match library.initialize(CInitializeArgs::new(CInitializeFlags::OS_LOCKING_OK)) {
+            // The previous use may have failed to finalise it.
+            Ok(()) | Err(Error::Pkcs11(RvError::CryptokiAlreadyInitialized, _)) => {}
+            Err(source) => return Err(token_error_for("start")(source)),
+        }
+        let secret = self
+            .open_session(library, data)
+            .and_then(|session| self.sign(&session, salt, make));
+        if let Err(error) = library.clone().finalize() {
+            tracing::warn!(%error, "cannot finalise the token's library");
+        }
+        secret
+    }
+
+    fn sign(
+        &self,
+        session: &Session,
+        salt: &[u8; 32],
+        make: bool,
+    ) -> Result<Zeroizing<Vec<u8>>, TokenError> {
+        let key = match (self.find(session)?, make) {
             (Some(key), _) => key,
-            (None, true) => self.generate_key(&session)?,
+            (None, true) => self.generate_key(|template| {
+                session.generate_key(&Mechanism::GenericSecretKeyGen, template)
+            })?,
             (None, false) => return Err(self.key_lookup_error(0)),
         };
-        self.check_not_extractable(&session, key)?;
+        self.check_not_extractable(session, key)?;
         let mac = session
             .sign(&Mechanism::Sha256Hmac, key, salt)
             .map_err(token_error_for("compute with the key"))?;
@@ -148,13 +187,7 @@ impl TokenKey {
         }
     }
 
-    fn open_session(&self, data: &Path) -> Result<Session, TokenError> {
-        let library = Pkcs11::new(&self.module).map_err(token_error_for("load"))?;
-        match library.initialize(CInitializeArgs::new(CInitializeFlags::OS_LOCKING_OK)) {
-            // Another approver in this process may have initialised the library already.
-            Ok(()) | Err(Error::Pkcs11(RvError::CryptokiAlreadyInitialized, _)) => {}
-            Err(source) => return Err(token_error_for("start")(source)),
-        }
+    fn open_session(&self, library: &Pkcs11, data: &Path) -> Result<Session, TokenError> {
         let slots = library.get_slots_with_initialized_token();
         let mut matching_slots = Vec::new();
         for slot in slots.map_err(token_error_for("list tokens"))? {
@@ -218,11 +251,14 @@ impl TokenKey {
         }
     }
 
-    fn generate_key(&self, session: &Session) -> Result<ObjectHandle, TokenError> {
-        let template = [
+    /// Has `generate` make a generic secret of 32 bytes. If the token refuses that template, asks for
+    /// a key of the type for HMAC-SHA256 without a length, as a YubiHSM 2 demands.
+    pub(super) fn generate_key<T>(
+        &self,
+        mut generate: impl FnMut(&[Attribute]) -> Result<T, Error>,
+    ) -> Result<T, TokenError> {
+        let common = [
             Attribute::Class(ObjectClass::SECRET_KEY),
-            Attribute::KeyType(KeyType::GENERIC_SECRET),
-            Attribute::ValueLen(32.into()),
             Attribute::Token(true),
             Attribute::Private(true),
             Attribute::Sensitive(true),
@@ -230,9 +266,19 @@ impl TokenKey {
             Attribute::Sign(true),
             self.label_attribute(),
         ];
-        session
-            .generate_key(&Mechanism::GenericSecretKeyGen, &template)
-            .map_err(token_error_for("make a key"))
+        let mut generate_as = |kind: &[Attribute]| generate(&[&common[..], kind].concat());
+        let generic = Attribute::KeyType(KeyType::GENERIC_SECRET);
+        match generate_as(&[generic, Attribute::ValueLen(32.into())]) {
+            // After any other error the key may exist, and a second one would share its label.
+            Err(Error::Pkcs11(
+                RvError::AttributeValueInvalid
+                | RvError::AttributeTypeInvalid
+                | RvError::TemplateInconsistent,
+                _,
+            )) => generate_as(&[Attribute::KeyType(KeyType::SHA256_HMAC)]),
+            result => result,
+        }
+        .map_err(token_error_for("make a key"))
     }
 
     /// Checks that the key cannot be exported. An exportable key would protect no better than a
