@@ -1,5 +1,5 @@
 //! Crash tests for an approver's disk writes: destroying keys, keeping capsules, storing
-//! re-supplied session parts, and storing the followed log.
+//! re-supplied session parts, storing the followed log, and changing the master key.
 //!
 //! A step is a system call that opens or changes a file. A child process does the work, and strace
 //! sends it SIGKILL in place of its n-th call of one kind. This is repeated for every kind and for
@@ -28,7 +28,8 @@ use super::follow::log_store_tests::{ORIGIN, fold_and_store_step, leaves};
 use super::keys::keystore::Keystore;
 use super::keys::keystore_tests::{certificate, france, held_periods, opens_documents};
 use super::succession::parts::tests::sample_supplied_part;
-use crate::wrapping::MasterSource;
+use crate::wrapping::change_tests::Approver;
+use crate::wrapping::{MasterSource, change};
 
 /// The environment variable that passes the folder to the child process.
 const FOLDER: &str = "BAILIWICK_KILLED_IN";
@@ -513,4 +514,37 @@ fn a_followed_log_is_at_the_end_of_a_step() {
         parts: 3,
     };
     story.run_scenario();
+}
+
+/// After a crash, exactly one of the two master keys opens all private keys. Repeating the change
+/// leaves nothing that the old one opens.
+#[test]
+fn a_change_of_the_master_key_loses_no_key() {
+    const TEST: &str = "a_change_of_the_master_key_loses_no_key";
+    if let Some(folder) = std::env::var_os(FOLDER) {
+        for _ in 0..MARKS {
+            std::fs::write("/dev/null", [0]).expect("a mark");
+        }
+        Approver::at(Path::new(&folder)).change_key();
+        return;
+    }
+    let mut seen = BTreeSet::new();
+    for call in CALLS {
+        let is_finished = (1..MOST_STEPS).any(|step| {
+            let folder = tempfile::tempdir_in("/dev/shm").expect("a folder");
+            let approver = Approver::at(folder.path());
+            let (before, old_master) = approver.fill();
+            let killed = is_killed(TEST, folder.path(), (call, step));
+            let opened = [&approver.old, &approver.new].map(|source| approver.secrets(source));
+            let is_new = opened[1].is_some();
+            let found: Vec<_> = opened.into_iter().flatten().collect();
+            assert_eq!(found, std::slice::from_ref(&before), "{call:?} {step}");
+            seen.insert((is_new, change::is_unfinished(&approver.data).expect("read")));
+            approver.change_key();
+            approver.assert_changed(&before, &old_master);
+            !killed
+        });
+        assert!(is_finished, "the work never finishes: {call:?}");
+    }
+    assert_eq!(seen, [(false, false), (true, true), (true, false)].into());
 }

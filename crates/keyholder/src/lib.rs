@@ -221,10 +221,12 @@ pub fn run_with(
         process::register(&mut registry, current.clone(), &approver.tls, &config.data);
         health::serve(&config.health, current.clone(), registry, stop.clone()).await?;
         let console = reviewers::start(&approver, serve_console, stop.clone());
+        let rescues = wrapping::rescue::serve(current.clone(), stop.clone());
         reporting::start(current, cluster.clone(), stop);
         tracing::info!(name = %config.name, "approver is up");
         drop(approver);
-        followers.run(console, &cluster).await;
+        // A rescue must end before the lock on the data folder does.
+        tokio::join!(followers.run(console, &cluster), rescues);
         Ok(())
     })
 }
@@ -387,6 +389,7 @@ impl Health for Approver {
             .chain(self.console_fault.get())
             .cloned()
             .chain(self.reasons.trust.faults())
+            .chain(self.wrapping_fault())
             .chain(without_budget)
             .collect()
     }

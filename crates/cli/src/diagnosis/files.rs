@@ -17,7 +17,7 @@ use super::service::ServiceFile;
 
 /// The permission bits that a secret file must not have: group write, and any access for other
 /// users.
-const TOO_OPEN: u32 = 0o027;
+pub(super) const TOO_OPEN: u32 = 0o027;
 
 /// Checks the service's secret files, public files and data folder.
 pub(super) fn check(service: &ServiceFile) -> Vec<Finding> {

@@ -16,6 +16,7 @@ pub mod scrub;
 pub mod service;
 mod time;
 mod wal;
+mod wrapping;
 
 use bailiwick_commands::output::Output;
 use futures::future::LocalBoxFuture;
@@ -96,6 +97,9 @@ impl Finding {
 pub fn of_configuration(service: &ServiceFile) -> LocalBoxFuture<'_, Vec<Finding>> {
     Box::pin(async move {
         let mut findings = files::check(service);
+        if let ServiceFile::Approver(config) = service {
+            findings.extend(wrapping::check(&config.data, config.wrapping.as_ref()));
+        }
         findings.extend(certificate::check_identity(service));
         findings.extend(ports::check(service).await);
         findings

@@ -9,6 +9,7 @@ pub mod certify;
 pub mod generate;
 pub mod lasting;
 mod policy_terms;
+pub mod rescue;
 pub(crate) mod reserves;
 pub mod rotation;
 pub(crate) mod sealing_keys;
@@ -29,6 +30,7 @@ use crate::output::Output;
 use at_rest::{DestroyKey, WrapOptions};
 use certify::{CertifyOptions, progress};
 use generate::GenerateOptions;
+use rescue::RescueOptions;
 use rotation::RotateOptions;
 
 /// `bailiwick key`.
@@ -64,8 +66,10 @@ pub enum KeyVerb {
     },
     /// Destroy an approver's private key of a period early. The approver must be stopped.
     Destroy(DestroyKey),
-    /// Encrypt an approver's unencrypted private keys. The approver must be stopped.
+    /// Encrypt an approver's private keys, or change their master key. The approver must be stopped.
     Wrap(WrapOptions),
+    /// Give a running approver a new master key after its own was lost. Only root can do this.
+    Rescue(RescueOptions),
 }
 
 /// The number of seconds in a day.
@@ -101,6 +105,7 @@ pub fn run(verb: &KeyVerb, global: &GlobalOptions) -> Result<(), Failure> {
         KeyVerb::Audit { data } => at_rest::audit(data, output),
         KeyVerb::Destroy(options) => at_rest::destroy(options, output),
         KeyVerb::Wrap(options) => at_rest::wrap(options, output),
+        KeyVerb::Rescue(options) => rescue::run(options, output),
     }
 }
 

@@ -24,6 +24,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::AtomicBool;
 
 use bailiwick_daemon::{clock, files};
 use bailiwick_disclosure::{DraftKeys, ForkEvidence, MemberKeys, SeenUpdates};
@@ -80,6 +81,8 @@ impl fmt::Display for OfferPurpose {
 pub(crate) struct Keystore {
     pub(crate) data: PathBuf,
     pub(crate) wrapping: Option<Wrapping>,
+    /// Whether the last check found that the configured wrapping key does not open this folder.
+    pub(crate) is_wrapping_lost: AtomicBool,
     pub(crate) steps: StepFiles,
     pub(crate) listed: ListedCapsules,
     parts: PartsFolder,
@@ -95,6 +98,7 @@ impl Keystore {
         Ok(Self {
             data: data.to_owned(),
             wrapping,
+            is_wrapping_lost: AtomicBool::new(false),
             steps: StepFiles::default(),
             listed: ListedCapsules::default(),
             parts: PartsFolder::default(),

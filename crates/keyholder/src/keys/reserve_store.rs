@@ -41,7 +41,7 @@ impl Keystore {
 
     /// Returns the keys that are reserved for a run of periods. If there are none, it generates and
     /// stores them.
-    pub(super) fn reserve_for(
+    pub(crate) fn reserve_for(
         &self,
         jurisdiction: Jurisdiction,
         periods: &[Period],

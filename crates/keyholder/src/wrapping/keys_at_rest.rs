@@ -223,7 +223,18 @@ pub fn destroy(data: &Path, rest: &PeriodKeyStatus) -> Result<(), KeystoreError>
     Keystore::open(data, None)?.destroy_period_key(rest.jurisdiction, rest.kid)
 }
 
-fn jurisdiction_folders(data: &Path) -> Result<Vec<(Jurisdiction, PathBuf)>, KeystoreError> {
+/// Returns whether an approver has used this folder for its data.
+///
+/// # Errors
+/// [`KeystoreError::Io`] if the folder cannot be read.
+#[cfg(feature = "full")]
+pub fn is_data_folder(data: &Path) -> Result<bool, KeystoreError> {
+    Ok(!jurisdiction_folders(data)?.is_empty() || data.join(super::HEADER_FILE).is_file())
+}
+
+pub(super) fn jurisdiction_folders(
+    data: &Path,
+) -> Result<Vec<(Jurisdiction, PathBuf)>, KeystoreError> {
     let folder = |path: PathBuf| {
         let name = path.file_name()?.to_str()?.parse().ok()?;
         path.is_dir().then_some((name, path))

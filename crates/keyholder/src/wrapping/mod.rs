@@ -16,6 +16,10 @@
 //! Without the master key, a copied `keys` folder or the disk of a stopped approver reveals
 //! nothing. However, a passphrase or key file on the same disk protects only against a copied
 //! folder, and root can read the keys from a running approver's memory.
+//!
+//! A change of the master key takes effect in one step, when `wrapping` is replaced. The new file
+//! holds the former master keys, encrypted under the new one, until `change` has encrypted every
+//! other file again.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -33,11 +37,16 @@ use zeroize::Zeroizing;
 
 pub use key_folder::KeyFolder;
 pub(crate) use key_folder::key_ids;
+use overwrite::replace_and_overwrite;
 pub(crate) use overwrite::{is_erased, wipe, wipe_and_truncate, wipe_seed};
 pub use token::{TokenError, TokenKey};
 
 /// The size in bytes of a private key's seed.
 pub(crate) const SEED: usize = 32;
+/// The name of the file in a data folder that says how its master key is derived.
+pub const HEADER_FILE: &str = "wrapping";
+/// The name under which the former master keys are encrypted.
+const FORMER: &str = "former master";
 /// The minimum length of a passphrase in bytes.
 pub const PASSPHRASE_BYTES: usize = 12;
 /// The maximum length of a passphrase in bytes.
@@ -84,6 +93,16 @@ impl MasterSource {
                 "a stolen disk or backup is useless without the token and its PIN; the token's \
                  key never leaves the token"
             }
+        }
+    }
+
+    /// Returns the file that holds the passphrase, the key or the token's PIN.
+    #[cfg(feature = "full")]
+    pub fn secret_file(&self) -> Option<&Path> {
+        match self {
+            Self::PassphraseFile(file) | Self::KeyFile(file) => Some(file),
+            Self::Token(key) => Some(&key.pin_file),
+            Self::Credential(_) => None,
         }
     }
 
@@ -171,6 +190,9 @@ pub(crate) fn damaged_file_error(path: &Path, reason: &'static str) -> KeystoreE
 /// `Debug`, and cannot be cloned.
 pub struct Wrapping {
     master: Zeroizing<[u8; 32]>,
+    /// The earlier master keys under which files may still be, one after the other. It is empty
+    /// unless a change is unfinished.
+    former: Zeroizing<Vec<u8>>,
 }
 
 impl Wrapping {
@@ -185,33 +207,65 @@ impl Wrapping {
         source: &MasterSource,
         rng: &mut impl CryptoRng,
     ) -> Result<Self, KeystoreError> {
-        let path = data.join("wrapping");
-        let (mut note, existed) = match read(&path)? {
-            Some(bytes) => {
-                let note = WrappingHeader::from_bytes(&bytes).ok_or_else(|| {
-                    damaged_file_error(&path, "it does not say how the keys were wrapped")
-                })?;
-                (note, true)
-            }
-            None => (WrappingHeader::generate(source, rng), false),
-        };
-        if note.method != source.method_code() {
+        match read(&data.join(HEADER_FILE))? {
+            Some(_) => Self::reopen(data, source),
+            None => Self::create(data, source, Zeroizing::default(), rng),
+        }
+    }
+
+    /// Works like [`Wrapping::open`], but only for a folder that has a master key already.
+    ///
+    /// # Errors
+    /// [`KeystoreError`], which names the file.
+    pub fn reopen(data: &Path, source: &MasterSource) -> Result<Self, KeystoreError> {
+        let path = data.join(HEADER_FILE);
+        let header = WrappingHeader::read(&path)?;
+        if header.method != source.method_code() {
             return Err(KeystoreError::OtherMaster(path));
         }
-        let wrapping = Self {
-            master: note.derive_master_key(
-                &read_master_secret(source, &note.salt, !existed, data)?,
-                &path,
-            )?,
-        };
-        let check = derive_key(&wrapping.master, &note.salt, "check");
-        if !existed {
-            note.check = *check;
-            files::replace(&path, &note.to_bytes()).map_err(io_error_for(&path))?;
-        } else if note.check != *check {
+        let secret = read_master_secret(source, &header.salt, false, data)?;
+        let master = header.derive_master_key(&secret, &path)?;
+        if header.check != *derive_key(&master, &header.salt, "check") {
             return Err(KeystoreError::OtherMaster(path));
         }
-        Ok(wrapping)
+        let former = match &header.former {
+            Some(sealed) => unseal(&master, FORMER, sealed)
+                .ok_or_else(|| damaged_file_error(&path, "its former master keys do not open"))?,
+            None => Zeroizing::default(),
+        };
+        Ok(Self { master, former })
+    }
+
+    /// Gives a folder a new master key from `source`, which also opens the files under `former`.
+    fn create(
+        data: &Path,
+        source: &MasterSource,
+        former: Zeroizing<Vec<u8>>,
+        rng: &mut impl CryptoRng,
+    ) -> Result<Self, KeystoreError> {
+        let path = data.join(HEADER_FILE);
+        let mut header = WrappingHeader::generate(source, rng);
+        let secret = read_master_secret(source, &header.salt, true, data)?;
+        // Existing keys are entrusted only to a source that gives the same secret again. A token
+        // could forget its new key at the end of the session.
+        if !former.is_empty() && secret != read_master_secret(source, &header.salt, false, data)? {
+            return Err(KeystoreError::OtherMaster(path));
+        }
+        let master = header.derive_master_key(&secret, &path)?;
+        header.check = *derive_key(&master, &header.salt, "check");
+        header.former = (!former.is_empty()).then(|| seal(&master, FORMER, &former, rng));
+        replace_and_overwrite(&path, &header.to_bytes()).map_err(io_error_for(&path))?;
+        Ok(Self { master, former })
+    }
+
+    /// Makes the folder open with `source`, and no longer with the source of this master key.
+    fn hand_over(&self, data: &Path, source: &MasterSource) -> Result<Self, KeystoreError> {
+        let former = Zeroizing::new([&self.master[..], &self.former[..]].concat());
+        Self::create(data, source, former, &mut bailiwick_random::rng())
+    }
+
+    fn masters(&self) -> impl Iterator<Item = &[u8; 32]> {
+        std::iter::once(&*self.master).chain(self.former.as_chunks::<32>().0)
     }
 
     /// Encrypts a secret under the master key, bound to `name`.
@@ -222,18 +276,20 @@ impl Wrapping {
     /// Decrypts the output of [`Wrapping::seal`] for the same name. Returns `None` for any other
     /// input.
     pub fn unseal(&self, name: &str, sealed: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
-        unseal(&self.master, name, sealed)
+        self.masters().find_map(|key| unseal(key, name, sealed))
     }
 }
 
 bailiwick_types::debug_as!(Wrapping: "Wrapping(redacted)");
 
 /// The content of the file `wrapping`: `E(1, method, memory in KiB, passes, lanes, salt, check)`.
+/// During a change, the version is 2, and the encrypted former master keys follow.
 struct WrappingHeader {
     method: u8,
     cost: (u32, u32, u32),
     salt: [u8; 32],
     check: [u8; 32],
+    former: Option<Vec<u8>>,
 }
 
 impl WrappingHeader {
@@ -245,15 +301,26 @@ impl WrappingHeader {
             cost: COST,
             salt,
             check: [0; 32],
+            former: None,
         }
+    }
+
+    fn read(path: &Path) -> Result<Self, KeystoreError> {
+        let bytes = files::read_checked(path).map_err(io_error_for(path))?;
+        Self::from_bytes(&bytes)
+            .ok_or_else(|| damaged_file_error(path, "it does not say how the keys were wrapped"))
     }
 
     fn to_bytes(&self) -> Vec<u8> {
         let mut encoder = Encoder::new();
         let (memory, passes, lanes) = self.cost;
-        encoder.u8(1).u8(self.method);
+        let version = if self.former.is_some() { 2 } else { 1 };
+        encoder.u8(version).u8(self.method);
         encoder.u32(memory).u32(passes).u32(lanes);
         encoder.bytes(&self.salt).bytes(&self.check);
+        if let Some(sealed) = &self.former {
+            encoder.bytes(sealed);
+        }
         encoder.finish()
     }
 
@@ -269,10 +336,15 @@ impl WrappingHeader {
             cost: (memory, passes, lanes),
             salt: decoder.array("wrapping.salt").ok()?,
             check: decoder.array("wrapping.check").ok()?,
+            former: match version {
+                1 => None,
+                2 => Some(decoder.bytes("wrapping.former").ok()?.to_vec()),
+                _ => return None,
+            },
         };
         decoder.finish().ok()?;
         let bounded = memory <= COST_CEILING.0 && passes <= COST_CEILING.1 && lanes == COST.2;
-        (version == 1 && bounded).then_some(note)
+        bounded.then_some(note)
     }
 
     /// Derives the master key, with argon2id from a passphrase, or with HKDF from 32 random bytes.
@@ -388,11 +460,18 @@ pub(crate) fn read(path: &Path) -> Result<Option<Zeroizing<Vec<u8>>>, KeystoreEr
     Ok(bytes.map(Zeroizing::new))
 }
 
+#[cfg(feature = "full")]
+pub mod change;
 mod key_folder;
 pub mod keys_at_rest;
 mod overwrite;
 mod pin;
+pub mod rescue;
 mod token;
 
 #[cfg(test)]
+pub(crate) mod change_tests;
+#[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod token_tests;

@@ -1,10 +1,12 @@
 //! Removes secrets from the disk by overwriting them in place before their file is unlinked.
 
-use std::fs::OpenOptions;
+use std::fs::{File, OpenOptions};
 use std::io::{self, Seek, SeekFrom, Write};
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
-use bailiwick_daemon::files::{optional, sync_parent};
+use bailiwick_daemon::files::{optional, replace, sync_parent};
+use rustix::fs::OFlags;
 
 use super::SEED;
 
@@ -53,12 +55,31 @@ pub(crate) fn wipe_and_truncate(path: &Path) -> io::Result<bool> {
     let Some(mut file) = optional(OpenOptions::new().write(true).open(path))? else {
         return Ok(false);
     };
-    let length = file.metadata()?.len();
-    file.seek(SeekFrom::Start(0))?;
-    io::copy(&mut io::Read::take(io::repeat(0), length), &mut file)?;
-    file.flush()?;
-    file.sync_all()?;
+    overwrite(&mut file)?;
     file.set_len(0)?;
     file.sync_all()?;
     Ok(true)
+}
+
+/// Replaces a file atomically and durably, and then overwrites the blocks of its old content.
+pub(super) fn replace_and_overwrite(path: &Path, content: &[u8]) -> io::Result<()> {
+    let old = optional(open_to_overwrite(path))?;
+    replace(path, content)?;
+    old.map_or(Ok(()), |mut file| overwrite(&mut file))
+}
+
+/// Opens a file, but no symbolic link, because root also works in the service's folder.
+pub(super) fn open_to_overwrite(path: &Path) -> io::Result<File> {
+    let flags = OFlags::NOFOLLOW.bits().cast_signed();
+    OpenOptions::new()
+        .write(true)
+        .custom_flags(flags)
+        .open(path)
+}
+
+/// Overwrites a file that has just been opened with zeros, and syncs it.
+pub(super) fn overwrite(file: &mut File) -> io::Result<()> {
+    let length = file.metadata()?.len();
+    io::copy(&mut io::Read::take(io::repeat(0), length), file)?;
+    file.sync_all()
 }
