@@ -106,6 +106,10 @@
       ansible.builtin.include_tasks: {file: tasks/desk.yml, apply: {become: true}}
       when: member_role == 'desk'
 
+    - name: Choose a new approver's wrapping key
+      ansible.builtin.include_tasks: {file: tasks/first-wrapping.yml, apply: {become: true}}
+      when: not is_person and has_wrapping
+
     - name: Start
       ansible.builtin.import_tasks: tasks/start.yml
       when: not is_person
@@ -122,9 +126,13 @@
   any_errors_fatal: true
   become: true
   tasks:
+    - name: Change an approver's wrapping key
+      ansible.builtin.include_tasks: tasks/change-wrapping.yml
+      when: starting.stdout_lines is defined and has_wrapping
+
     - name: Restart the machine's services
       ansible.builtin.include_tasks: tasks/apply-settings.yml
-      when: "'outdated' in starting.stdout_lines | default([])"
+      when: "'outdated' in starting.stdout_lines | default([]) or new_wrapping | default({}) is changed"
 
 - name: Check the backups
   hosts: routine

@@ -71,6 +71,21 @@ service_ports: {vault: 7421, approver: 7431, edge: 7401, desk: 7421}
 ready_url: http://{{ bailiwick_health | default('127.0.0.1:' ~ service_ports[member_role]) }}/readyz
 operator_command: bailiwick --profile /etc/bailiwick/operator.toml
 
+# An approver's `bailiwick_wrapping`, as a line of its configuration and as options of `key wrap`.
+approver_data: /var/lib/bailiwick/data
+as_service: setpriv --init-groups --reuid bailiwick --regid bailiwick
+has_wrapping: "{{ member_role == 'approver' and bailiwick_wrapping is defined }}"
+wrapping_kind: "{{ bailiwick_wrapping | first }}"
+wrapping_value: "{{ bailiwick_wrapping[wrapping_kind] }}"
+wrapping_line: >-
+  wrapping = { {{ wrapping_kind }} = {% if wrapping_value is mapping %}{
+  {% for key, value in wrapping_value | dictsort %}{{ key }} = {{ value | string | to_json }}{{ '' if loop.last else ',' }} {% endfor %}}{%
+  else %}{{ wrapping_value | to_json }}{% endif %} }
+wrapping_options: >-
+  {% if wrapping_kind == 'pkcs11' %}--pkcs11-module {{ wrapping_value.module | quote }} --token {{ wrapping_value.token | quote }}
+  --token-key {{ wrapping_value.key | quote }} --pin-file {{ wrapping_value['pin-file'] | quote }}{%
+  else %}--{{ wrapping_kind }} {{ wrapping_value | quote }}{% endif %}
+
 # For restore.yml.
 vault_regions: "{{ groups.vault | default([]) | map('extract', hostvars, 'bailiwick_region') | unique | list }}"
 restore_name: restore-{{ restore }}
