@@ -24,6 +24,8 @@ vault:
   callers: [192.0.2.0/24]
   # The vaults connect to these networks: those of the other vaults, of the bucket, and of outside witnesses.
   destinations: [192.0.2.0/24]
+  # The ports of the bucket and of outside witnesses. The vaults' own port is always open.
+  destinationPorts: [443]
   # Further keys for vault.toml.
   config: ""
 

@@ -55,7 +55,7 @@ spec:
         - namespaceSelector:
             matchLabels: {kubernetes.io/metadata.name: {{ $.Values.monitoringNamespace }}}
   egress:
-    - ports: [{port: 7411}{{ if eq $role "vault" }}, {port: 443}{{ end }}]
+    - ports: [{port: 7411}{{ if eq $role "vault" }}{{ range $values.destinationPorts | default (list 443) }}, {port: {{ . }}}{{ end }}{{ end }}]
       to:
         - podSelector:
             matchLabels: {app.kubernetes.io/name: bailiwick, app.kubernetes.io/component: vault}

@@ -72,8 +72,8 @@ fn every_unit_is_exposed_at_most_as_promised() -> anyhow::Result<()> {
     Ok(())
 }
 
-/// An approver or intake desk with a console needs slightly more privileges, but must stay within
-/// the same limit.
+/// An approver or intake desk with a console or a token needs slightly more privileges, but must
+/// stay within the same limit.
 #[test]
 fn a_service_with_a_console_is_exposed_as_promised() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
@@ -84,6 +84,14 @@ fn a_service_with_a_console_is_exposed_as_promised() -> anyhow::Result<()> {
                 "bailiwick-approver@.service",
                 "bailiwick-approver-keyholder.conf",
                 "bailiwick-approver-console.conf",
+            ][..],
+        ),
+        (
+            "bailiwick-approver@legal-review.service",
+            &[
+                "bailiwick-approver@.service",
+                "bailiwick-approver-keyholder.conf",
+                "bailiwick-approver-token.conf",
             ][..],
         ),
         (
