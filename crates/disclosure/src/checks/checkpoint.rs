@@ -173,6 +173,29 @@ impl CommitteesCheckpoint {
         })
     }
 
+    /// Returns whether a checkpoint claims enough cosignatures of some committee, but too few whose
+    /// dates are fresh at `now`.
+    ///
+    /// # Security
+    /// No signature is verified. Use the result only to tell people why a release waits.
+    pub fn is_misdated(
+        signed: &SignedCheckpoint,
+        trust: &JurisdictionTrust,
+        now: Timestamp,
+    ) -> bool {
+        Role::ALL.into_iter().any(|role| {
+            let cosigners = trust.cosigners().iter();
+            let dates = cosigners
+                .filter(|cosigner| cosigner.seat.role == role)
+                .filter_map(|cosigner| claimed_time(signed.signature_of(&cosigner.verifier).ok()?))
+                .map(Timestamp::from_seconds);
+            let needed =
+                cosignatures_needed(trust, role).max(trust.cosignatures().required_from(role));
+            dates.clone().count() >= needed
+                && dates.filter(|date| is_fresh(*date, now)).count() < needed
+        })
+    }
+
     /// Returns the checkpoint's tree.
     pub fn reference(&self) -> CheckpointReference {
         self.reference

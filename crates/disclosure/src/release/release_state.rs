@@ -391,6 +391,11 @@ impl<Fetched: Default> ReleaseState<Fetched> {
         }
     }
 
+    /// Returns whether the release waits for a reason that its state machine has reported.
+    pub fn has_reported_delay(&self) -> bool {
+        self.is_over_budget() || self.is_unsupplied() || self.awaits_reviewer()
+    }
+
     /// Returns whether the leader refused one of the partials.
     pub fn is_refused_by_leader(&self) -> bool {
         matches!(self, Self::Sealed(outbox) if outbox.refused_at.is_some())

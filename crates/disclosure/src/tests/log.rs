@@ -97,6 +97,24 @@ fn a_log_that_nobody_cosigns_is_noticed_without_verifying() {
     assert!(seats_with_cached_cosignature(&world, &enough).is_empty());
 }
 
+/// A clock is blamed only if the dates alone keep a checkpoint from counting.
+#[test]
+fn a_wrong_clock_is_told_from_missing_cosignatures() {
+    let mut world = World::new();
+    world.approved_case();
+    let seats = all_seats(&world);
+    let mut is_misdated = |seats: &[crate::Seat], now| {
+        let signed = world.checkpoint_cosigned_by(seats, NOON);
+        CommitteesCheckpoint::is_misdated(&signed, &world.trust, now)
+    };
+    let late = NOON.plus(CHECKPOINT_AGE + Duration::from_secs(1));
+    assert!(!is_misdated(&seats, NOON.plus(CHECKPOINT_AGE)));
+    assert!(is_misdated(&seats, late));
+    assert!(is_misdated(&seats, NOON.minus(Duration::from_secs(11))));
+    assert!(!is_misdated(&seats[..4], NOON));
+    assert!(!is_misdated(&seats[2..4], late));
+}
+
 /// An approver verifies only as many cosignatures as it needs. Its own cosignature is cached when
 /// it is made, but only for that approver and that tree.
 #[test]

@@ -13,3 +13,4 @@ mod indexes;
 mod inputs;
 pub(super) mod ledger;
 pub(super) mod releases;
+mod wrong_clock;

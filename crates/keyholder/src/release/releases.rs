@@ -5,7 +5,7 @@
 //! When the leader changes, intents and sealed partials are sent again. That is safe because the
 //! release leaf is idempotent, and the leader's spool drops duplicates.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -74,6 +74,8 @@ pub(crate) struct Releases {
     /// The connections to the leaders of the partitions other than the home group.
     pub(super) partitions: PartitionLinks,
     pub(super) is_waiting_for_peers: bool,
+    /// The requests that are reported as waiting because of a clock.
+    pub(super) waiting_for_clock: BTreeSet<RequestId>,
 }
 
 impl Releases {
@@ -85,6 +87,7 @@ impl Releases {
             ledger,
             partitions: PartitionLinks::default(),
             is_waiting_for_peers: false,
+            waiting_for_clock: BTreeSet::new(),
         }
     }
 
@@ -93,7 +96,8 @@ impl Releases {
         self.states.values().any(is_in_state)
     }
 
-    /// Returns whether a release must be retried, because a partition or a voter has not answered.
+    /// Returns whether a release must be retried, because a partition or a voter has not answered,
+    /// or because a clock is wrong.
     pub(crate) fn waits_for_peers(&self) -> bool {
         self.is_waiting_for_peers
     }
@@ -217,6 +221,7 @@ impl Releases {
         orders: &mut Orders,
     ) -> Result<(), FollowerError> {
         self.advanced_at = clock::now();
+        self.note_wrong_clock(connection, certificates);
         if !certificates.are_keys_active() {
             return Ok(());
         }
@@ -242,9 +247,8 @@ impl Releases {
             .reasons
             .retain_waiting(jurisdiction, |request| {
                 let release = self.states.get(request);
-                release.is_some_and(|release| {
-                    release.is_over_budget() || release.is_unsupplied() || release.awaits_reviewer()
-                })
+                release.is_some_and(Release::has_reported_delay)
+                    || self.waiting_for_clock.contains(request)
             });
         Ok(())
     }

@@ -34,6 +34,10 @@ const VERIFICATION_DELAY: Duration = Duration::from_millis(50);
 /// A fully cosigned checkpoint is cosigned again after this long, so that it never becomes stale.
 const REFRESH_PERIOD: Duration = Duration::from_secs(5 * 60);
 
+/// A checkpoint is cosigned again after this long if a cosignature had a wrong date, so that orders
+/// are released soon after the clock is corrected.
+const MISDATED_PERIOD: Duration = Duration::from_secs(15);
+
 /// The collection of cosignatures for one checkpoint.
 #[derive(Clone)]
 struct Round {
@@ -48,6 +52,8 @@ struct Round {
     /// Whether a cosignature is dated ahead of this vault's clock. Either this clock is slow, or
     /// the other approvers will not count that signature.
     has_future_date: bool,
+    /// Whether a cosignature's date has disagreed with this vault's clock, in either direction.
+    is_misdated: bool,
     complete: bool,
 }
 
@@ -65,7 +71,9 @@ impl Round {
             self.pending
                 .add_cosignature(cosigners, role, slot, line, &times)
         };
-        match join(STAMP_LEAD) {
+        let joined = join(STAMP_LEAD);
+        self.is_misdated |= matches!(joined, Err(CosignError::WrongTime { .. }));
+        match joined {
             // Accept a date further ahead, because approvers judge dates by their own clocks and a
             // slow clock here must not block them.
             Err(CosignError::WrongTime { time, .. }) if time > now => {
@@ -272,7 +280,12 @@ impl Rounds {
             // asked only once in each round of cosigning, and its signature may not have counted.
             // Edges judge a cosignature's age by the wall clock, which can jump ahead.
             let age = clock::now().since(newest.since.plus(STAMP_LEAD));
-            return self.refresh || age.max(newest.opened_at.elapsed()) > REFRESH_PERIOD;
+            let period = if newest.is_misdated {
+                MISDATED_PERIOD
+            } else {
+                REFRESH_PERIOD
+            };
+            return self.refresh || age.max(newest.opened_at.elapsed()) > period;
         }
         let mut waiting = self.open.iter().filter(|round| !round.complete);
         let oldest_is_old = waiting
@@ -299,6 +312,7 @@ impl Rounds {
             opened_at: Instant::now(),
             since: Timestamp::from_seconds(since.seconds()),
             has_future_date: false,
+            is_misdated: false,
             complete: false,
         });
         // Never drop the checkpoint that has enough cosignatures, because it is the one that
@@ -518,6 +532,26 @@ mod tests {
         assert!(!rounds.should_open(3));
         rounds.refresh();
         assert!(rounds.should_open(3), "who signed it is asked again");
+    }
+
+    #[test]
+    fn a_checkpoint_is_soon_cosigned_again_only_after_a_wrong_date() {
+        let now = clock::now();
+        let error = Duration::from_secs(900);
+        for (at, is_repeated) in [
+            (now, false),
+            (now.plus(error), true),
+            (now.plus(error / 3), true),
+            (now.minus(error), true),
+        ] {
+            let mut rounds = Rounds::default();
+            open(&mut rounds, 3);
+            rounds.open[0].since = now.minus(STAMP_LEAD + 2 * MISDATED_PERIOD);
+            let _ = send_dated(&mut rounds, (Role::LegalReview, 1), 3, 3, at);
+            assert_eq!(rounds.should_open(3), is_repeated, "{at}");
+            open(&mut rounds, 3);
+            assert!(!rounds.should_open(3));
+        }
     }
 
     #[test]
