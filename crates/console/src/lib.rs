@@ -28,6 +28,7 @@ mod challenges;
 mod compat;
 mod config;
 mod guard;
+mod heartbeat;
 mod moments;
 mod page_error;
 mod pages;
@@ -232,6 +233,8 @@ pub fn run_with(
         // The console's background tasks are aborted when this `JoinSet` is dropped.
         let mut beside = JoinSet::new();
         beside.spawn(forget_orders(console.clone()));
+        let socket = console.config.socket.clone();
+        beside.spawn(heartbeat::run(socket, certificate.clone()));
         if let Some(certificate) = certificate.clone() {
             beside.spawn(async move { certificate.watch().await });
         }

@@ -11,6 +11,7 @@ use bailiwick_daemon::CancellationToken;
 use bailiwick_daemon::http::accept_connections;
 use bailiwick_daemon::lifecycle::Hangups;
 use bailiwick_service::http::serve_router;
+use bailiwick_types::Timestamp;
 use rustls::ServerConfig;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -55,7 +56,12 @@ pub(crate) async fn serve(
 /// The console's TLS certificate, which is kept up to date with its files.
 pub(crate) struct Certificate {
     files: BrowserTls,
-    current: Mutex<Arc<ServerConfig>>,
+    current: Mutex<LoadedCertificate>,
+}
+
+struct LoadedCertificate {
+    config: Arc<ServerConfig>,
+    validity: [Timestamp; 2],
 }
 
 impl Certificate {
@@ -70,7 +76,13 @@ impl Certificate {
 
     fn current(&self) -> Arc<ServerConfig> {
         let current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
-        current.clone()
+        current.config.clone()
+    }
+
+    /// Returns when the certificate in use begins and ends.
+    pub(crate) fn validity(&self) -> [Timestamp; 2] {
+        let current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
+        current.validity
     }
 
     /// Reads the files again whenever they have changed, and on SIGHUP.
@@ -86,8 +98,8 @@ impl Certificate {
                 continue;
             }
             match read(&self.files) {
-                Ok(config) => {
-                    *self.current.lock().unwrap_or_else(PoisonError::into_inner) = config;
+                Ok(loaded) => {
+                    *self.current.lock().unwrap_or_else(PoisonError::into_inner) = loaded;
                     seen = stamps;
                     tracing::info!("certificate reloaded");
                 }
@@ -105,12 +117,17 @@ impl Certificate {
     }
 }
 
-fn read(files: &BrowserTls) -> anyhow::Result<Arc<ServerConfig>> {
+fn read(files: &BrowserTls) -> anyhow::Result<LoadedCertificate> {
     let certificate = &files.certificate;
     let key = &files.key;
     let named = || format!("tls.certificate {}", certificate.display());
     let chain = CertificateDer::pem_file_iter(certificate)
         .and_then(Iterator::collect::<Result<Vec<_>, _>>)
+        .with_context(named)?;
+    let validity = chain
+        .first()
+        .and_then(read_validity)
+        .context("the file has no readable certificate")
         .with_context(named)?;
     let key =
         PrivateKeyDer::from_pem_file(key).with_context(|| format!("tls.key {}", key.display()))?;
@@ -121,5 +138,13 @@ fn read(files: &BrowserTls) -> anyhow::Result<Arc<ServerConfig>> {
         .with_single_cert(chain, key)
         .with_context(named)?;
     config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
-    Ok(Arc::new(config))
+    let config = Arc::new(config);
+    Ok(LoadedCertificate { config, validity })
+}
+
+fn read_validity(certificate: &CertificateDer<'_>) -> Option<[Timestamp; 2]> {
+    let (_, parsed) = x509_parser::parse_x509_certificate(certificate).ok()?;
+    let validity = parsed.validity();
+    let seconds = [validity.not_before, validity.not_after].map(|time| time.timestamp());
+    Some(seconds.map(|time| Timestamp::from_seconds(u64::try_from(time).unwrap_or(0))))
 }

@@ -54,5 +54,5 @@ pub use host::hardening::hide_memory;
 pub use host::{clock, data_folder, data_lock, disk_space, files, hardening, terminal};
 #[cfg(feature = "full")]
 pub use observability::probe;
-pub use observability::{exposition, health, process, reporting, telemetry};
+pub use observability::{console_watch, exposition, health, process, reporting, telemetry};
 pub use tokio_util::sync::CancellationToken;

@@ -71,7 +71,7 @@ mod yearly_report;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
@@ -81,12 +81,13 @@ use bailiwick_api::services::JurisdictionReport;
 use bailiwick_client::leaders::LeaderWatch;
 use bailiwick_client::{Cluster, ClusterOptions, TrustFile};
 use bailiwick_daemon::access::{ACCESS_LOG, AccessLog, TrustedPeople};
+use bailiwick_daemon::console_watch::ConsoleWatch;
 use bailiwick_daemon::current::Current;
 use bailiwick_daemon::data_lock::DataLock;
 use bailiwick_daemon::health::{self, Health, ServiceKind};
 use bailiwick_daemon::reporting::{Reporting, TrustComparison};
 use bailiwick_daemon::trust_source::TrustSource;
-use bailiwick_daemon::{files, process, reporting, revocations, service};
+use bailiwick_daemon::{disk_space, files, process, reporting, revocations, service};
 use bailiwick_envelope::request::Recipient;
 use bailiwick_policy::Policy;
 use bailiwick_service::http;
@@ -151,8 +152,7 @@ struct Desk {
     /// Whether all vaults are known to support passkey signatures on statements and panel
     /// decisions.
     has_passkeys: AtomicBool,
-    /// The reason that the desk could not listen for its console, if it could not.
-    console_fault: Arc<OnceLock<String>>,
+    console: Arc<ConsoleWatch>,
 }
 
 /// The keys with which the desk enters requests in one custody jurisdiction.
@@ -322,7 +322,7 @@ impl Desk {
             others: Arc::default(),
             backup: Arc::default(),
             has_passkeys: AtomicBool::new(false),
-            console_fault: Arc::default(),
+            console: Arc::default(),
             config,
             cluster,
             served: ArcSwap::default(),
@@ -357,13 +357,12 @@ impl Desk {
             role: access::PERSON,
             trust_domain: self.config.trust_domain.clone(),
         };
-        if let Err(error) = serve_local(section, caller, router, stop) {
+        let served = serve_local(section, caller, router, stop.clone())
+            .and_then(|_| self.console.listen(section, &self.config.data, stop));
+        if let Err(error) = served {
             let socket = section.socket.display();
             let fault = format!("its clerks' console is not answered: listen on {socket}: {error}");
-            tracing::error!("{fault}");
-            // Recording the console's error cannot fail, because no other code sets this
-            // `OnceLock`.
-            let _ = self.console_fault.set(fault);
+            self.console.fail(fault);
         }
     }
 }
@@ -427,9 +426,9 @@ impl Health for Desk {
         let mail = self.config.mail.iter();
         self.source
             .fault()
-            .iter()
-            .chain(self.console_fault.get())
-            .cloned()
+            .into_iter()
+            .chain(self.console.fault(Instant::now()))
+            .chain(disk_space::fault(&self.config.data))
             .chain(self.inbox.faults())
             .chain(backup)
             .chain(self.trust_comparison.faults())

@@ -103,7 +103,7 @@ impl Desk {
             others: self.others.clone(),
             backup: self.backup.clone(),
             has_passkeys: AtomicBool::new(false),
-            console_fault: self.console_fault.clone(),
+            console: self.console.clone(),
             config,
             policies,
             custodies,

@@ -51,7 +51,7 @@ use bailiwick_daemon::exposition::JurisdictionGauge;
 use bailiwick_daemon::health::{self, Health, ServiceKind};
 use bailiwick_daemon::reporting::{Reporting, TrustComparison};
 use bailiwick_daemon::trust_source::TrustSource;
-use bailiwick_daemon::{files, process, reporting, revocations, service};
+use bailiwick_daemon::{disk_space, files, process, reporting, revocations, service};
 use bailiwick_envelope::{HashTag, MacTag, SigningKey, hash, mac};
 use bailiwick_service::http;
 use bailiwick_threshold::PseudonymKey;
@@ -384,6 +384,7 @@ impl Health for Edge {
             .fault()
             .into_iter()
             .chain(self.clock_faults())
+            .chain(disk_space::fault(&self.config.data))
             .chain(awaited)
             .chain(without_numbers)
             .chain(self.cluster.tls().expiring_backends())

@@ -40,11 +40,12 @@ pub mod wrapping;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use anyhow::Context;
 use arc_swap::ArcSwapOption;
 use bailiwick_calls::{Cluster, ClusterOptions};
+use bailiwick_daemon::console_watch::ConsoleWatch;
 use bailiwick_daemon::current::Current;
 use bailiwick_daemon::data_lock::DataLock;
 use bailiwick_daemon::hardening::lock_memory;
@@ -53,7 +54,7 @@ use bailiwick_daemon::publishing::confirmation;
 use bailiwick_daemon::register_file;
 use bailiwick_daemon::trust_in_use::read_policy;
 use bailiwick_daemon::trust_source::TrustSource;
-use bailiwick_daemon::{files, process, reporting, revocations, service, watcher};
+use bailiwick_daemon::{disk_space, files, process, reporting, revocations, service, watcher};
 use bailiwick_disclosure::{
     JurisdictionTrust, LogFollower, MemberKeys, PolicyCopies, Seat, TrustFile,
 };
@@ -132,8 +133,7 @@ struct Approver {
     /// The latest folded state of each audit log, for the console's pages. Empty if there is no
     /// console.
     followed: FollowedLogs,
-    /// The reason why the console's socket could not be served, if it failed.
-    console_fault: Arc<OnceLock<String>>,
+    console: Arc<ConsoleWatch>,
     reasons: Arc<report::WaitReasons>,
     disk_check: Arc<keys::disk_check::DiskCheck>,
 }
@@ -192,7 +192,7 @@ pub fn run_with(
                 &config.jurisdictions,
             )),
             followed: empty_followed_logs(&config),
-            console_fault: Arc::default(),
+            console: Arc::default(),
             reasons: Arc::default(),
             disk_check: Arc::default(),
             keys: Arc::new(Mutex::new(keys)),
@@ -373,7 +373,8 @@ impl Health for Approver {
     }
 
     fn missing(&self) -> Vec<String> {
-        self.metrics.readiness_problems(&self.config.jurisdictions)
+        let (all, data) = (&self.config.jurisdictions, &self.config.data);
+        self.metrics.readiness_problems(all, data)
     }
 
     fn degraded(&self) -> Vec<String> {
@@ -385,9 +386,9 @@ impl Health for Approver {
             .map(|jurisdiction| format!("{jurisdiction}: its trust file has no budget of orders, so it answers none: set `budget.orders`"));
         self.source
             .fault()
-            .iter()
-            .chain(self.console_fault.get())
-            .cloned()
+            .into_iter()
+            .chain(self.console.fault(std::time::Instant::now()))
+            .chain(disk_space::fault(&self.config.data))
             .chain(self.reasons.trust.faults())
             .chain(self.wrapping_fault())
             .chain(without_budget)

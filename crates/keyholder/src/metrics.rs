@@ -1,9 +1,10 @@
 //! The metrics of an approver. Users rely on their names, which tests/metrics.txt lists.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
+use bailiwick_daemon::disk_space;
 use bailiwick_daemon::exposition::{JurisdictionGauge, OfJurisdiction, WordLabel, registered};
 use bailiwick_types::{Jurisdiction, Role};
 use prometheus_client::metrics::counter::Counter;
@@ -220,7 +221,7 @@ impl ApproverMetrics {
 
     /// Returns one line for each jurisdiction in which this approver cannot work: it is not
     /// connected to a leader, the log is forked, or its private keys are missing.
-    pub(super) fn readiness_problems(&self, all: &[Jurisdiction]) -> Vec<String> {
+    pub(super) fn readiness_problems(&self, all: &[Jurisdiction], data: &Path) -> Vec<String> {
         let evidence = self
             .evidence
             .lock()
@@ -237,7 +238,10 @@ impl ApproverMetrics {
                          has examined {} and moved it away",
                         path.display()
                     ),
-                    None => format!("{jurisdiction}: not connected to a leader"),
+                    None => match disk_space::fault(data) {
+                        Some(full) => format!("{jurisdiction}: it follows no leader, and {full}"),
+                        None => format!("{jurisdiction}: not connected to a leader"),
+                    },
                 });
             }
             is_set(&self.keyless, jurisdiction).then(|| {

@@ -188,7 +188,7 @@ impl Approver {
             keystore: self.keystore.clone(),
             metrics: self.metrics.clone(),
             followed,
-            console_fault: self.console_fault.clone(),
+            console: self.console.clone(),
             reasons: self.reasons.clone(),
             disk_check: self.disk_check.clone(),
             config,

@@ -41,6 +41,12 @@ pub(crate) fn warn_if_full(data: &Path) {
     }
 }
 
+/// Returns the line for a service's health report if the disk of its data folder is full.
+pub fn fault(data: &Path) -> Option<String> {
+    let line = "its disk is full: enlarge it, and delete nothing in the data folder";
+    disk_space(data).ok()?.is_full().then(|| line.to_owned())
+}
+
 impl DiskSpace {
     /// Returns whether a service is about to run out of space. A small disk counts as full only
     /// when less than a sixteenth of it is free.

@@ -148,7 +148,8 @@ impl JurisdictionFollower {
                     retry = ALARM_PAUSE;
                 }
                 Err(FollowerError::Disk(error)) => {
-                    tracing::error!(shard = %self.member.shard, %error, "alarm: this member's disk failed; nothing is released");
+                    let error = format!("{:#}", anyhow::Error::from(error));
+                    tracing::error!(shard = %self.member.shard, error, "alarm: this member's disk failed; nothing is released");
                     retry = ALARM_PAUSE;
                 }
                 Err(error) => {

@@ -103,20 +103,20 @@ pub(crate) fn start(
     let section = approver.config.console.as_ref()?;
     let served = ReviewService::open(approver.clone()).and_then(|service| {
         let questions = Arc::new(Questions(ArcSwap::from_pointee(service)));
+        let config = &approver.config;
         serve(
             questions.clone(),
             section,
-            &approver.config.trust_domain,
-            stop,
+            &config.trust_domain,
+            stop.clone(),
         )
+        .and_then(|()| approver.console.listen(section, &config.data, stop))
         .with_context(|| format!("cannot listen on {}", section.socket.display()))?;
         Ok(questions)
     });
     if let Err(error) = &served {
         let fault = format!("cannot answer its reviewers' console: {error:#}");
-        tracing::error!("{fault}");
-        // This is the only place that sets the fault, so `set` cannot fail.
-        let _ = approver.console_fault.set(fault);
+        approver.console.fail(fault);
     }
     served.ok()
 }

@@ -266,7 +266,7 @@ impl Resupplier {
                     Err(FollowerError::Disk(error)) => {
                         tracing::error!(
                             shard = %self.shard,
-                            %error,
+                            error = format!("{:#}", anyhow::Error::from(error)),
                             "alarm: this member's disk failed; its parts of older sessions cannot \
                              be saved"
                         );
