@@ -54,26 +54,23 @@ groups:
         annotations:
           summary: "{{ $labels.job }} at {{ $labels.instance }} does not answer when its metrics are read"
           runbook_url: docs/runbooks.md#alert-BailiwickServiceDown
-      - alert: BailiwickNotReady
-        expr: bailiwick_ready == 0
+      - alert: BailiwickHealthUnknown
+        # There is no target at all, a job has lost its last target, or a jurisdiction's health is not exported.
+        # A job or a jurisdiction that has vanished is forgotten after an hour. Leaders before 1.6.0 export no health.
+        expr: absent(up{job=~"bailiwick.*"}) or (count by (job) (max_over_time(up{job=~"bailiwick.*"}[1h])) unless count by (job) (up)) or (count by (jurisdiction) (bailiwick_jurisdiction_frozen or max_over_time(bailiwick_jurisdiction_stores_records[1h])) unless count by (jurisdiction) (bailiwick_jurisdiction_stores_records) unless count by (jurisdiction) (bailiwick_group_leading{partition="0"} == 1 and on (instance) bailiwick_build_info{version=~"(0|1[.][0-5])[.].*"}))
         for: 5m
-        labels: {severity: ticket}
-        annotations:
-          summary: "{{ $labels.instance }} is running, but is not ready"
-          runbook_url: docs/runbooks.md#alert-BailiwickNotReady
-      - alert: BailiwickDegraded
-        expr: bailiwick_degraded == 1
-        for: 5m
-        labels: {severity: ticket}
-        annotations:
-          summary: "{{ $labels.instance }} needs an operator; its /readyz says why"
-          runbook_url: docs/runbooks.md#alert-BailiwickDegraded
-      - alert: BailiwickGroupStopped
-        expr: bailiwick_group_running == 0
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.jurisdiction }}/{{ $labels.partition }} has stopped at {{ $labels.instance }} with an error"
-          runbook_url: docs/runbooks.md#alert-BailiwickGroupStopped
+          summary: "{{ if $labels.jurisdiction }}no leader reports the health of {{ $labels.jurisdiction }}{{ else }}Prometheus has no target of {{ or $labels.job `Bailiwick` }}{{ end }}, so other alerts cannot fire"
+          runbook_url: docs/runbooks.md#alert-BailiwickHealthUnknown
+      - alert: BailiwickDegraded
+        # The services' own series also cover witnesses, a vault's readiness, and leaders before 1.6.0.
+        expr: max by (jurisdiction, role, member, state) (bailiwick_member_state{state=~"down|not-ready|wrong-clock|degraded"}) or label_replace(bailiwick_ready == 0, "state", "not-ready", "", "") or label_replace(bailiwick_degraded == 1, "state", "degraded", "", "")
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ or $labels.member $labels.instance }} needs an operator: its state is {{ $labels.state }}"
+          runbook_url: docs/runbooks.md#alert-BailiwickDegraded
       - alert: BailiwickReplicaDiffers
         expr: bailiwick_group_differs == 1
         labels: {severity: page}
@@ -81,10 +78,10 @@ groups:
           summary: "the replica of {{ $labels.jurisdiction }}/{{ $labels.partition }} on {{ $labels.instance }} differs from others, and has stopped serving"
           runbook_url: docs/runbooks.md#alert-BailiwickReplicaDiffers
       - alert: BailiwickReplicaFaulty
-        expr: bailiwick_group_faulty == 1
+        expr: bailiwick_group_faulty == 1 or bailiwick_group_running == 0
         labels: {severity: page}
         annotations:
-          summary: "the replica of {{ $labels.jurisdiction }}/{{ $labels.partition }} on {{ $labels.instance }} is damaged, stuck or waiting for its disk"
+          summary: "the replica of {{ $labels.jurisdiction }}/{{ $labels.partition }} on {{ $labels.instance }} is damaged, stopped, stuck or waiting for its disk"
           runbook_url: docs/runbooks.md#alert-BailiwickReplicaFaulty
       - alert: BailiwickDiskDamage
         expr: bailiwick_disk_damage_timestamp_seconds > 0 and time() - bailiwick_disk_damage_timestamp_seconds < 3600
@@ -177,13 +174,13 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of records are not accepted: the month's error budget will be used up in five days"
           runbook_url: docs/runbooks.md#alert-BailiwickRecordsNotTakenSlow
-      - alert: BailiwickEdgeWithoutSession
-        expr: bailiwick_edge_session_ready == 0 and bailiwick_edge_frozen == 0
+      - alert: BailiwickRecordsNotStored
+        expr: (bailiwick_edge_session_ready == 0 and bailiwick_edge_frozen == 0) or (min by (jurisdiction) (bailiwick_jurisdiction_stores_records) == 0 unless on (jurisdiction) max by (jurisdiction) (bailiwick_jurisdiction_frozen) == 1)
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} cannot seal records of {{ $labels.jurisdiction }}"
-          runbook_url: docs/runbooks.md#alert-BailiwickEdgeWithoutSession
+          summary: "{{ or $labels.instance `the cluster` }} cannot store records of {{ $labels.jurisdiction }}"
+          runbook_url: docs/runbooks.md#alert-BailiwickRecordsNotStored
       - alert: BailiwickEdgeOverloaded
         expr: rate(bailiwick_edge_overloaded_total[5m]) > 0.1 and rate(bailiwick_edge_overloaded_total[1h]) > 0.02
         labels: {severity: ticket}
@@ -251,11 +248,11 @@ groups:
           summary: "{{ $labels.jurisdiction }} has been frozen for an hour: no records are accepted or released"
           runbook_url: docs/runbooks.md#alert-BailiwickJurisdictionFrozen
       - alert: BailiwickReleasesStuck
-        expr: max by (jurisdiction) (bailiwick_requests_pending{state=~"approved|releasing|failed"}) > 0 unless on (jurisdiction) max by (jurisdiction) (bailiwick_jurisdiction_frozen) == 1
+        expr: (max by (jurisdiction) (bailiwick_requests_pending{state=~"approved|releasing|failed"}) > 0 unless on (jurisdiction) max by (jurisdiction) (bailiwick_jurisdiction_frozen) == 1) or bailiwick_approver_releases_unsupplied > 0
         for: 15m
         labels: {severity: ticket}
         annotations:
-          summary: "an approved request of {{ $labels.jurisdiction }} has not been released for 15 minutes"
+          summary: "an approved request of {{ $labels.jurisdiction }} has not been released for 15 minutes{{ with $labels.instance }} by {{ . }}, which lacks older keys{{ end }}"
           runbook_url: docs/runbooks.md#alert-BailiwickReleasesStuck
       - alert: BailiwickReviewsWait
         expr: max by (jurisdiction) (min_over_time(bailiwick_requests_pending{state=~"triage|escalated|in-review"}[1d])) > 0
@@ -344,27 +341,29 @@ groups:
         annotations:
           summary: "only just enough members can still open some held records: {{ $labels.instance }} has destroyed the keys of their period"
           runbook_url: docs/runbooks.md#alert-BailiwickCapsulesThin
+      - alert: BailiwickKeysLost
+        # The bound "most" counts unknown approvers as sound, so that an upgrade wakes nobody.
+        expr: max by (jurisdiction, role, member) (bailiwick_member_state{state="lacks-keys"}) or on (jurisdiction, role) min by (jurisdiction, role) (bailiwick_key_margin{bound="most"}) < 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ with $labels.member }}the disk of {{ . }} lacks{{ else }}too many {{ $labels.role }} approvers lack{{ end }} keys of stored records of {{ $labels.jurisdiction }}"
+          runbook_url: docs/runbooks.md#alert-BailiwickKeysLost
       - alert: BailiwickCommitteeShort
-        expr: sum by (jurisdiction, role) (bailiwick_attending_approvers) < max by (jurisdiction, role) (bailiwick_committee_threshold)
+        # A leader has no series for a committee until one of its approvers has connected.
+        expr: (sum by (jurisdiction, role) (bailiwick_attending_approvers) or 0 * max by (jurisdiction, role) (bailiwick_committee_threshold) and on (jurisdiction) bailiwick_group_leading{partition="0"} == 1) < max by (jurisdiction, role) (bailiwick_committee_threshold) or on (jurisdiction) (min by (jurisdiction) (bailiwick_jurisdiction_answers_orders) == 0 unless on (jurisdiction) max by (jurisdiction) (bailiwick_jurisdiction_frozen) == 1)
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: "too few {{ $labels.role }} approvers of {{ $labels.jurisdiction }} are connected: no records can be stored or released"
+          summary: "{{ with $labels.role }}too few {{ . }} approvers of {{ $labels.jurisdiction }} are connected: no records can be stored or released{{ else }}{{ $labels.jurisdiction }} cannot answer orders; bailiwick status says why{{ end }}"
           runbook_url: docs/runbooks.md#alert-BailiwickCommitteeShort
       - alert: BailiwickCommitteeWithoutSpare
-        expr: sum by (jurisdiction, role) (bailiwick_attending_approvers) == max by (jurisdiction, role) (bailiwick_committee_threshold)
+        expr: sum by (jurisdiction, role) (bailiwick_attending_approvers) == max by (jurisdiction, role) (bailiwick_committee_threshold) or min by (jurisdiction, role) (bailiwick_key_margin{bound="most"}) == 0
         for: 30m
         labels: {severity: ticket}
         annotations:
-          summary: "if one more {{ $labels.role }} approver of {{ $labels.jurisdiction }} fails, no records can be stored or released"
+          summary: "if one more {{ $labels.role }} approver of {{ $labels.jurisdiction }} fails, some or all records cannot be released"
           runbook_url: docs/runbooks.md#alert-BailiwickCommitteeWithoutSpare
-      - alert: BailiwickReleasesUnsupplied
-        expr: bailiwick_approver_releases_unsupplied > 0
-        for: 1h
-        labels: {severity: ticket}
-        annotations:
-          summary: "{{ $labels.instance }} does not have its part of old sessions in {{ $labels.jurisdiction }} yet, and {{ $value }} releases are waiting for it"
-          runbook_url: docs/runbooks.md#alert-BailiwickReleasesUnsupplied
       - alert: BailiwickThresholdLowered
         expr: min by (jurisdiction, role) (bailiwick_approver_effective_threshold) <= 1
         for: 5m

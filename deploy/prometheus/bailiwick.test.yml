@@ -33,29 +33,176 @@ tests:
       - alertname: BailiwickServiceDown
         eval_time: 5m
         exp_alerts: []
-  - name: NotReady fires
+  - name: HealthUnknown fires for an hour after a job has lost its last target
+    interval: 1m
+    input_series:
+      - series: 'up{instance="a",job="bailiwick-vault"}'
+        values: '1x90'
+      - series: 'up{instance="e",job="bailiwick-edge"}'
+        values: '1x10 stale'
+    alert_rule_test:
+      - alertname: BailiwickHealthUnknown
+        eval_time: 10m
+        exp_alerts: []
+      - alertname: BailiwickHealthUnknown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: bailiwick-edge, severity: page}
+            exp_annotations:
+              summary: 'Prometheus has no target of bailiwick-edge, so other alerts cannot fire'
+              runbook_url: docs/runbooks.md#alert-BailiwickHealthUnknown
+      - alertname: BailiwickHealthUnknown
+        eval_time: 75m
+        exp_alerts: []
+  - name: HealthUnknown lasts while there is no target at all
+    interval: 1m
+    input_series:
+      - series: 'up{instance="a",job="bailiwick-vault"}'
+        values: '1x10 stale'
+    alert_rule_test:
+      - alertname: BailiwickHealthUnknown
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels: {severity: page}
+            exp_annotations:
+              summary: 'Prometheus has no target of Bailiwick, so other alerts cannot fire'
+              runbook_url: docs/runbooks.md#alert-BailiwickHealthUnknown
+  - name: HealthUnknown fires for the one jurisdiction whose leader exports nothing
+    interval: 1m
+    input_series:
+      - series: 'up{instance="a",job="bailiwick-vault"}'
+        values: '1x30'
+      - series: 'bailiwick_group_leading{instance="a",jurisdiction="FR",partition="0"}'
+        values: '1x30'
+      - series: 'bailiwick_build_info{instance="a",version="1.10.0"}'
+        values: '1x30'
+      - series: 'bailiwick_jurisdiction_frozen{instance="a",jurisdiction="FR"}'
+        values: '0x30'
+      - series: 'bailiwick_jurisdiction_frozen{instance="a",jurisdiction="DE"}'
+        values: '0x30'
+      - series: 'bailiwick_jurisdiction_stores_records{instance="a",jurisdiction="DE"}'
+        values: '1x30'
+    alert_rule_test:
+      - alertname: BailiwickHealthUnknown
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {jurisdiction: FR, severity: page}
+            exp_annotations:
+              summary: 'no leader reports the health of FR, so other alerts cannot fire'
+              runbook_url: docs/runbooks.md#alert-BailiwickHealthUnknown
+  - name: HealthUnknown fires for a jurisdiction whose vaults have all vanished
+    interval: 1m
+    input_series:
+      - series: 'up{instance="b",job="bailiwick-vault"}'
+        values: '1x90'
+      - series: 'bailiwick_jurisdiction_stores_records{instance="a",jurisdiction="FR"}'
+        values: '1x10 stale'
+    alert_rule_test:
+      - alertname: BailiwickHealthUnknown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {jurisdiction: FR, severity: page}
+            exp_annotations:
+              summary: 'no leader reports the health of FR, so other alerts cannot fire'
+              runbook_url: docs/runbooks.md#alert-BailiwickHealthUnknown
+      - alertname: BailiwickHealthUnknown
+        eval_time: 75m
+        exp_alerts: []
+  - name: HealthUnknown is quiet while a vault of 1.5.0 leads, also after a newer one
+    interval: 1m
+    input_series:
+      - series: 'up{instance="a",job="bailiwick-vault"}'
+        values: '1x30'
+      - series: 'bailiwick_group_leading{instance="a",jurisdiction="FR",partition="0"}'
+        values: '1x30'
+      - series: 'bailiwick_build_info{instance="a",version="1.5.0"}'
+        values: '1x30'
+      - series: 'bailiwick_jurisdiction_frozen{instance="a",jurisdiction="FR"}'
+        values: '0x30'
+      - series: 'bailiwick_jurisdiction_stores_records{instance="b",jurisdiction="FR"}'
+        values: '1x5 stale'
+    alert_rule_test:
+      - alertname: BailiwickHealthUnknown
+        eval_time: 20m
+        exp_alerts: []
+  - name: HealthUnknown is quiet after an election, and when one of two edges is removed
+    interval: 1m
+    input_series:
+      - series: 'up{instance="a",job="bailiwick-vault"}'
+        values: '1x30'
+      - series: 'bailiwick_group_leading{instance="a",jurisdiction="FR",partition="0"}'
+        values: '1x30'
+      - series: 'bailiwick_build_info{instance="a",version="1.6.0"}'
+        values: '1x30'
+      - series: 'bailiwick_jurisdiction_frozen{instance="a",jurisdiction="FR"}'
+        values: '0x30'
+      - series: 'bailiwick_jurisdiction_stores_records{instance="b",jurisdiction="FR"}'
+        values: '1x5 stale'
+      - series: 'bailiwick_jurisdiction_stores_records{instance="a",jurisdiction="FR"}'
+        values: '_x8 1x22'
+      - series: 'up{instance="e",job="bailiwick-edge"}'
+        values: '1x30'
+      - series: 'up{instance="f",job="bailiwick-edge"}'
+        values: '1x5 stale'
+    alert_rule_test:
+      - alertname: BailiwickHealthUnknown
+        eval_time: 7m
+        exp_alerts: []
+      - alertname: BailiwickHealthUnknown
+        eval_time: 20m
+        exp_alerts: []
+  - name: HealthUnknown is quiet in an organisation that has only approvers
+    interval: 1m
+    input_series:
+      - series: 'up{instance="l",job="bailiwick-approver"}'
+        values: '1x30'
+    alert_rule_test:
+      - alertname: BailiwickHealthUnknown
+        eval_time: 20m
+        exp_alerts: []
+  - name: Degraded names a member across a change of the leader, but none that is unknown or awaits keys
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_member_state{instance="a",jurisdiction="FR",role="desk",member="desk-1",state="down"}'
+        values: '1x2 stale'
+      - series: 'bailiwick_member_state{instance="b",jurisdiction="FR",role="desk",member="desk-1",state="down"}'
+        values: '_x3 1x10'
+      - series: 'bailiwick_member_state{instance="a",jurisdiction="FR",role="legal-review",member="legal-1",state="unknown"}'
+        values: '1x10'
+      - series: 'bailiwick_member_state{instance="a",jurisdiction="FR",role="legal-review",member="legal-2",state="awaits-keys"}'
+        values: '1x10'
+    alert_rule_test:
+      - alertname: BailiwickDegraded
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {jurisdiction: FR, role: desk, member: desk-1, state: down, severity: ticket}
+            exp_annotations:
+              summary: 'desk-1 needs an operator: its state is down'
+              runbook_url: docs/runbooks.md#alert-BailiwickDegraded
+  - name: Degraded fires for a service that is not ready
     interval: 1m
     input_series:
       - series: 'bailiwick_ready{instance="vault-1:7461",job="bailiwick-vault"}'
         values: '0x20'
     alert_rule_test:
-      - alertname: BailiwickNotReady
+      - alertname: BailiwickDegraded
         eval_time: 10m
         exp_alerts:
           - exp_labels:
               instance: 'vault-1:7461'
               job: 'bailiwick-vault'
               severity: 'ticket'
+              state: 'not-ready'
             exp_annotations:
-              summary: 'vault-1:7461 is running, but is not ready'
-              runbook_url: docs/runbooks.md#alert-BailiwickNotReady
-  - name: NotReady is quiet
+              summary: 'vault-1:7461 needs an operator: its state is not-ready'
+              runbook_url: docs/runbooks.md#alert-BailiwickDegraded
+  - name: Degraded is quiet for a service that becomes ready
     interval: 1m
     input_series:
       - series: 'bailiwick_ready{instance="vault-1:7461",job="bailiwick-vault"}'
         values: '0 0 0 1x20'
     alert_rule_test:
-      - alertname: BailiwickNotReady
+      - alertname: BailiwickDegraded
         eval_time: 10m
         exp_alerts: []
   - name: Degraded fires
@@ -71,8 +218,9 @@ tests:
               instance: 'edge-1:7461'
               job: 'bailiwick-edge'
               severity: 'ticket'
+              state: 'degraded'
             exp_annotations:
-              summary: 'edge-1:7461 needs an operator; its /readyz says why'
+              summary: 'edge-1:7461 needs an operator: its state is degraded'
               runbook_url: docs/runbooks.md#alert-BailiwickDegraded
   - name: Degraded is quiet
     interval: 1m
@@ -113,13 +261,13 @@ tests:
       - alertname: BailiwickGroupWithoutLeader
         eval_time: 2m
         exp_alerts: []
-  - name: GroupStopped fires
+  - name: ReplicaFaulty fires for a replica that has stopped
     interval: 1m
     input_series:
       - series: 'bailiwick_group_running{group="3",jurisdiction="FR",partition="0",instance="vault-1:7461",job="bailiwick-vault"}'
         values: '0x10'
     alert_rule_test:
-      - alertname: BailiwickGroupStopped
+      - alertname: BailiwickReplicaFaulty
         eval_time: 1m
         exp_alerts:
           - exp_labels:
@@ -130,15 +278,15 @@ tests:
               job: 'bailiwick-vault'
               severity: 'page'
             exp_annotations:
-              summary: 'FR/0 has stopped at vault-1:7461 with an error'
-              runbook_url: docs/runbooks.md#alert-BailiwickGroupStopped
-  - name: GroupStopped is quiet
+              summary: 'the replica of FR/0 on vault-1:7461 is damaged, stopped, stuck or waiting for its disk'
+              runbook_url: docs/runbooks.md#alert-BailiwickReplicaFaulty
+  - name: ReplicaFaulty is quiet for a replica that runs
     interval: 1m
     input_series:
       - series: 'bailiwick_group_running{group="3",jurisdiction="FR",partition="0",instance="vault-1:7461",job="bailiwick-vault"}'
         values: '1x10'
     alert_rule_test:
-      - alertname: BailiwickGroupStopped
+      - alertname: BailiwickReplicaFaulty
         eval_time: 1m
         exp_alerts: []
   - name: ReplicaDiffers fires
@@ -185,7 +333,7 @@ tests:
               instance: 'vault-1:7461'
               severity: 'page'
             exp_annotations:
-              summary: 'the replica of FR/0 on vault-1:7461 is damaged, stuck or waiting for its disk'
+              summary: 'the replica of FR/0 on vault-1:7461 is damaged, stopped, stuck or waiting for its disk'
               runbook_url: docs/runbooks.md#alert-BailiwickReplicaFaulty
   - name: ReplicaFaulty is quiet
     interval: 1m
@@ -542,7 +690,7 @@ tests:
       - alertname: BailiwickRecordsNotTakenSlow
         eval_time: 7h
         exp_alerts: []
-  - name: EdgeWithoutSession fires
+  - name: RecordsNotStored fires
     interval: 1m
     input_series:
       - series: 'bailiwick_edge_session_ready{instance="edge-1:7481",job="bailiwick-edge",jurisdiction="FR"}'
@@ -550,7 +698,7 @@ tests:
       - series: 'bailiwick_edge_frozen{instance="edge-1:7481",job="bailiwick-edge",jurisdiction="FR"}'
         values: '0x10'
     alert_rule_test:
-      - alertname: BailiwickEdgeWithoutSession
+      - alertname: BailiwickRecordsNotStored
         eval_time: 5m
         exp_alerts:
           - exp_labels:
@@ -559,9 +707,26 @@ tests:
               jurisdiction: 'FR'
               severity: 'page'
             exp_annotations:
-              summary: 'edge-1:7481 cannot seal records of FR'
-              runbook_url: docs/runbooks.md#alert-BailiwickEdgeWithoutSession
-  - name: EdgeWithoutSession is quiet
+              summary: 'edge-1:7481 cannot store records of FR'
+              runbook_url: docs/runbooks.md#alert-BailiwickRecordsNotStored
+  - name: RecordsNotStored fires on the word of the leader, unless the jurisdiction is frozen
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_jurisdiction_stores_records{instance="a",jurisdiction="FR"}'
+        values: '0x10'
+      - series: 'bailiwick_jurisdiction_stores_records{instance="a",jurisdiction="DE"}'
+        values: '0x10'
+      - series: 'bailiwick_jurisdiction_frozen{instance="a",jurisdiction="DE"}'
+        values: '1x30'
+    alert_rule_test:
+      - alertname: BailiwickRecordsNotStored
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {jurisdiction: FR, severity: page}
+            exp_annotations:
+              summary: 'the cluster cannot store records of FR'
+              runbook_url: docs/runbooks.md#alert-BailiwickRecordsNotStored
+  - name: RecordsNotStored is quiet
     interval: 1m
     input_series:
       - series: 'bailiwick_edge_session_ready{instance="edge-1:7481",job="bailiwick-edge",jurisdiction="FR"}'
@@ -569,7 +734,7 @@ tests:
       - series: 'bailiwick_edge_frozen{instance="edge-1:7481",job="bailiwick-edge",jurisdiction="FR"}'
         values: '1x10'
     alert_rule_test:
-      - alertname: BailiwickEdgeWithoutSession
+      - alertname: BailiwickRecordsNotStored
         eval_time: 5m
         exp_alerts: []
   - name: EdgeWithoutLeader fires
@@ -1367,6 +1532,42 @@ tests:
       - alertname: BailiwickLogNotPublished
         eval_time: 4h
         exp_alerts: []
+  - name: KeysLost names the approver, or else the committee
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_member_state{instance="a",jurisdiction="FR",role="legal-review",member="legal-1",state="lacks-keys"}'
+        values: '1x10'
+      - series: 'bailiwick_key_margin{instance="a",jurisdiction="FR",role="legal-review",bound="most"}'
+        values: '-1x10'
+      - series: 'bailiwick_key_margin{instance="a",jurisdiction="FR",role="workflow",bound="most"}'
+        values: '-1x10'
+    alert_rule_test:
+      - alertname: BailiwickKeysLost
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {jurisdiction: FR, role: legal-review, member: legal-1, severity: page}
+            exp_annotations:
+              summary: 'the disk of legal-1 lacks keys of stored records of FR'
+              runbook_url: docs/runbooks.md#alert-BailiwickKeysLost
+          - exp_labels: {jurisdiction: FR, role: workflow, severity: page}
+            exp_annotations:
+              summary: 'too many workflow approvers lack keys of stored records of FR'
+              runbook_url: docs/runbooks.md#alert-BailiwickKeysLost
+  - name: KeysLost is quiet for approvers that are unknown or await their keys
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_member_state{instance="a",jurisdiction="FR",role="legal-review",member="legal-1",state="unknown"}'
+        values: '1x10'
+      - series: 'bailiwick_member_state{instance="a",jurisdiction="FR",role="legal-review",member="legal-2",state="awaits-keys"}'
+        values: '1x10'
+      - series: 'bailiwick_key_margin{instance="a",jurisdiction="FR",role="legal-review",bound="least"}'
+        values: '-1x10'
+      - series: 'bailiwick_key_margin{instance="a",jurisdiction="FR",role="legal-review",bound="most"}'
+        values: '0x10'
+    alert_rule_test:
+      - alertname: BailiwickKeysLost
+        eval_time: 5m
+        exp_alerts: []
   - name: CommitteeShort fires
     interval: 1m
     input_series:
@@ -1385,6 +1586,57 @@ tests:
             exp_annotations:
               summary: 'too few workflow approvers of FR are connected: no records can be stored or released'
               runbook_url: docs/runbooks.md#alert-BailiwickCommitteeShort
+  - name: CommitteeShort lasts when the leader restarts, and so loses the series of the committee
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_committee_threshold{instance="a",jurisdiction="FR",role="legal-review"}'
+        values: '2x30'
+      - series: 'bailiwick_group_leading{instance="a",jurisdiction="FR",partition="0"}'
+        values: '1x30'
+      - series: 'bailiwick_attending_approvers{instance="a",jurisdiction="FR",role="legal-review"}'
+        values: '0x10 stale'
+      - series: 'bailiwick_jurisdiction_answers_orders{instance="a",jurisdiction="FR"}'
+        values: '0x30'
+    alert_rule_test:
+      - alertname: BailiwickCommitteeShort
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {jurisdiction: FR, role: legal-review, severity: page}
+            exp_annotations:
+              summary: 'too few legal-review approvers of FR are connected: no records can be stored or released'
+              runbook_url: docs/runbooks.md#alert-BailiwickCommitteeShort
+  - name: CommitteeShort fires when connected approvers cannot answer, unless the jurisdiction is frozen
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_committee_threshold{instance="a",jurisdiction="FR",role="legal-review"}'
+        values: '2x30'
+      - series: 'bailiwick_attending_approvers{instance="a",jurisdiction="FR",role="legal-review"}'
+        values: '3x30'
+      - series: 'bailiwick_jurisdiction_answers_orders{instance="a",jurisdiction="FR"}'
+        values: '0x30'
+      - series: 'bailiwick_jurisdiction_answers_orders{instance="a",jurisdiction="DE"}'
+        values: '0x30'
+      - series: 'bailiwick_jurisdiction_frozen{instance="a",jurisdiction="DE"}'
+        values: '1x30'
+    alert_rule_test:
+      - alertname: BailiwickCommitteeShort
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {jurisdiction: FR, severity: page}
+            exp_annotations:
+              summary: 'FR cannot answer orders; bailiwick status says why'
+              runbook_url: docs/runbooks.md#alert-BailiwickCommitteeShort
+  - name: CommitteeShort is quiet if only followers are scraped
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_committee_threshold{instance="a",jurisdiction="FR",role="legal-review"}'
+        values: '2x30'
+      - series: 'bailiwick_group_leading{instance="a",jurisdiction="FR",partition="0"}'
+        values: '0x30'
+    alert_rule_test:
+      - alertname: BailiwickCommitteeShort
+        eval_time: 10m
+        exp_alerts: []
   - name: CommitteeShort is quiet
     interval: 1m
     input_series:
@@ -1412,7 +1664,24 @@ tests:
               role: 'workflow'
               severity: 'ticket'
             exp_annotations:
-              summary: 'if one more workflow approver of FR fails, no records can be stored or released'
+              summary: 'if one more workflow approver of FR fails, some or all records cannot be released'
+              runbook_url: docs/runbooks.md#alert-BailiwickCommitteeWithoutSpare
+  - name: CommitteeWithoutSpare fires at a margin of 0, but not for unknown approvers
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_key_margin{instance="a",jurisdiction="FR",role="legal-review",bound="most"}'
+        values: '0x60'
+      - series: 'bailiwick_key_margin{instance="a",jurisdiction="FR",role="workflow",bound="least"}'
+        values: '0x60'
+      - series: 'bailiwick_key_margin{instance="a",jurisdiction="FR",role="workflow",bound="most"}'
+        values: '1x60'
+    alert_rule_test:
+      - alertname: BailiwickCommitteeWithoutSpare
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {jurisdiction: FR, role: legal-review, severity: ticket}
+            exp_annotations:
+              summary: 'if one more legal-review approver of FR fails, some or all records cannot be released'
               runbook_url: docs/runbooks.md#alert-BailiwickCommitteeWithoutSpare
   - name: CommitteeWithoutSpare is quiet
     interval: 1m
@@ -1425,13 +1694,13 @@ tests:
       - alertname: BailiwickCommitteeWithoutSpare
         eval_time: 40m
         exp_alerts: []
-  - name: ReleasesUnsupplied fires
+  - name: ReleasesStuck fires for a successor without the older keys
     interval: 1m
     input_series:
       - series: 'bailiwick_approver_releases_unsupplied{instance="workflow-1:7471",job="bailiwick-approver",jurisdiction="FR"}'
         values: '2x80'
     alert_rule_test:
-      - alertname: BailiwickReleasesUnsupplied
+      - alertname: BailiwickReleasesStuck
         eval_time: 70m
         exp_alerts:
           - exp_labels:
@@ -1440,15 +1709,15 @@ tests:
               jurisdiction: 'FR'
               severity: 'ticket'
             exp_annotations:
-              summary: 'workflow-1:7471 does not have its part of old sessions in FR yet, and 2 releases are waiting for it'
-              runbook_url: docs/runbooks.md#alert-BailiwickReleasesUnsupplied
-  - name: ReleasesUnsupplied is quiet
+              summary: 'an approved request of FR has not been released for 15 minutes by workflow-1:7471, which lacks older keys'
+              runbook_url: docs/runbooks.md#alert-BailiwickReleasesStuck
+  - name: ReleasesStuck ends when the successor has them
     interval: 1m
     input_series:
       - series: 'bailiwick_approver_releases_unsupplied{instance="workflow-1:7471",job="bailiwick-approver",jurisdiction="FR"}'
         values: '2x40 0x40'
     alert_rule_test:
-      - alertname: BailiwickReleasesUnsupplied
+      - alertname: BailiwickReleasesStuck
         eval_time: 70m
         exp_alerts: []
   - name: ThresholdLowered fires

@@ -1,5 +1,6 @@
 # A scrape configuration to begin with. The health listeners are plain HTTP on loopback or a management
 # network; the alerts tell services apart by `instance`, and need a job name that begins with `bailiwick`.
+# List every vault, because only leaders export a jurisdiction's health. Delete the jobs that you do not need.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -23,3 +24,17 @@ scrape_configs:
   - job_name: bailiwick-witness
     static_configs:
       - targets: ["127.0.0.1:8081"]
+  # A desk has the same default port as a vault, on another machine.
+  - job_name: bailiwick-desk
+    static_configs:
+      - targets: ["desk-1.example.org:7421"]
+  # The drill and the log monitor write files. On their machines, run Prometheus' node exporter with
+  # --collector.textfile.directory=/var/lib/bailiwick-drill or /var/lib/bailiwick-monitor.
+  - job_name: bailiwick-drill
+    params: {"collect[]": [textfile]}
+    static_configs:
+      - targets: ["desk-1.example.org:9100"]
+  - job_name: bailiwick-monitor
+    params: {"collect[]": [textfile]}
+    static_configs:
+      - targets: ["monitor.example.org:9100"]

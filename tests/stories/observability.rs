@@ -4,6 +4,8 @@
 
 #[cfg(feature = "tools")]
 mod alert_tests;
+#[cfg(feature = "tools")]
+mod one_source;
 mod running;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,10 +24,11 @@ use bailiwick_tests::{
 
 /// The metrics that Prometheus adds itself.
 const PROMETHEUS_BUILT_INS: [&str; 1] = ["up"];
-/// The allowed label names. Their values are numbers, jurisdiction codes, and fixed words of the
-/// program.
-const LABELS: [&str; 16] = [
+/// The allowed label names. Their values are numbers, jurisdiction codes, the names of members, and
+/// fixed words of the program.
+const LABELS: [&str; 17] = [
     "backend",
+    "bound",
     "code",
     "answered",
     "basis",
@@ -41,6 +44,13 @@ const LABELS: [&str; 16] = [
     "service",
     "state",
     "status",
+];
+/// The alerts of earlier releases, whose rules still link to the runbooks.
+const REPLACED_ALERTS: [&str; 4] = [
+    "BailiwickEdgeWithoutSession",
+    "BailiwickGroupStopped",
+    "BailiwickNotReady",
+    "BailiwickReleasesUnsupplied",
 ];
 
 fn binary() -> &'static str {
@@ -304,6 +314,9 @@ fn check_names(scrape: &Scrape) -> anyhow::Result<()> {
             );
             let word = |c: char| c.is_ascii_lowercase() || c == '-';
             let fine = match label.as_str() {
+                "member" if name.starts_with("bailiwick_member_") => {
+                    value.parse::<bailiwick_types::Name>().is_ok()
+                }
                 "backend" | "group" | "partition" | "member" => value.parse::<u64>().is_ok(),
                 "code" => value
                     .chars()
@@ -537,11 +550,14 @@ fn every_alert_has_a_runbook_and_tests() -> anyhow::Result<()> {
     let severe = keyed(&rules, "labels")
         .filter(|labels| ["{severity: page}", "{severity: ticket}"].contains(labels));
     ensure!(severe.count() == alerts.len(), "each alert has a severity");
-    let stale: Vec<_> = sections
-        .iter()
+    let others: Vec<&str> = sections
+        .into_iter()
         .filter(|name| !alerts.contains(name))
         .collect();
-    ensure!(stale.is_empty(), "runbooks of no alert: {stale:?}");
+    ensure!(
+        others == REPLACED_ALERTS,
+        "runbooks of no alert: {others:?}"
+    );
     Ok(())
 }
 

@@ -10,12 +10,12 @@ use anyhow::{Context, ensure};
 
 use super::project;
 
-const RULES: &str = "bailiwick.rules.yml";
+pub(super) const RULES: &str = "bailiwick.rules.yml";
 /// How a case begins in the file of tests.
 const CASE: &str = "\n  - name: ";
 
 /// Finds `promtool`, either on the path or where `.ci/tools` unpacks it.
-fn find_promtool() -> anyhow::Result<PathBuf> {
+pub(super) fn find_promtool() -> anyhow::Result<PathBuf> {
     let unpacked = project().join("target/tools/prometheus/usr/bin/promtool");
     [PathBuf::from("promtool"), unpacked]
         .into_iter()
@@ -28,7 +28,11 @@ fn find_promtool() -> anyhow::Result<PathBuf> {
         )
 }
 
-fn run_promtool(promtool: &Path, folder: &Path, arguments: &[&str]) -> anyhow::Result<()> {
+pub(super) fn run_promtool(
+    promtool: &Path,
+    folder: &Path,
+    arguments: &[&str],
+) -> anyhow::Result<()> {
     let ran = Command::new(promtool)
         .args(arguments)
         .current_dir(folder)
