@@ -148,6 +148,13 @@
   hosts: administrator
   gather_facts: false
   tasks:
+    - name: Write the jobs for Prometheus
+      ansible.builtin.template:
+        src: scrape-jobs.yml.j2
+        dest: "{{ exchange }}/scrape-jobs.yml"
+        mode: "0644"
+      delegate_to: localhost
+
     - name: Next step
       vars:
         # The provider's first acceptance puts the pseudonym keys into its roster.

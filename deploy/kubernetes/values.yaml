@@ -50,3 +50,12 @@ serviceAnnotations: {}
 
 # The namespace whose pods may read the metrics.
 monitoringNamespace: monitoring
+
+# The machines outside Kubernetes for which the chart also writes scrape jobs, each as HOST:PORT.
+scrapeTargets:
+  # The health ports, by default 7431 and 7421.
+  approver: []
+  desk: []
+  # The node exporters that read the files of the drill and the log monitor, usually on port 9100.
+  drill: []
+  monitor: []

@@ -68,6 +68,7 @@ print_settings: >-
   sha256sum {{ service_config }} {{ console_config }} {{ answers_profile }} /etc/bailiwick/*.writer /etc/bailiwick-mail/mail.env 2>/dev/null || true; }
 settings_in_force: /etc/bailiwick/settings.in-force
 service_ports: {vault: 7421, approver: 7431, edge: 7401, desk: 7421}
+metrics_host: "{{ bailiwick_address | default(ansible_host) | default(inventory_hostname) }}"
 ready_url: http://{{ bailiwick_health | default('127.0.0.1:' ~ service_ports[member_role]) }}/readyz
 operator_command: bailiwick --profile /etc/bailiwick/operator.toml
 

@@ -72,6 +72,26 @@ fn the_chart_fits_the_schemas_and_protects_every_pod() -> anyhow::Result<()> {
     Ok(())
 }
 
+#[test]
+fn the_chart_has_a_scrape_job_for_each_role_with_a_target() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let file = folder.path().join("rendered.yaml");
+    let targets = r#"scrapeTargets={"desk":["desk-1:7421"],"drill":["desk-1:9100"],"monitor":[]}"#;
+    let mut command = helm();
+    command.args(["--show-only", "templates/monitoring.yaml"]);
+    std::fs::write(&file, told(command.args(["--set-json", targets]), TOOLS)?)?;
+    let map = yaml(&file)?.pop().context("a config map")?;
+    let text = map["data"]["scrape-jobs.yml"].as_str();
+    std::fs::write(&file, text.context("the jobs")?)?;
+    let config = yaml(&file)?.pop().context("a configuration")?;
+    let jobs = config["scrape_configs"].as_array().context("a list")?;
+    let names: Vec<Value> = jobs.iter().map(|job| job["job_name"].clone()).collect();
+    let expected =
+        ["edge", "vault", "desk", "drill"].map(|role| json!(format!("bailiwick-eu-{role}")));
+    ensure!(names == expected, "{names:?}");
+    Ok(())
+}
+
 /// A rule of a network policy that names no peer admits everybody.
 #[test]
 fn the_chart_refuses_an_empty_list_of_callers() -> anyhow::Result<()> {
