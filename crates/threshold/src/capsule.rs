@@ -55,6 +55,21 @@ impl HoldKey {
         self.0.clone()
     }
 
+    /// Returns whether a capsule was made with this key. Its shares are not returned.
+    pub fn has_sealed(&self, capsule: &Capsule) -> bool {
+        self.decrypt(capsule).is_some()
+    }
+
+    fn decrypt(&self, capsule: &Capsule) -> Option<Zeroizing<Vec<u8>>> {
+        let hash = capsule.place.hash();
+        let payload = Payload {
+            msg: &capsule.sealed,
+            aad: &hash.0,
+        };
+        let opened = self.cipher(&hash).decrypt(&[0; 12].into(), payload);
+        opened.ok().map(Zeroizing::new)
+    }
+
     /// Returns the cipher for one capsule, keyed with `mac(K_hold, hold, H("hold", ..))`.
     fn cipher(&self, hash: &Digest) -> Aes256Gcm {
         let key = Zeroizing::new(Prf::new(&self.0).mac(MacTag::Hold, &hash.0));
@@ -162,16 +177,7 @@ pub fn open_capsule(
     if capsule.place != *place {
         return Err(CapsuleError::Forged);
     }
-    let hash = place.hash();
-    let payload = Payload {
-        msg: &capsule.sealed,
-        aad: &hash.0,
-    };
-    let opened = hold_key
-        .cipher(&hash)
-        .decrypt(&[0; 12].into(), payload)
-        .map_err(|_| CapsuleError::Forged)?;
-    let opened = Zeroizing::new(opened);
+    let opened = hold_key.decrypt(capsule).ok_or(CapsuleError::Forged)?;
     let sets = holder_sets_with(threshold, place.slot);
     let values = decode_sets(&opened, &sets, |value| value).ok_or(CapsuleError::Forged)?;
     Ok(RecordValues { index, values })

@@ -71,7 +71,10 @@ pub(super) fn run(options: &RescueOptions, output: Output) -> Result<(), Failure
     let id = bailiwick_random::number();
     ask(&RescueRequest { id, wrapping }, &path, &config.data)?;
     output.fields(&[("approver", config.name.to_string()), ("wrapping", key)]);
-    output::note("The approver can now be restarted.");
+    output::note(
+        "Restart the approver only once `bailiwick status` no longer names it. If its disk lacks \
+         keys, keep it running and replace it.",
+    );
     if change::is_unfinished(&config.data).is_ok_and(|is_unfinished| is_unfinished) {
         output::note(&format!("When convenient, {FINISH_CHANGE}."));
     }

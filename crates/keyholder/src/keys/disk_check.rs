@@ -10,6 +10,7 @@ use bailiwick_daemon::clock;
 use bailiwick_daemon::current::Current;
 use bailiwick_disclosure::{KeyLifecycle, LogFollower};
 use bailiwick_envelope::certificate::kid;
+use bailiwick_envelope::closing::HeldInPeriod;
 use bailiwick_envelope::key_check::{CertificateKeys, Holding, KeyCheck};
 use bailiwick_types::{CertificateId, Digest, Jurisdiction, KeyId, ShardId, Timestamp};
 use tokio::time::Instant;
@@ -18,10 +19,12 @@ use super::keystore::Keystore;
 use crate::Approver;
 use crate::wrapping::{KeyFolder, SEED, is_erased, read};
 
-/// The longest time between two checks. A new certificate or new parts cause one within a second.
+/// The time between two checks. A new certificate or new parts cause one within a second.
 const CHECK_PERIOD: Duration = Duration::from_secs(45);
-/// The age at which a result is no longer reported, because a later check hangs.
-const RESULT_LIFETIME: Duration = Duration::from_secs(5 * 60);
+/// With very many keys, the pause is instead this many times as long as the last check.
+const PAUSE_FACTOR: u32 = 20;
+/// How long a result is still reported after the next check was due. That check then hangs.
+const OVERDUE_LIMIT: Duration = Duration::from_secs(5 * 60);
 /// How long after its start a successor may need to learn from the leader that it has all its parts.
 const CATCH_UP_TIME: Duration = Duration::from_secs(120);
 
@@ -47,7 +50,7 @@ struct CheckState {
     collected: BTreeMap<(ShardId, KeyId), u32>,
     is_outdated: bool,
     is_locked: bool,
-    checked_at: Option<Instant>,
+    next_check: Option<Instant>,
     found: BTreeMap<Jurisdiction, Vec<CertificateKeys>>,
 }
 
@@ -70,12 +73,17 @@ impl DiskCheck {
         state.is_outdated |= state.collected.insert((shard, kid), last_session).is_none();
     }
 
+    /// Has the disk checked again within a second.
+    pub(crate) fn repeat(&self) {
+        self.lock().is_outdated = true;
+    }
+
     /// Returns the last result, unsigned. It names no certificate if there is no recent one.
     pub(crate) fn result(&self, jurisdiction: Jurisdiction) -> KeyCheck {
         let state = self.lock();
         let is_recent = state
-            .checked_at
-            .is_some_and(|at| at.elapsed() < RESULT_LIFETIME);
+            .next_check
+            .is_some_and(|due| due.elapsed() < OVERDUE_LIMIT);
         let found = state.found.get(&jurisdiction).filter(|_| is_recent);
         let found = found.cloned().unwrap_or_default();
         KeyCheck::new(jurisdiction, clock::now(), state.is_locked, found)
@@ -90,9 +98,7 @@ pub(crate) async fn run(current: Arc<Current<Approver>>) {
         let approver = current.get();
         let is_due = {
             let mut state = approver.disk_check.lock();
-            let is_old = state
-                .checked_at
-                .is_none_or(|at| at.elapsed() >= CHECK_PERIOD);
+            let is_old = state.next_check.is_none_or(|due| due <= Instant::now());
             std::mem::take(&mut state.is_outdated) || is_old
         };
         let check = move || approver.check_disk(started.elapsed() < CATCH_UP_TIME);
@@ -104,6 +110,7 @@ pub(crate) async fn run(current: Arc<Current<Approver>>) {
 
 impl Approver {
     fn check_disk(&self, is_starting: bool) {
+        let begun = Instant::now();
         let is_locked = self.reopen_wrapping().is_err();
         let state = self.disk_check.lock();
         let (expected, collected) = (state.expected.clone(), state.collected.clone());
@@ -130,7 +137,7 @@ impl Approver {
         let found = found.collect();
         let mut state = self.disk_check.lock();
         (state.found, state.is_locked) = (found, is_locked);
-        state.checked_at = Some(Instant::now());
+        state.next_check = Some(Instant::now() + CHECK_PERIOD.max(begun.elapsed() * PAUSE_FACTOR));
     }
 }
 
@@ -153,7 +160,6 @@ impl Disk<'_> {
         place: Place,
     ) -> CertificateKeys {
         let (keystore, jurisdiction) = (self.keystore, self.jurisdiction);
-        let is_loadable = keystore.has_certificate(jurisdiction, id);
         let plain = read(
             &keystore
                 .data
@@ -161,6 +167,10 @@ impl Disk<'_> {
                 .join(format!("{id}.keys")),
         );
         let folder = KeyFolder::new(&keystore.data, jurisdiction);
+        // A start fails on a damaged certificate, and on a damaged key for its orders.
+        let reads_orders_key = |wrapping| folder.read(wrapping, Digest(id.0)).is_ok();
+        let is_loadable = matches!(keystore.read_certificate(jurisdiction, id), Ok(Some(_)))
+            && keystore.wrapping.as_ref().is_none_or(reads_orders_key);
         let has_key = |index: u16, kid: KeyId| match (&plain, &keystore.wrapping) {
             // The first seed belongs to the key that decrypts orders.
             (Ok(Some(seeds)), _) => {
@@ -183,14 +193,29 @@ impl Disk<'_> {
         CertificateKeys::new(id, (0..periods).map(check))
     }
 
+    fn has_capsules(&self, kid: KeyId, held: &HeldInPeriod) -> bool {
+        let capsules = self
+            .keystore
+            .read_capsules(self.jurisdiction, (held.hold, kid));
+        let key = self.keystore.hold_key(self.jurisdiction, held.hold);
+        let (Ok(Some(capsules)), Ok(Some(key))) = (capsules, key) else {
+            return false;
+        };
+        !self.is_locked
+            && capsules.len() == held.count as usize
+            && capsules.iter().all(|capsule| key.has_sealed(capsule))
+    }
+
     fn holding(&self, kid: KeyId, place: Place, has_key: bool) -> Holding {
         let has_parts = |partition| {
             let shard = ShardId {
                 jurisdiction: self.jurisdiction,
                 partition,
             };
-            let last = self.collected.get(&(shard, kid));
-            last.is_some_and(|last| self.keystore.has_parts(shard, kid, *last))
+            // Nobody is asked for the parts of a due period again, so its file must speak for itself.
+            let last = self.collected.get(&(shard, kid)).copied();
+            let last = last.or(self.lifecycle.closing(kid).map(|_| 0));
+            last.is_some_and(|last| self.keystore.has_parts(shard, kid, last))
         };
         if has_key {
             let is_whole = place != Place::Successor || (0..self.partitions).all(has_parts);
@@ -207,12 +232,7 @@ impl Disk<'_> {
                 let is_request = self.lifecycle.hold(held.hold).is_none();
                 is_request || self.lifecycle.is_hold_active(held.hold, self.log_time)
             });
-            let is_kept = |hold| {
-                let capsules = self.keystore.read_capsules(self.jurisdiction, (hold, kid));
-                let key = self.keystore.hold_key(self.jurisdiction, hold);
-                !self.is_locked && matches!((capsules, key), (Ok(Some(_)), Ok(Some(_))))
-            };
-            if closed.others == 0 && needing.clone().all(|held| is_kept(held.hold)) {
+            if closed.others == 0 && needing.clone().all(|held| self.has_capsules(kid, held)) {
                 return Holding::Held;
             }
             is_expected = (is_expected && place == Place::Original)

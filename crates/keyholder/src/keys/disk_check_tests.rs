@@ -6,9 +6,10 @@ use bailiwick_daemon::files;
 use bailiwick_disclosure::KeyLifecycle;
 use bailiwick_envelope::certificate::kid;
 use bailiwick_envelope::closing::{HeldInPeriod, PeriodClosed};
+use bailiwick_envelope::hold::{Capsule, CapsulePlace};
 use bailiwick_envelope::key_check::Holding::{self, Held, Lost, NotReceived};
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
-use bailiwick_types::{Digest, HoldId, KeyId, ShardId, Timestamp};
+use bailiwick_types::{Digest, HoldId, KeyId, Role, ShardId, Slot, Timestamp};
 use tempfile::TempDir;
 
 use super::disk_check::{Disk, Place};
@@ -95,6 +96,16 @@ fn a_damaged_key_and_a_missing_wrapping_key_count_as_lost() {
     assert_eq!(member.check(Place::Original), [Held, Lost]);
     member.is_locked = true;
     assert_eq!(member.check(Place::Original), [Lost, Lost]);
+    let id = certificate().body.id();
+    for file in [
+        format!("FR/{id}.certificate"),
+        format!("FR/wraps/{}.wrap", Digest(id.0)),
+    ] {
+        let member = Member::new(true);
+        std::fs::write(member.store.data.join(file), b"damaged").expect("written");
+        assert!(held_periods(&member.store).is_err());
+        assert_eq!(member.check(Place::Original), [Lost, Lost]);
+    }
 }
 
 #[test]
@@ -104,39 +115,65 @@ fn a_successor_holds_a_period_only_while_it_has_all_its_parts() {
     assert_eq!(member.check(Place::Successor), [NotReceived, NotReceived]);
     let mut file = member.store.open_parts(shard, period(0)).expect("opened");
     file.append(&[sample_supplied_part(1)]).expect("appended");
+    member.store.open_parts(shard, period(1)).expect("opened");
     member.collected = [((shard, period(0)), 1), ((shard, period(1)), 0)].into();
     assert_eq!(member.check(Place::Successor), [Held, Held]);
     let mut unsupplied = sample_supplied_part(2);
     unsupplied.part = None;
     file.append(&[unsupplied]).expect("appended");
     assert_eq!(member.check(Place::Successor), [NotReceived, Held]);
-    std::fs::remove_dir_all(member.store.data.join("FR/parts")).expect("removed");
+    let path = member.store.data.join(format!("FR/parts/{}-0", period(0)));
+    let mut bytes = std::fs::read(&path).expect("read");
+    bytes[100] ^= 1;
+    std::fs::write(&path, bytes).expect("written");
     assert_eq!(member.check(Place::Successor), [NotReceived, Held]);
+    let reopened = member.store.open_parts(shard, period(0)).expect("opened");
+    assert_eq!(reopened.last(), 0, "the damaged parts are asked for again");
 }
 
 #[test]
-fn capsules_stand_in_for_the_key_of_a_due_period() {
-    let mut member = Member::new(true);
+fn only_capsules_that_open_stand_in_for_the_key_of_a_due_period() {
     let hold = HoldId([1; 32]);
-    let closed = PeriodClosed {
-        kid: period(0),
-        holds: vec![HeldInPeriod {
+    let foreign = Capsule {
+        place: CapsulePlace {
             hold,
-            count: 1,
-            root: Digest([2; 32]),
-        }],
-        others: 0,
+            kid: period(0),
+            role: Role::Workflow,
+            slot: Slot::new(1).expect("a slot"),
+            x: Digest([4; 32]),
+        },
+        sealed: vec![5; 40],
     };
-    let leaf = OpenedLeaf::new(Timestamp(0), LeafContent::PeriodClosed(closed), &[7; 32], 0);
-    member.lifecycle.fold(&leaf);
-    let store = &member.store;
-    store
-        .destroy_period_key(france(), period(0))
-        .expect("destroyed");
-    store
-        .keep_capsules(france(), (hold, period(0)), &[])
-        .expect("kept");
-    assert_eq!(member.check(Place::Original), [Lost, Held]);
-    store.new_hold_key(france(), hold).expect("drawn");
-    assert_eq!(member.check(Place::Original), [Held, Held]);
+    for (count, capsules, has_hold_key, holding) in [
+        (0, vec![], true, Held),
+        (0, vec![], false, Lost),
+        (1, vec![], true, Lost),
+        (1, vec![foreign], true, Lost),
+    ] {
+        let mut member = Member::new(true);
+        let holds = vec![HeldInPeriod {
+            hold,
+            count,
+            root: Digest([2; 32]),
+        }];
+        let closed = LeafContent::PeriodClosed(PeriodClosed {
+            kid: period(0),
+            holds,
+            others: 0,
+        });
+        member
+            .lifecycle
+            .fold(&OpenedLeaf::new(Timestamp(0), closed, &[7; 32], 0));
+        let store = &member.store;
+        store
+            .destroy_period_key(france(), period(0))
+            .expect("destroyed");
+        store
+            .keep_capsules(france(), (hold, period(0)), &capsules)
+            .expect("kept");
+        if has_hold_key {
+            store.new_hold_key(france(), hold).expect("drawn");
+        }
+        assert_eq!(member.check(Place::Original), [holding, Held]);
+    }
 }

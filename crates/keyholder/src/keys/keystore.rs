@@ -505,7 +505,7 @@ impl Keystore {
 
     /// Returns whether the disk has a part of every session up to the number `last`.
     pub(super) fn has_parts(&self, shard: ShardId, kid: KeyId, last: u32) -> bool {
-        last == 0 || self.parts.reaches(&self.parts_path(shard, kid), last)
+        self.parts.reaches(&self.parts_path(shard, kid), last)
     }
 
     /// Looks up the re-supplied parts of these sessions. `None` means that no member could supply

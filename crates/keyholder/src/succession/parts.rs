@@ -112,9 +112,12 @@ impl PartsFolder {
 
     /// Returns whether a file can be read, and has a part of every session up to the number `last`.
     pub(crate) fn reaches(&self, path: &Path, last: u32) -> bool {
-        let mut indexes = self.lock_indexes();
-        let index = indexes.entry(path.to_owned()).or_default();
+        let mut index = Index::default();
         let indexed = File::open(path).and_then(|file| index.index_new_entries(&file));
+        if index.last < last {
+            // The next collection then finds where the damage begins, and asks for the rest again.
+            self.lock_indexes().remove(path);
+        }
         indexed.is_ok() && index.lost.is_none() && index.last >= last
     }
 

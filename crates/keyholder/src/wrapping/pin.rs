@@ -5,10 +5,12 @@
 //! token's last attempt to a person. Not every token reports its remaining attempts, but the first
 //! rule works for all.
 
+use std::collections::BTreeSet;
 use std::fs::{self, File, Metadata};
 use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bailiwick_daemon::files;
 use cryptoki::slot::TokenInfo;
@@ -21,6 +23,12 @@ use super::token::TokenError;
 const PIN_LIMIT: u64 = 256;
 /// The name of the file in the approver's data folder that records a refused PIN file.
 const REFUSED: &str = "pin-refused";
+
+/// Returns the PIN files that were refused while this process ran. A full disk can keep no record.
+fn refused_in_this_process() -> MutexGuard<'static, BTreeSet<String>> {
+    static STATES: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+    STATES.lock().unwrap_or_else(PoisonError::into_inner)
+}
 
 /// A PIN file that has been read, used to record whether the token accepted its PIN.
 pub(super) struct PinFile<'a> {
@@ -43,7 +51,9 @@ impl<'a> PinFile<'a> {
         let content = io::read_to_string(io::Read::take(file, PIN_LIMIT)).map_err(failed)?;
         let content = Zeroizing::new(content);
         let note = data.join(REFUSED);
-        if fs::read_to_string(&note).is_ok_and(|refused| refused == state) {
+        if refused_in_this_process().contains(&state)
+            || fs::read_to_string(&note).is_ok_and(|refused| refused == state)
+        {
             return Err(TokenError::PinRefusedBefore(path.to_owned()));
         }
         let line = content.lines().next().unwrap_or_default();
@@ -52,6 +62,7 @@ impl<'a> PinFile<'a> {
 
     /// Records that the token refused this PIN, and returns the error to report.
     pub(super) fn record_refusal(self) -> TokenError {
+        refused_in_this_process().insert(self.state.clone());
         let written = files::replace(&self.note, self.state.as_bytes());
         if let Err(error) = written.and_then(|()| files::give_to_folder_owner(&self.note)) {
             tracing::error!(%error, "cannot note that the token refused the PIN, so the next start will try it again");
@@ -59,11 +70,15 @@ impl<'a> PinFile<'a> {
         TokenError::PinRefused(self.path.to_owned())
     }
 
-    /// Clears the record of an earlier refusal.
+    /// Clears the record of an earlier refusal, unless it is about another file, such as the PIN of the
+    /// token that is being replaced.
     pub(super) fn clear_refusal(self) {
-        // A failure is harmless, because the record is for another version of the PIN file and
-        // blocks nothing.
-        let _ = fs::remove_file(self.note);
+        let refused = fs::read_to_string(&self.note).unwrap_or_default();
+        if refused.split(' ').next() == self.state.split(' ').next() {
+            // A failure is harmless, because the record is for another version of the PIN file and
+            // blocks nothing.
+            let _ = fs::remove_file(self.note);
+        }
     }
 }
 

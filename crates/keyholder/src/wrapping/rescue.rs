@@ -141,6 +141,7 @@ impl Approver {
             let running = self.keystore.wrapping.as_ref();
             let running = running.context("the approver was started without `wrapping`")?;
             request.execute(data, running, &configured)?;
+            self.disk_check.repeat();
             self.reopen_wrapping()
         });
         let error = outcome.err().map(|error| format!("{error:#}"));

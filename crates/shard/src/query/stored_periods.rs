@@ -7,6 +7,7 @@ use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{CertificateId, Role, Threshold, Timestamp};
 
+use crate::cases::hold_rows;
 use crate::keys::certificate_pages::{certificate_page, newest_certificate_number};
 use crate::keys::{erasures, rosters};
 use crate::state::rows::statistics;
@@ -36,7 +37,8 @@ pub fn stored_periods(
         let end = erasures::load(store, number)?;
         let must_open = match &end.closed {
             Some((_, closed)) => !closed.holds.is_empty() || closed.others > 0,
-            None => now < period.erase_by,
+            // Until a due period is closed, any hold may have records in it.
+            None => now < period.erase_by || hold_rows::open_count(store)? > 0,
         };
         if must_open && end.shredded.is_none() && end.dropped.is_none() {
             let thresholds = Role::ALL.map(|role| period.threshold(role));

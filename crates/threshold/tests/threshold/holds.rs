@@ -305,6 +305,7 @@ fn forged_capsule_rejected() {
     let same = HoldKey::from_bytes(&key.to_bytes());
     assert_eq!(open(&capsules[0], &same), Ok(()));
     let other = HoldKey::from_bytes(&[7; 32]);
+    assert!(same.has_sealed(&capsules[0]) && !other.has_sealed(&capsules[0]));
     let by_other = scene.capsules(&hold, &other, seat).unwrap();
     assert_eq!(open(&by_other[0], &key), Err(CapsuleError::Forged));
     assert_eq!(open(&capsules[0], &other), Err(CapsuleError::Forged));
