@@ -265,6 +265,14 @@ async fn the_cluster_of_9fb254cf_opens_whole() -> anyhow::Result<()> {
     continues_where_it_stopped(&released, 3057)
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn the_cluster_of_b9bd521f_opens_whole() -> anyhow::Result<()> {
+    let released =
+        ReleasedCluster::open("b9bd521f", Timestamp::from_seconds(1_798_958_930)).await?;
+    // Sixty-nine records were stored besides `records.ndjson`.
+    continues_where_it_stopped(&released, 3069)
+}
+
 /// Checks the cluster of a release after the first. Those fixtures have the same records and
 /// requests.
 fn continues_where_it_stopped(released: &ReleasedCluster, record_count: u64) -> anyhow::Result<()> {
