@@ -20,7 +20,6 @@ use self::orders::Order;
 use super::mailed::REVIEWERS;
 use super::{
     ADDRESSES, DEVELOPMENT, ENTER_FILE, ENTERED, PATIENCE, SEND_ORDER, SHOWN_PAGE, TAKE_ANSWER,
-    pictures,
 };
 
 /// A script that types into visible text fields. It refuses any field that would take a click.
@@ -73,7 +72,7 @@ async fn an_order_with_two_searches_takes_few_clicks() -> anyhow::Result<()> {
     let mut order = Order::by_phone_number(2);
     order.store_records(&team.cluster.layout).await?;
     order.arrive(&team.cluster.layout).await?;
-    team.answer_within(&order, 71).await.map(drop)
+    team.answer_within(&order, 71).await
 }
 
 /// The six people, who share one browser.
@@ -111,13 +110,12 @@ impl Team {
         self.browser.open(&self.cluster.address).await?;
         self.leave_by(SEND_ORDER).await?;
         let order = Order::of_start_page(&self.cluster.layout).await?;
-        let letter = self.answer_within(&order, 35).await?;
-        pictures::renew_letter(&letter)
+        self.answer_within(&order, 35).await
     }
 
-    /// Answers an order with at most `goal` clicks, and returns the PDF that the court gets.
+    /// Answers an order with at most `goal` clicks, and checks what the court gets.
     #[expect(clippy::print_stdout, reason = "the manual quotes the counts")]
-    async fn answer_within(&mut self, order: &Order, goal: usize) -> anyhow::Result<Vec<u8>> {
+    async fn answer_within(&mut self, order: &Order, goal: usize) -> anyhow::Result<()> {
         self.clicks.clear();
         let answered = Box::pin(self.answer(order)).await;
         let shown = self.browser.script(SHOWN_PAGE, json!([])).await?;

@@ -7,14 +7,14 @@
 //!
 //! `BAILIWICK_TESTS_WRITE_PICTURES=1 cargo test -p bailiwick-tests --features tools console` writes
 //! them. Only the texts are compared, because fonts render differently on every machine.
+//! `docs/pictures/readme.py` takes the README's two pictures.
 //!
 //! With `BAILIWICK_TESTS_SCREENSHOTS=FOLDER`, the tests also save every page that they inspect, at
 //! the width of a desktop and of a phone, for a person to look through.
 
 use std::path::PathBuf;
-use std::process::Command;
 
-use anyhow::{Context, ensure};
+use anyhow::Context;
 use bailiwick_tests::browser::{Browser, WINDOW};
 use bailiwick_tests::pages::repository;
 use serde_json::json;
@@ -75,22 +75,6 @@ pub(crate) async fn stale(browser: &Browser, name: &str) -> anyhow::Result<Optio
         ))),
         Err(error) => Err(error).with_context(|| path.display().to_string()),
     }
-}
-
-/// Writes the first page of a letter as the README's picture, if `WRITE` is set.
-pub(crate) fn renew_letter(pdf: &[u8]) -> anyhow::Result<()> {
-    if std::env::var_os(WRITE).is_none() {
-        return Ok(());
-    }
-    let file = tempfile::NamedTempFile::new()?;
-    std::fs::write(file.path(), pdf)?;
-    let drawn = Command::new("pdftoppm")
-        .args(["-png", "-singlefile", "-r", "96"])
-        .arg(file.path())
-        .arg(repository().join("docs/pictures/letter"))
-        .output()?;
-    ensure!(drawn.status.success(), "{drawn:?}");
-    Ok(())
 }
 
 /// Saves the text and screenshots of the whole current page, if `ALL` names a folder for them.

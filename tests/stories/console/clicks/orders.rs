@@ -195,13 +195,12 @@ impl Order {
         Ok(())
     }
 
-    /// Opens the mailed answer, checks that it is in English and has every user's records, and
-    /// returns its PDF.
+    /// Opens the mailed answer, and checks that it is in English and has every user's records.
     pub(super) async fn check_answer(
         &self,
         layout: &Layout,
         passphrase: &str,
-    ) -> anyhow::Result<Vec<u8>> {
+    ) -> anyhow::Result<()> {
         let mail = find_mail(layout, "outbox", &["\"answer.zip\"", &self.reference]).await?;
         ensure!(mail.contains("Your reference"), "{mail:.2000}");
         let archive = layout.root().join("answer.zip");
@@ -219,7 +218,7 @@ impl Order {
                 ensure!(letter.contains(text), "the answer lacks {text}: {letter}");
             }
         }
-        Ok(opened.stdout)
+        Ok(())
     }
 }
 
