@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::approval::Decision;
+use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_policy::case::PanelRefusal;
 use bailiwick_types::{RequestId, Role};
 
@@ -43,13 +44,34 @@ impl CaseAssembly<'_> {
         };
         let refused = requests_logged_before(follower, self.place)
             .filter_map(|(id, _)| {
-                refusal_leaf(follower, id, || has_consent(id)).filter(|_| shares_subject(id))
+                self.deciding_vote(id, || quorum(id))
+                    .filter(|_| !has_consent(id))
+                    .or_else(|| refusal_leaf(follower, id, || has_consent(id)))
+                    .filter(|_| shares_subject(id))
             })
             .min()?;
         Some(match self.is_approved_before(refused) {
             true => PanelRefusal::AfterApproval,
             false => PanelRefusal::BeforeApproval,
         })
+    }
+
+    /// Returns the index of the vote against a request after which too few seats remain for a
+    /// consent. It counts without the leaf that ends the request, because a vault can withhold that.
+    fn deciding_vote(&self, request: RequestId, quorum: impl Fn() -> u8) -> Option<u64> {
+        let votes = self.sources.follower.order_history().case(request)?.panel();
+        let members = self.sources.trust.panel();
+        let mut against = BTreeSet::new();
+        let (_, place) = votes
+            .iter()
+            .filter(|(vote, _)| is_against(vote))
+            .find(|(vote, _)| {
+                against.insert(vote.seat);
+                let seats = members.iter().map(|member| member.seat);
+                let remaining: BTreeSet<_> = seats.filter(|seat| !against.contains(seat)).collect();
+                remaining.len() < usize::from(quorum())
+            })?;
+        Some(place.index)
     }
 
     /// Returns whether a quorum of each committee's reviewers approved before the leaf with this index.
@@ -76,6 +98,11 @@ impl CaseAssembly<'_> {
     }
 }
 
+/// Returns whether a vote is against its request, and is signed by the key that it names.
+fn is_against(vote: &PanelDecision) -> bool {
+    vote.decision != Decision::Approve && vote.verify().is_ok()
+}
+
 /// Returns the index of the leaf that ended a request, if the panel refused it. The vaults log that
 /// leaf directly after the signed vote that decided the matter. A request that ends in another way
 /// between a vote against it and the panel's consent counts too, or a clerk could withdraw it in time.
@@ -95,7 +122,7 @@ fn refusal_leaf(
     let end = refusal.or(history.recall())?.index;
     let votes = follower.order_history().case(request)?.panel().iter();
     let against: Vec<u64> = votes
-        .filter(|(vote, _)| vote.decision != Decision::Approve && vote.verify().is_ok())
+        .filter(|(vote, _)| is_against(vote))
         .map(|(_, place)| place.index)
         .collect();
     let is_deciding = refusal.is_some() && against.iter().any(|index| index + 1 == end);

@@ -370,3 +370,23 @@ fn only_different_members_of_the_trust_file_make_a_consent() {
         assert_eq!(is_known, is_refused, "{consents:?}");
     }
 }
+
+/// Attack: a vault logs the votes, and never the end of the request. A panel that can still consent
+/// has refused nothing.
+#[test]
+fn deciding_votes_count_without_the_leaf_that_ends_the_request() {
+    for (against, is_refused) in [
+        (&[("rita", 1)][..], false),
+        (&[("rita", 1), ("rita", 1)], false),
+        (&[("rita", 1), ("rosa", 2)], true),
+    ] {
+        let mut story = Story::new();
+        let first = story.submit_filing(story.filing(1));
+        for (person, seat) in against {
+            story.log_panel_decision(&first, person, *seat, Decision::Refuse(CODE));
+        }
+        let second = story.submit_filing(story.other_case(2));
+        let is_known = is_known_as_refused(&mut story, &second);
+        assert_eq!(is_known, is_refused, "{against:?}");
+    }
+}
