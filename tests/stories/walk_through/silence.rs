@@ -271,6 +271,19 @@ async fn with_records_abroad(cluster: &Running) -> anyhow::Result<()> {
             "{said:?}"
         );
     }
+    let order = abroad.case.text("order.json")?;
+    let stranger = order.replace("amtsgericht-berlin", "unknown-police");
+    std::fs::write(abroad.case.folder().join("stranger.json"), stranger)?;
+    for options in ["--code data_not_held", "--whole-order --out stranger.pdf"] {
+        let command =
+            format!("request letter 2026/193 --jurisdiction DE --order stranger.json {options}");
+        let said = abroad.case.tries(INTAKE, &command).await?;
+        ensure!(
+            said.as_ref()
+                .is_err_and(|why| why.contains("do not belong together")),
+            "{said:?}"
+        );
+    }
     let for_germany = format!("{deny} 2026/193 --jurisdiction DE --language en --out part.txt");
     abroad.case.types(INTAKE, &for_germany).await?;
     let letter = abroad.case.text("part.txt")?;

@@ -54,6 +54,8 @@ pub enum OtherParts {
     /// There are none, or only earlier versions of this request.
     #[default]
     Absent,
+    /// There are none, but the letter leaves out a jurisdiction that may have records.
+    LeftOut,
     /// They disclosed nothing, but concerned other records, which may exist.
     Ended,
     /// One of them was answered, or still may be.
@@ -200,13 +202,18 @@ impl Coverage {
 
     /// Notes that a denial does not answer for a jurisdiction that may have records. It then speaks only of a part.
     pub fn leave_out_jurisdiction(&mut self) {
-        self.other_parts = self.other_parts.max(OtherParts::Ended);
+        self.other_parts = self.other_parts.max(OtherParts::LeftOut);
+    }
+
+    /// Returns whether the letter is partial only because it leaves a jurisdiction out. No other reply is due then.
+    pub(crate) fn is_only_reply(&self) -> bool {
+        self.other_parts == OtherParts::LeftOut && !self.has_other_targets && !self.is_narrowed
     }
 
     /// Returns whether a letter must not speak of the whole order. A letter that `denies_records` is also wrong about
     /// records that were refused or not asked for.
     pub fn is_part(&self, denies_records: bool) -> bool {
-        let omits_records = self.is_narrowed || self.other_parts == OtherParts::Ended;
+        let omits_records = self.is_narrowed || self.other_parts != OtherParts::Absent;
         self.has_other_targets
             || self.other_parts == OtherParts::Answerable
             || (denies_records && omits_records)

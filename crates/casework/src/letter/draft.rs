@@ -111,7 +111,10 @@ impl Draft<'_> {
         let is_refusal = !denies_records && self.reply.questions.is_empty();
         let remarks = [
             (is_refusal, scope_words::NO_INFERENCE),
-            (is_part, scope_words::SAME_TARGETS),
+            (
+                is_part && !coverage.is_only_reply(),
+                scope_words::SAME_TARGETS,
+            ),
             (coverage.has_other_targets, scope_words::OTHER_TARGETS),
         ];
         sentences.extend(
@@ -262,13 +265,14 @@ impl Draft<'_> {
         if self.coverage.has_unchecked_places && matches!(letter, letter::Letter::Refusal(_)) {
             body = without_last_paragraph(body);
         }
+        let text = if scope.is_empty() {
+            format!("{body}{ending}")
+        } else {
+            format!("{body}\n\n{}{ending}", scope.join(" "))
+        };
         LetterText {
             subject: letter.subject(self.language).to_owned(),
-            text: if scope.is_empty() {
-                format!("{body}{ending}")
-            } else {
-                format!("{body}\n\n{}{ending}", scope.join(" "))
-            },
+            text: without_empty_promise(text, self.coverage, self.language),
         }
     }
 
@@ -350,13 +354,22 @@ impl Draft<'_> {
             enforcing_reference: self.order.enforcing_reference.clone(),
             code: self.reply.code,
             grounds: self.grounds(),
-            explanation: explanation.join(" "),
+            explanation: without_empty_promise(explanation.join(" "), self.coverage, self.language),
             is_preserved: is_preserved.or(self.is_preserved()),
             questions: self.reply.questions,
         };
         let text = form.write(&self.heading, self.language);
         let subject = text.lines().next().unwrap_or_default().to_owned();
         LetterText { subject, text }
+    }
+}
+
+/// Removes the promise to answer the rest of the order, if no other reply is due. That promise is the
+/// second sentence of [`only_for_part`], and ends every text about a part.
+fn without_empty_promise(text: String, coverage: &Coverage, language: Language) -> String {
+    match only_for_part(language).split_once(". ") {
+        Some((_, promise)) if coverage.is_only_reply() => text.replace(&format!(" {promise}"), ""),
+        _ => text,
     }
 }
 

@@ -314,6 +314,33 @@ fn a_denial_that_leaves_a_jurisdiction_out_answers_only_a_part() {
     }
 }
 
+#[test]
+fn a_denial_promises_no_answer_for_a_jurisdiction_that_is_left_out() {
+    for (language, word) in [
+        (Language::English, "separately"),
+        (Language::French, "séparément"),
+        (Language::German, "gesondert"),
+    ] {
+        for (other_parts, is_promised) in
+            [(OtherParts::LeftOut, false), (OtherParts::Answerable, true)]
+        {
+            for annex_iii in [false, true] {
+                let options = LetterRequest {
+                    language: Some(language),
+                    annex_iii,
+                    ..LetterRequest::default()
+                };
+                let coverage = Coverage {
+                    other_parts,
+                    ..Coverage::default()
+                };
+                let text = text_about(&view(RequestState::NoData), &options, &coverage);
+                assert_eq!(text.contains(word), is_promised, "{text}");
+            }
+        }
+    }
+}
+
 /// Records may exist that were stored before searching was supported, and that a search cannot
 /// find.
 #[test]

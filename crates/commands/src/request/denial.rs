@@ -14,7 +14,7 @@ use bailiwick_client::now;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
-use bailiwick_policy::is_same_reference;
+use bailiwick_policy::{Policy, is_same_reference};
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Jurisdiction, RequestState};
 
@@ -45,10 +45,9 @@ pub(super) async fn request_of(
     let mut views = Vec::new();
     for (place, id) in ids {
         let view = read(&caller.cluster, place, id).await?;
-        let title = caller
-            .profile
-            .authority(view.request.authority.to_string())?;
-        if is_request_of(order, &view, &title) {
+        if view.state != RequestState::Withdrawn
+            && is_request_of(order, &view, &title(caller, &view)?)
+        {
             views.push(view);
         }
     }
@@ -66,14 +65,40 @@ pub(super) async fn request_of(
     views.pop().ok_or_else(not_entered)
 }
 
-/// Returns whether a request that still counts has the order's file number and authority. An order
-/// names its authority by its id or by its `title`.
+/// Refuses an `--order` whose authority or file number is not that of the request. The letter goes to
+/// that order's sender, and the request's checks say nothing about another sender.
+pub(super) fn check_addressee(
+    caller: &Caller,
+    order: &OrderSaid,
+    view: &RequestView,
+) -> Result<(), Failure> {
+    order.check_is_of(view)?;
+    if is_request_of(order, view, &title(caller, view)?) {
+        return Ok(());
+    }
+    let request = &view.request;
+    Err(Failure::usage(
+        "the order and the request do not belong together",
+        format!(
+            "the request is for the order {} of {}, and the file does not name both",
+            request.reference, request.authority
+        ),
+        "give the order as it was entered, in Bailiwick's own format",
+    ))
+}
+
+/// Returns the display name of a request's authority.
+fn title(caller: &Caller, view: &RequestView) -> Result<String, Failure> {
+    caller.profile.authority(view.request.authority.to_string())
+}
+
+/// Returns whether a request has the order's file number and authority. An order names its authority
+/// by its id or by its `title`.
 fn is_request_of(order: &OrderSaid, view: &RequestView, title: &str) -> bool {
     let request = &view.request;
     let is_issuer = |said: &str| said == request.authority.as_str() || said == title;
     let is_reference = |said: &str| is_same_reference(said, &request.reference);
-    view.state != RequestState::Withdrawn
-        && order.authority.as_deref().is_some_and(is_issuer)
+    order.authority.as_deref().is_some_and(is_issuer)
         && order.reference.as_deref().is_some_and(is_reference)
 }
 
@@ -110,7 +135,9 @@ pub(super) async fn check(
         ));
     }
     let (view, is_unread) = own.ok_or_else(not_entered)?;
-    order.check_is_of(view)?;
+    if options.order.is_some() {
+        check_addressee(caller, order, view)?;
+    }
     let mut parts = PartStanding::of_others(others, &order.targets, now());
     // A reference can lead to a search that was taken back. The one that replaced it then decides.
     let is_search = view.request.purpose == Purpose::Search;
@@ -135,7 +162,7 @@ pub(super) async fn check(
         let views = [others, std::slice::from_ref(view)].concat();
         whereabouts = find_whereabouts(profile, cluster, order, &views).await?;
     }
-    let left_out = options.left_out(caller).await?;
+    let mut left_out = options.left_out(caller).await?;
     whereabouts.left_out.clone_from(&left_out);
     // The letter names these jurisdictions itself.
     if view.request.asks_for_last_address() {
@@ -143,22 +170,30 @@ pub(super) async fn check(
     }
     parts.push(part);
     let has_mail = has_unread_mail(profile, view).await?;
-    let standing = standing(&whereabouts, &parts, has_mail);
-    standing
+    standing(&whereabouts, &parts, has_mail)
         .check_denial(Some(part))
         .map_err(|obstacle| explain(obstacle, view))?;
-    let mut unchecked = left_out;
-    let needed = standing
-        .left_out()
-        .iter()
-        .map(|part| part.jurisdiction)
-        .find(|place| unchecked.contains(place));
-    // Without the order's targets, nothing could be looked up.
-    if order.targets.is_empty() && view.case.is_some() {
-        unchecked.extend(profile.keyed_jurisdictions());
+    // The policies alone decide whether the letter is partial, so its heading shows no records.
+    let policies = policies(profile);
+    let refusing = if options.jurisdiction.is_some() {
+        let closed = policies
+            .iter()
+            .filter(|policy| !policy.reach().forums.contains(&view.request.forum));
+        closed.map(Policy::jurisdiction).collect()
+    } else {
+        refusing_places(&policies, view)
+    };
+    if order.targets.is_empty() {
+        // Nothing could be looked up.
+        left_out.extend(
+            profile
+                .keyed_jurisdictions()
+                .filter(|_| view.case.is_some()),
+        );
+    } else if part.is_search {
+        left_out.retain(|place| whereabouts.searchable.contains(place));
     }
-    let refusing = refusing_places(&policies(profile), view);
-    Ok(unanswered_place(unchecked, &refusing, &parts).or(needed))
+    Ok(unanswered_place(left_out, &refusing, &parts))
 }
 
 /// Returns one of the `unchecked` jurisdictions that accepts the order, and has none of its `parts`.
@@ -262,28 +297,24 @@ mod tests {
 
     #[test]
     fn only_the_same_authoritys_request_stands_for_an_order() {
-        use RequestState::{NoData, Withdrawn};
-
         let mut view = view_about(&[SubjectPseudonym([1; 16])]);
         view.request.authority = "berlin".parse().expect("a name");
         view.request.reference = "2026/7".to_owned();
-        for (authority, reference, state, expected) in [
-            (Some("berlin"), Some("2026/7"), NoData, true),
-            (Some("Amtsgericht Berlin"), Some("2026/7"), NoData, true),
-            (Some("berlin"), Some("2026/7"), Withdrawn, false),
-            (Some("berlin"), Some("2026/8"), NoData, false),
-            (Some("berlin"), None, NoData, false),
-            (Some("unknown-police"), Some("2026/7"), NoData, false),
-            (None, Some("2026/7"), NoData, false),
+        for (authority, reference, expected) in [
+            (Some("berlin"), Some("2026/7"), true),
+            (Some("Amtsgericht Berlin"), Some("2026/7"), true),
+            (Some("berlin"), Some("2026/8"), false),
+            (Some("berlin"), None, false),
+            (Some("unknown-police"), Some("2026/7"), false),
+            (None, Some("2026/7"), false),
         ] {
-            view.state = state;
             let order = OrderSaid {
                 authority: authority.map(str::to_owned),
                 reference: reference.map(str::to_owned),
                 ..OrderSaid::default()
             };
             let is_found = is_request_of(&order, &view, "Amtsgericht Berlin");
-            assert_eq!(is_found, expected, "{authority:?} {reference:?} {state}");
+            assert_eq!(is_found, expected, "{authority:?} {reference:?}");
         }
     }
 

@@ -63,7 +63,7 @@ pub(super) async fn run(
 ) -> Result<(), Failure> {
     let profile = &caller.profile;
     let said = OrderSaid::read(file)?;
-    said.check_is_of(view)?;
+    super::denial::check_addressee(caller, &said, view)?;
     let refusing = refusing_places(&policies(profile), view);
     let places = profile.keyed_jurisdictions().collect();
     let silent = silent_places(&caller.cluster, view, places).await;
