@@ -21,7 +21,7 @@ const LOST: &str = "put it back; if it is lost, do not stop a running approver, 
 pub(super) fn check(data: &Path, source: Option<&MasterSource>) -> Vec<Finding> {
     let mut findings = Vec::new();
     if let Some(path) = source.and_then(MasterSource::secret_file) {
-        let what = format!("wrapping: {}", path.display());
+        let what = path.display().to_string();
         let file = match path.metadata() {
             Ok(file) => file,
             Err(error) => return vec![Finding::fail(CHECK, format!("{what}: {error}"), LOST)],
