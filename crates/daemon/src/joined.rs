@@ -240,8 +240,10 @@ impl MemberFolder {
         root.lock().with_context(unwritable)?;
         if needs_accepted || files::optional(self.accepted_path().symlink_metadata())?.is_some() {
             let accepted = self.accepted().context(
-                "no bundle can be checked without the accepted one; delete that file if it is \
-                 damaged, and run `bailiwick node join` with the newest bundle",
+                "no bundle can be checked without the accepted one; delete accepted.bundle if it \
+                 is damaged, and run `bailiwick node join` with the newest bundle (an approver \
+                 that has lost its whole data folder has lost its keys too: see \
+                 docs/operators/replace-an-approver.md)",
             )?;
             let now = bailiwick_calls::now();
             bundle.check_replaces(&accepted, now)?;

@@ -444,7 +444,7 @@ pub async fn apply(
         ("in force", in_force),
         (
             "next",
-            "`roster status` shows it; start the successor's approver".to_owned(),
+            "`roster status` shows it; keep the successor's approver running".to_owned(),
         ),
     ]);
     Ok(())

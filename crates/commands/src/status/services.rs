@@ -279,16 +279,8 @@ impl Overview {
             );
         }
         for health in self.jurisdictions.iter().map(|row| &row.health) {
-            // A committee that has the larger margin is shown too if one of its approvers is named.
-            let margins = &health.key_margins;
-            let smallest = margins.iter().min_by_key(|margin| margin.least);
-            for margin in margins {
-                if Some(margin) == smallest
-                    || !margin.lacking.is_empty()
-                    || !margin.unknown.is_empty()
-                {
-                    super::say_wrapped(output, &margin.describe(health.jurisdiction));
-                }
+            for margin in &health.key_margins {
+                super::say_wrapped(output, &margin.describe(health.jurisdiction));
             }
         }
         if let Some(Expiry {

@@ -127,9 +127,13 @@ impl Approver {
             };
             let check = |&(id, periods, place): &(CertificateId, u16, Place)| {
                 let keys = disk.check_certificate(id, periods, place);
-                let is_awaited = |index| keys.period(index) == Holding::NotReceived;
+                let was_collected = |index| {
+                    let home = ShardId::home(jurisdiction);
+                    keys.period(index) == Holding::NotReceived
+                        && self.keystore.has_parts(home, kid(&id, index), 0)
+                };
                 let is_unknown =
-                    is_starting && place == Place::Successor && (0..periods).any(is_awaited);
+                    is_starting && place == Place::Successor && (0..periods).any(was_collected);
                 (!is_unknown).then_some(keys)
             };
             (jurisdiction, places.iter().filter_map(check).collect())
