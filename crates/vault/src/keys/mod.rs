@@ -4,4 +4,5 @@
 pub(super) mod certificates;
 mod erasures;
 pub(super) mod resupply;
+mod roster_timer;
 mod rosters;

@@ -25,6 +25,7 @@ impl Vault {
                     () = self.mirror_to_partitions(shard, group) => {}
                     () = self.tend_residency(shard, group) => {}
                     () = self.watch_timers(shard, group) => {}
+                    () = self.log_due_updates(shard) => {}
                     () = self.run_maintenance(shard, group) => {}
                     () = self.collect_witness_signatures(&cosigning, shard) => {}
                     changed = leadership.changed() => if changed.is_err() { return },
