@@ -27,6 +27,7 @@ pub mod disclose;
 pub mod display;
 pub mod dispute;
 pub mod erase;
+mod health;
 pub mod hold;
 pub mod key;
 pub mod log;

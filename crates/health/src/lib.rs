@@ -2,7 +2,9 @@
 //! the jurisdiction's home group exports it as metrics, so that both say the same.
 //!
 //! [`assess`] compares the members that the roster expects with what they have reported. It reads
-//! no clock, socket or file. This crate is internal.
+//! no clock, socket or file.
+//!
+//! This crate is internal. Other programs should use `bailiwick-client`.
 //!
 //! ```text
 //! observation   the input: the roster, the reports, and the key periods that have records

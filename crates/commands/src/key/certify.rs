@@ -25,9 +25,9 @@ use tokio::time::Instant;
 use super::policy_terms::ensure_terms_stated;
 use super::{DAY, lasting};
 use crate::caller::Caller;
+use crate::health::assess_one;
 use crate::output;
 use crate::setup::command_key;
-use crate::status::health::assess_one;
 
 /// `bailiwick key certify`.
 #[derive(Clone, Debug, Args)]

@@ -7,7 +7,6 @@ mod backups;
 mod bundles;
 mod custody;
 mod faults;
-pub(crate) mod health;
 mod losses;
 mod margins;
 mod older_records;
@@ -34,6 +33,7 @@ use bailiwick_types::{GroupId, Jurisdiction, ShardId, VaultNode};
 use serde::Serialize;
 use tokio::time::Instant;
 
+use crate::health;
 use crate::options::GlobalOptions;
 use crate::output::{Output, listed, printable};
 use backups::{BackupRow, describe_backups};

@@ -97,7 +97,7 @@ impl Overview {
         {
             let mut observed = observations.iter();
             let observed = observed.find(|seen| seen.needs.jurisdiction == needs.jurisdiction);
-            let observation = super::health::complete(observed, needs, services, trust);
+            let observation = crate::health::complete(observed, needs, services, trust);
             overview.add_jurisdiction(assess(&observation, now), &services.connected);
             overview.compare_configurations(needs, &services.connected);
         }

@@ -9,6 +9,7 @@ mod driver;
 mod idle_cosigners;
 mod log;
 pub(super) mod pending_checkpoint;
+mod roster_timer;
 mod rounds;
 pub(super) mod state;
 #[cfg(test)]

@@ -4,5 +4,4 @@
 pub(super) mod certificates;
 mod erasures;
 pub(super) mod resupply;
-mod roster_timer;
 mod rosters;

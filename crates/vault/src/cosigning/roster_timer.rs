@@ -9,8 +9,8 @@ use bailiwick_shard::{CommandBody, query};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{ShardId, Timestamp};
 
+use super::cosigners::roster_updates;
 use crate::Vault;
-use crate::cosigning::cosigners::roster_updates;
 use crate::queries::read_blocking;
 
 const POLL_PERIOD: Duration = Duration::from_secs(20);

@@ -12,8 +12,8 @@ use bailiwick_types::{Jurisdiction, Name, PeerRole, ShardId};
 use futures::future::join_all;
 use tokio::time::timeout;
 
-use super::MAX_ELECTION_TIME;
-
+/// How long to wait for a leader, which includes an election.
+const READ_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a leader may take to notice that another vault has started.
 const NOTICE_TIME: Duration = Duration::from_secs(15);
 
@@ -21,11 +21,11 @@ const NOTICE_TIME: Duration = Duration::from_secs(15);
 async fn observe(cluster: &Cluster, jurisdiction: Jurisdiction) -> Option<Observation> {
     let shard = ShardId::home(jurisdiction);
     let reading = cluster.send(shard, READ_HEALTH, &shard);
-    timeout(MAX_ELECTION_TIME, reading).await.ok()?.ok()
+    timeout(READ_TIMEOUT, reading).await.ok()?.ok()
 }
 
 /// Returns an observation of each of the jurisdictions in `services`, whose leader answers.
-pub(super) async fn observe_all(
+pub(crate) async fn observe_all(
     cluster: &Cluster,
     services: Option<&Services>,
     nodes: &[NodeStatus],
@@ -55,7 +55,7 @@ pub(super) async fn observe_all(
 
 /// Completes the leader's observation with the reports that other vaults have, or builds one from
 /// them alone. The trust file, if there is one, says which approvers are expected.
-pub(super) fn complete(
+pub(crate) fn complete(
     observed: Option<&Observation>,
     needs: &JurisdictionNeeds,
     services: &Services,
