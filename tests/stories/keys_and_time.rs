@@ -13,6 +13,7 @@ mod late_recipient;
 mod long_history;
 mod lost_records;
 mod many_sessions;
+mod margin;
 mod more_partitions;
 mod old_numbers;
 mod people;
