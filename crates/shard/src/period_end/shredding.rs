@@ -13,7 +13,7 @@ use crate::keys::live_periods::{self, Stage};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::partitioning::count;
-use crate::records::{indexes, numbers, tokens};
+use crate::records::{indexes, numbers, sweep_queue, tokens};
 use crate::rejection::{ErasureRejection, RetentionRejection};
 use crate::retention::{self, partitioned};
 use crate::state::rows::{PeriodRow, PeriodStatistics, SessionRow, parse, read};
@@ -105,6 +105,7 @@ fn drop_records(machine: &mut Machine<'_>, number: u32) -> Result<u64, StoreErro
         machine.store.drop_table(table(number))?;
     }
     tokens::forget(machine, number)?;
+    sweep_queue::forget(machine, number)?;
     numbers::forget(machine, number)?;
     indexes::forget(machine, number)?;
     retention::count_deleted(machine, statistics.records)?;

@@ -19,7 +19,7 @@ use bytes::Bytes;
 
 use super::duplicates::{KnownIds, StoredId};
 use super::sessions::{SessionPlace, place_of_blocks};
-use super::{numbers, removal_budget, stored_blocks, tokens, tombstones};
+use super::{numbers, removal_budget, stored_blocks, sweep_queue, tokens, tombstones};
 use crate::administration::enrolment::edge_key;
 use crate::compat::Feature;
 use crate::keys::certificates::period as period_row;
@@ -129,6 +129,7 @@ fn check_and_store(
         }
         None => KnownIds::new(period, before),
     };
+    sweep_queue::store(machine, period, number, &block, is_lasting)?;
     let duplicates = store_records(machine, &known, number, &block, &incoming.ranks)?;
     if incoming.may_have_tokens {
         tokens::store(machine, period, number, &session, &block, &duplicates)?;

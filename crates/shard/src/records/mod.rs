@@ -17,5 +17,6 @@ pub(crate) mod reader;
 pub(crate) mod removal_budget;
 pub(crate) mod sessions;
 pub(crate) mod stored_blocks;
+pub(crate) mod sweep_queue;
 pub(crate) mod tokens;
 pub(crate) mod tombstones;

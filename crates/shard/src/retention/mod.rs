@@ -7,6 +7,8 @@
 //! index new requests -> pick the period that is due -> examine up to RECORDS_PER_STEP records
 //!   -> save the position -> at the period's end, log how many records were deleted
 //! ```
+//! A pass finds the due records in the period's [`sweep_queue`], and does not read the others.
+//!
 //! When a record is deleted, its leaf hash stays with its block's manifest, because the inclusion
 //! proofs of its neighbours need it. A record's minute decides when it is due. The sweep cannot
 //! drop whole key periods, because the phone numbers and IP addresses of one day are due at
@@ -17,6 +19,7 @@
 
 pub(crate) mod account_deletions;
 pub(crate) mod backdated;
+mod batch;
 mod cohorts;
 pub(crate) mod guard;
 pub(crate) mod numbers;
@@ -28,7 +31,7 @@ pub(crate) mod subject_records;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use bailiwick_envelope::block::{BorrowedRecord, LeafHasher, SealedRecord};
+use bailiwick_envelope::block::{BorrowedRecord, LeafHasher};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -42,16 +45,14 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::records::numbers::{checks, endings};
 use crate::records::reader::RecordReader;
-use crate::records::{indexes, tokens};
+use crate::records::{indexes, sweep_queue, tokens};
 use crate::state::rows::{
-    PeriodStatistics, PlacedRecord, array, corrupt, read, read_numbered, rows_after, statistics,
-    write,
+    PeriodStatistics, PlacedRecord, corrupt, read, read_numbered, statistics, write,
 };
 use crate::state::tables::{
-    Position, STATISTICS, SWEEP, SWEPT, UNLOGGED, block_key, manifests, record_ids, records,
-    subject_key, subjects,
+    STATISTICS, SWEEP, SWEPT, UNLOGGED, block_key, manifests, record_ids, records, subject_key,
+    subjects,
 };
-use guard::Guard;
 
 use crate::administration::retention_terms::retention_terms;
 
@@ -124,6 +125,7 @@ fn next_sweep_at(
     terms: &RetentionTerms,
     statistics: &PeriodStatistics,
     swept: Option<&SweptRow>,
+    has_grown: bool,
 ) -> Timestamp {
     if statistics.records == 0 {
         return NEVER;
@@ -132,7 +134,7 @@ fn next_sweep_at(
     let earliest = first(Category::Ip).min(first(Category::Phone));
     match swept {
         Some(swept) if swept.terms != *terms => earliest,
-        Some(swept) if swept.records == statistics.records => swept.next,
+        Some(swept) if swept.records == statistics.records && !has_grown => swept.next,
         // Records that arrived after the last pass may be older than those that it saw.
         Some(swept) => swept
             .next
@@ -153,7 +155,8 @@ fn sweep_schedule(
             continue;
         }
         let swept: Option<SweptRow> = read(store, SWEPT, &period.to_be_bytes())?;
-        let turn = next_sweep_at(terms, &statistics, swept.as_ref());
+        let has_grown = sweep_queue::load(store, period)?.is_some_and(|state| state.has_grown);
+        let turn = next_sweep_at(terms, &statistics, swept.as_ref(), has_grown);
         turns.push((turn, period, statistics));
     }
     Ok(turns)
@@ -212,7 +215,11 @@ pub(crate) fn sweep(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
             if let Some(pass) = given_up {
                 log_swept(machine, pass.period)?;
             }
-            next_pass(machine, terms)?
+            let pass = next_pass(machine, terms)?;
+            if let Some(pass) = &pass {
+                sweep_queue::begin_pass(machine, pass.period)?;
+            }
+            pass
         }
     };
     let Some(mut pass) = pass else {
@@ -222,7 +229,7 @@ pub(crate) fn sweep(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
             more: checked.is_some(),
         });
     };
-    let (mut gone, finished) = examine_batch(machine, &mut pass)?;
+    let (mut gone, finished) = batch::examine(machine, &mut pass)?;
     if terms.keeps_numbers_in_use {
         leave_numbers_to_checks(machine, pass.period, &mut gone)?;
     }
@@ -337,36 +344,6 @@ fn next_pass(machine: &Machine<'_>, terms: RetentionTerms) -> Result<Option<Pass
         next: NEVER,
         held: 0,
     }))
-}
-
-/// Examines the next batch of records in a pass. Returns the records to delete, and whether the end
-/// of the period was reached.
-fn examine_batch(
-    machine: &Machine<'_>,
-    pass: &mut Pass,
-) -> Result<(Vec<PlacedRecord>, bool), StoreError> {
-    let table = records(pass.period);
-    let after = pass.after.as_ref().map_or(&[][..], |key| &key[..]);
-    let rows = rows_after(machine.reader(), table, after, RECORDS_PER_STEP)?;
-    let finished = rows.len() < RECORDS_PER_STEP;
-    let now = machine.deletion_time();
-    let mut guard = Guard::new(machine.reader(), now);
-    let mut gone = Vec::new();
-    for (key, value) in rows {
-        let record = SealedRecord::from_row(&value).map_err(|_| corrupt(table))?;
-        let due = pass.terms.due_at(record.category, record.minute);
-        if due > now {
-            pass.next = pass.next.min(due);
-        } else if guard.keeps(&record)? {
-            pass.held += 1;
-            pass.next = pass.next.min(now.plus(RECHECK_HELD));
-        } else {
-            let position = Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?;
-            gone.push((position, record));
-        }
-        pass.after = Some(array(table, &key)?);
-    }
-    Ok((gone, finished))
 }
 
 fn finish(machine: &mut Machine<'_>, pass: &Pass) -> Result<(), StoreError> {

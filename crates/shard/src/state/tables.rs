@@ -87,6 +87,8 @@
 //! 76    -    HELD              subject 16 | by u8 | hold or rd 32           (empty)
 //! 77    -    SWEEP             (empty)                                      SweepRow
 //! 78    -    SWEPT             period u32                                   SweptRow
+//! 210   -    SWEEP_QUEUES      period u32                                   QueueState
+//! 211   p    SWEEP_QUEUE       category u8 | minute u32 | position 8        a list of Run
 //! 79    -    KEPT              hold or rd 32                                KeptRow
 //! 80    -    QUEUE             due u64 | number u32                         an entry of the review queue
 //! 81    -    QUEUED            number u32                                   due u64 | lapses u64
@@ -215,6 +217,7 @@ pub(crate) const HOLD_OF_ORDER: Table = Table::new(75);
 pub(crate) const HELD: Table = Table::new(76);
 pub(crate) const SWEEP: Table = Table::new(77);
 pub(crate) const SWEPT: Table = Table::new(78);
+pub(crate) const SWEEP_QUEUES: Table = Table::new(210);
 pub(crate) const KEPT: Table = Table::new(79);
 pub(crate) const DELETION: Table = Table::new(82);
 pub(crate) const UNLOGGED: Table = Table::new(83);
@@ -270,6 +273,7 @@ pub const LARGE_SCANNED: &[u16] = &[
     answers(0).kind,
     records(0).kind,
     tokens(0).kind,
+    sweep_queue(0).kind,
     index_erased(0, Category::Phone).kind,
     index_erased(0, Category::Ip).kind,
     LEAVES.kind,
@@ -369,6 +373,11 @@ pub(crate) const fn tokens(period: u32) -> Table {
 /// Returns the table that lists a period's sessions that have search tokens, by kind of record.
 pub(crate) const fn token_sessions(period: u32) -> Table {
     Table::of_period(58, period)
+}
+
+/// Returns the table that lists a period's records by age.
+pub(crate) const fn sweep_queue(period: u32) -> Table {
+    Table::of_period(211, period)
 }
 
 /// A record's position within its shard: its session, block and index in the block.

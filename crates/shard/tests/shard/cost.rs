@@ -22,6 +22,8 @@ pub struct CountingStore {
     pub inner: MemoryStore,
     pub gets: Cell<usize>,
     pub rows: Cell<usize>,
+    /// How many of those gets and rows were for sealed records.
+    pub records: Cell<usize>,
     pub puts: usize,
     pub bytes: usize,
 }
@@ -30,6 +32,12 @@ impl CountingStore {
     /// Returns the total number of rows read and written.
     pub fn cost(&self) -> usize {
         self.gets.get() + self.rows.get() + self.puts
+    }
+
+    fn count_records(&self, table: Table, count: usize) {
+        if table.kind == 24 {
+            self.records.set(self.records.get() + count);
+        }
     }
 }
 
@@ -49,12 +57,14 @@ pub fn rows_read(store: &CountingStore, query: impl FnOnce()) -> usize {
 impl ReadStore for CountingStore {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         self.gets.set(self.gets.get() + 1);
+        self.count_records(table, 1);
         self.inner.get(table, key)
     }
 
     fn scan(&self, table: Table, keys: KeyRange<'_>, limit: usize) -> Result<Vec<Row>, StoreError> {
         let rows = self.inner.scan(table, keys, limit)?;
         self.rows.set(self.rows.get() + rows.len());
+        self.count_records(table, rows.len());
         Ok(rows)
     }
 
@@ -115,14 +125,14 @@ fn a_record_costs_three_puts_and_one_get() {
 
     // Once the table of phone numbers is in use, each phone record (every third one here) costs
     // another row, and the block updates their count. The day's first block also stores the
-    // group's size.
+    // group's size. The period's queue for the sweep gets a row for each kind of record, and its state.
     world.adopt();
     let mut store = CountingStore {
         inner: world.store.clone(),
         ..CountingStore::default()
     };
     bailiwick_shard::apply(&mut store, world.now, &command).unwrap();
-    assert_eq!(store.puts, 3 * 4096 + 4 + 4096 / 3 + 2);
+    assert_eq!(store.puts, 3 * 4096 + 4 + 4096 / 3 + 2 + 3);
 }
 
 /// In a partition other than the home group, a block also costs a log leaf, the row with that

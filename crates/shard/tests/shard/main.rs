@@ -67,6 +67,7 @@ mod sessions;
 mod signed;
 mod split_numbers;
 mod stolen_backend;
+mod sweep_queue;
 mod tally;
 mod thefts;
 mod totals;
