@@ -7,7 +7,6 @@
 //! approvers release nothing.
 
 pub mod note;
-mod reach;
 #[cfg(test)]
 mod tests;
 
@@ -34,7 +33,7 @@ use futures::future::{BoxFuture, join_all};
 use crate::confirmations::ConfirmationLookup;
 use crate::entry::{Entered, whole_window};
 
-pub use reach::Origin;
+pub use bailiwick_policy::origin::Origin;
 
 /// How long to wait for another jurisdiction.
 const PATIENCE: Duration = Duration::from_secs(10);

@@ -37,6 +37,7 @@ use bailiwick_policy::case::{
 };
 use bailiwick_policy::law::CategoryTerms;
 use bailiwick_policy::order::Validator;
+use bailiwick_policy::panel::demanding_panel;
 use bailiwick_policy::vocabulary::{AuthorityStatus, Party, Priority};
 use bailiwick_policy::{
     AuthorityEntry, Deadlines, IntakeFindings, Law, OfficerEntry, Order, OrderRefusal, Register,
@@ -429,6 +430,7 @@ impl CaseAssembly<'_> {
         let earlier = self.sources.earlier;
         let law_and_terms = self.sources.law_and_terms(self.request, &order);
         Ok(CaseFacts {
+            needs_panel_elsewhere: self.needs_panel_elsewhere(&order, &findings),
             arrived_at: findings.arrived_at,
             authority: authority.map(|entry| self.authority_fact(entry)),
             officer: officer.map(|entry| self.officer_fact(&order, entry)),
@@ -458,6 +460,16 @@ impl CaseAssembly<'_> {
             panel_refusal: self.panel_refusal(subjects),
             order,
         })
+    }
+
+    /// Returns whether another jurisdiction's policy sends this request to the rights panel. Intake
+    /// has all policies, and its word can only add the panel. In the authority's own state, which is
+    /// normally the lead, the approver also checks the policies of which it has copies.
+    fn needs_panel_elsewhere(&self, order: &Order, findings: &IntakeFindings) -> bool {
+        let here = self.request.jurisdiction;
+        let copies = self.sources.policies.all();
+        findings.needs_panel_elsewhere
+            || (here == order.forum && !demanding_panel(here, order, findings, &copies).is_empty())
     }
 
     /// Returns the evidence that the order is genuine. This is the officer's signature or, for an

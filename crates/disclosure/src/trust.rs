@@ -478,4 +478,9 @@ impl PolicyCopies {
     pub fn get(&self, jurisdiction: Jurisdiction) -> Option<&Policy> {
         self.policies.get(&jurisdiction)
     }
+
+    /// Returns all of the approver's copies.
+    pub(crate) fn all(&self) -> Vec<&Policy> {
+        self.policies.values().collect()
+    }
 }

@@ -2,7 +2,8 @@
 //! so they are encrypted to each approver together with the order (docs/explanation/cryptography.md section 7).
 //!
 //! ```text
-//! findings = E([point], dual criminality, conflict, protected, [search], arrival, [fit], 1 if a search is missing)
+//! findings = E([point], dual criminality, conflict, protected, [search], arrival, [fit], marks)
+//! marks    = 1 if a search is missing, plus 2 if another policy demands the rights panel
 //! fit      = E(number or address, accounts chosen among, successive holders, rivals)
 //! search   = E(address, accounts, accounts with other ports)
 //! point    = E(address, port, instant, shared)      an unknown value is encoded as 0
@@ -50,6 +51,9 @@ pub struct IntakeFindings {
     pub fits: Vec<TargetFit>,
     /// Whether the order's search in another jurisdiction has given no complete result. Intake adds this.
     pub has_missing_search: bool,
+    /// Whether another accepting jurisdiction's policy demands the rights panel. Intake adds this for
+    /// an order's lead, whether or not that jurisdiction has records.
+    pub needs_panel_elsewhere: bool,
 }
 
 /// How many accounts fit a phone number or an IP address. Approvers cannot verify these numbers.
@@ -169,6 +173,7 @@ impl IntakeFindings {
             arrived_at: None,
             fits: Vec::new(),
             has_missing_search: false,
+            needs_panel_elsewhere: false,
         })
     }
 }
@@ -183,7 +188,8 @@ impl Canonical for IntakeFindings {
         dual.map(|dual| dual.establishment).put(encoder);
         encoder.text(self.conflict.map_or("", Conflict::as_str));
         encoder.list(|list| self.protected.iter().for_each(|known| known.put(list)));
-        let has_fits = !self.fits.is_empty() || self.has_missing_search;
+        let marks = u8::from(self.has_missing_search) + 2 * u8::from(self.needs_panel_elsewhere);
+        let has_fits = !self.fits.is_empty() || marks > 0;
         let has_arrival = self.arrived_at.is_some() || has_fits;
         if !self.searches.is_empty() || has_arrival {
             encoder.items(&self.searches);
@@ -194,8 +200,8 @@ impl Canonical for IntakeFindings {
         if has_fits {
             encoder.items(&self.fits);
         }
-        if self.has_missing_search {
-            encoder.u8(1);
+        if marks > 0 {
+            encoder.u8(marks);
         }
     }
 
@@ -233,14 +239,15 @@ impl Canonical for IntakeFindings {
             }
         }
         let mut fits = Vec::new();
-        let mut has_missing_search = false;
+        let mut marks = 0;
         if !decoder.is_empty() {
             fits = decoder.items("findings.fits", SCOPE_LINES)?;
-            has_missing_search = !decoder.is_empty();
-            if has_missing_search && decoder.u8("findings.missing_search")? != 1 {
-                return Err(DecodeError::value("findings.missing_search", "not 1"));
-            }
-            if fits.is_empty() && !has_missing_search {
+            if !decoder.is_empty() {
+                marks = decoder.u8("findings.marks")?;
+                if !(1..=3).contains(&marks) {
+                    return Err(DecodeError::value("findings.marks", "not 1, 2 or 3"));
+                }
+            } else if fits.is_empty() {
                 return Err(DecodeError::value("findings.fits", "empty"));
             }
             arrived_at = arrived_at.filter(|at| at.0 != 0);
@@ -253,7 +260,8 @@ impl Canonical for IntakeFindings {
             searches,
             arrived_at,
             fits,
-            has_missing_search,
+            has_missing_search: marks & 1 != 0,
+            needs_panel_elsewhere: marks & 2 != 0,
         })
     }
 }

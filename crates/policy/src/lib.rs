@@ -30,11 +30,15 @@ pub mod intake_note;
 pub mod last_address;
 pub mod law;
 #[cfg(feature = "full")]
+pub mod lead;
+#[cfg(feature = "full")]
 pub mod lifecycle;
 mod measurement;
 #[cfg(feature = "full")]
 pub mod next_step;
 pub mod order;
+pub mod origin;
+pub mod panel;
 pub mod policy;
 pub mod reason;
 pub mod register;

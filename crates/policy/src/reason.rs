@@ -141,6 +141,7 @@ words! {
         SpeechOffence = "offence: on the list of speech and political offences",
         PanelDecidesCaseType = "case_type: one that the rights panel decides",
         PanelDecidesForum = "forum: every case goes to the rights panel",
+        PanelElsewhere = "order: another jurisdiction that accepts it would send it to the rights panel",
         NoTermsViolation = "terms_violation: the conduct breaks no term of service",
         SubjectConvicted = "subject_role: convicted; is it a sentence's execution?",
         SubjectIsVictim = "subject_role: the victim of an emergency",

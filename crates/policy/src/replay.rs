@@ -425,6 +425,7 @@ impl FindingsEntry {
             unsigned_emergencies_today: 0,
             panel: self.panel,
             panel_refusal: None,
+            needs_panel_elsewhere: false,
         })
     }
 }

@@ -169,6 +169,7 @@ fn texts_of(reason: Reason) -> Text {
         Reason::SpeechOffence => SPEECH_OFFENCE,
         Reason::PanelDecidesCaseType => PANEL_DECIDES_CASE_TYPE,
         Reason::PanelDecidesForum => PANEL_DECIDES_FORUM,
+        Reason::PanelElsewhere => PANEL_ELSEWHERE,
         Reason::NoTermsViolation => NO_TERMS_VIOLATION,
         Reason::SubjectConvicted => SUBJECT_CONVICTED,
         Reason::SubjectIsVictim => SUBJECT_IS_VICTIM,

@@ -6,6 +6,7 @@ mod duplicates;
 mod emergencies;
 mod enforcing;
 mod last_address;
+mod lead;
 mod panel_refusals;
 mod passkeys;
 mod seals;

@@ -6,8 +6,9 @@ use super::{Context, Ruling, failed, needs_human, not_applicable, passed, unknow
 use crate::case::PanelRefusal;
 use crate::facts::Stage;
 use crate::measurement::Measurement;
+use crate::panel::reason_for_panel;
 use crate::reason::Reason;
-use crate::vocabulary::{CaseType, Conflict, SubjectRole};
+use crate::vocabulary::{Conflict, SubjectRole};
 
 /// Checks R10: the offence's maximum sentence reaches the policy's threshold, or the policy lists
 /// the offence as exempt. The threshold also applies to an emergency about a victim.
@@ -59,8 +60,7 @@ pub(super) fn dual_criminality(context: &Context<'_>) -> Ruling {
 }
 
 /// Checks R12: the offence is not one that the policy refuses. Offences of speech or politics go to
-/// the rights panel. Both the stated case type and the one that follows from the offence are checked,
-/// so that neither can hide such a case.
+/// the rights panel. So does an order's lead, if another accepting jurisdiction would send it there.
 pub(super) fn speech_or_political(context: &Context<'_>) -> Ruling {
     let case = context.case()?;
     let safeguards = &context.law()?.safeguards;
@@ -73,21 +73,11 @@ pub(super) fn speech_or_political(context: &Context<'_>) -> Ruling {
     if let Some(code) = offence.and_then(|offence| safeguards.refused_offences.get(offence)) {
         return failed(*code, Reason::OffenceNeverAnswered, evidence);
     }
-    // The code `other` goes with any kind of case.
-    let implied = offence
-        .and_then(|offence| CaseType::of_offence(offence.as_str()))
-        .filter(|it| *it != CaseType::Other);
-    let is_for_panel = |kind| safeguards.escalate_case_types.contains(&kind);
-    let reason = if offence.is_some_and(|offence| safeguards.speech_offences.contains(offence)) {
-        Reason::SpeechOffence
-    } else if is_for_panel(case.order.case_type) || implied.is_some_and(is_for_panel) {
-        Reason::PanelDecidesCaseType
-    } else if safeguards.escalate_every_case {
-        Reason::PanelDecidesForum
-    } else {
-        return passed(evidence);
-    };
-    context.escalated(reason, evidence)
+    let elsewhere = case.needs_panel_elsewhere.then_some(Reason::PanelElsewhere);
+    match reason_for_panel(safeguards, &case.order).or(elsewhere) {
+        Some(reason) => context.escalated(reason, evidence),
+        None => passed(evidence),
+    }
 }
 
 /// Checks R13: the subject is a suspect, and the conduct breaks the terms of service, each only if

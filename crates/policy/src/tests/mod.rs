@@ -10,6 +10,7 @@ mod bad_input;
 mod deadline;
 mod emergency;
 mod findings;
+mod lead;
 mod lifecycle;
 mod next_step;
 mod register;

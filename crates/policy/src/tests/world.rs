@@ -440,6 +440,7 @@ fn case(
         unsigned_emergencies_today: 0,
         panel: Vec::new(),
         panel_refusal: None,
+        needs_panel_elsewhere: false,
         order,
     }
 }

@@ -1708,6 +1708,7 @@ reasons-offence-never-answered = Wegen einer solchen Straftat wird nichts heraus
 reasons-speech-offence = Bei der Straftat geht es um Äußerungen oder um Politik.
 reasons-panel-decides-case-type = Über solche Fälle entscheidet das Grundrechtsgremium.
 reasons-panel-decides-forum = Über alle Fälle dieses Staates entscheidet das Grundrechtsgremium.
+reasons-panel-elsewhere = Ein anderer Rechtsraum, der diese Anordnung annimmt, würde sie dem Grundrechtsgremium vorlegen. Das sagt nichts darüber, wo Datensätze liegen.
 reasons-no-terms-violation = Die Tat verstößt nicht gegen die Nutzungsbedingungen.
 reasons-subject-convicted = Die Person ist schon verurteilt. Geht es darum, die Strafe zu vollstrecken?
 reasons-subject-is-victim = Die Person ist das Opfer eines Notfalls.

@@ -2070,6 +2070,7 @@ reasons-offence-never-answered = Nothing is disclosed for this kind of offence.
 reasons-speech-offence = The offence concerns speech or is political.
 reasons-panel-decides-case-type = The rights panel decides cases of this kind.
 reasons-panel-decides-forum = The rights panel decides all cases from this state.
+reasons-panel-elsewhere = Another jurisdiction that accepts this order would send it to the rights panel. This says nothing about where records are kept.
 reasons-no-terms-violation = The conduct does not breach the terms of service.
 reasons-subject-convicted = The person has already been convicted. Is the order meant to enforce the sentence?
 reasons-subject-is-victim = The person is the victim in an emergency.

@@ -1704,6 +1704,7 @@ reasons-offence-never-answered = Rien n'est communiqué pour une telle infractio
 reasons-speech-offence = L'infraction porte sur des propos ou sur la politique.
 reasons-panel-decides-case-type = Le collège des droits fondamentaux décide de ce type d'affaires.
 reasons-panel-decides-forum = Le collège des droits fondamentaux décide de toutes les affaires de cet État.
+reasons-panel-elsewhere = Une autre juridiction qui accepte cette injonction la soumettrait au collège des droits fondamentaux. Cela ne dit rien du lieu où des données sont conservées.
 reasons-no-terms-violation = Les faits n'enfreignent pas les conditions d'utilisation.
 reasons-subject-convicted = La personne est déjà condamnée. S'agit-il de l'exécution de la peine ?
 reasons-subject-is-victim = La personne est la victime d'une urgence.

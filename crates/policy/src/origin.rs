@@ -1,4 +1,4 @@
-//! Decides which jurisdictions do not accept an order for the last address.
+//! Decides which jurisdictions do not accept an order.
 //!
 //! # Security
 //! A jurisdiction is out of reach only if its approvers are certain to refuse the order (rules R01,
@@ -8,8 +8,11 @@ use std::collections::BTreeSet;
 
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::ticket::OrderTicket;
-use bailiwick_policy::{Policy, RuleId};
 use bailiwick_types::{Jurisdiction, Name};
+
+use crate::order::Order;
+use crate::policy::Policy;
+use crate::rule::RuleId;
 
 /// The facts about an order that decide where it is accepted. An unknown fact excludes no jurisdiction.
 #[derive(Clone, Copy, Debug)]
@@ -32,7 +35,16 @@ impl<'a> Origin<'a> {
         }
     }
 
-    /// Returns the jurisdictions of those `policies` that do not accept the order.
+    /// Returns the origin of an order.
+    pub fn of_order(order: &'a Order) -> Self {
+        Self {
+            forum: order.forum,
+            authority: Some(&order.authority),
+            instrument: Some(&order.instrument),
+        }
+    }
+
+    /// Returns the jurisdictions of those `policies` that do not accept the order for the last address.
     pub fn out_of_reach<'p>(
         self,
         policies: impl IntoIterator<Item = &'p Policy>,
@@ -41,7 +53,7 @@ impl<'a> Origin<'a> {
     }
 
     /// Works like [`Self::out_of_reach`], for any order.
-    pub(crate) fn refusing<'p>(
+    pub fn refusing<'p>(
         self,
         policies: impl IntoIterator<Item = &'p Policy>,
         is_for_last_address: bool,
@@ -77,18 +89,14 @@ impl<'a> Origin<'a> {
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_testkit::parties::name;
-
     use super::*;
 
-    const GERMAN: &str = include_str!("../../../../config/policies/EU.toml");
+    const GERMAN: &str = include_str!("../../../config/policies/EU.toml");
 
     #[test]
     fn a_jurisdiction_accepts_the_state_the_authority_the_instrument_and_the_kind() {
-        let (authority, instrument) = (
-            name("amtsgericht-berlin"),
-            name("european-production-order"),
-        );
+        let [authority, instrument] = ["amtsgericht-berlin", "european-production-order"]
+            .map(|name| name.parse::<Name>().expect("a name"));
         let origin = Origin {
             forum: "DE".parse().expect("a state"),
             authority: Some(&authority),
