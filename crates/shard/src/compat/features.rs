@@ -312,4 +312,6 @@ features! {
     SweepQueues = 21,
     /// A desk can enter a request or a hold for a caseworker who is also enrolled for intake.
     EnrolledClerks = 21,
+    /// An authority's hold goes to the reviewers, and can stand, whether or not it has records.
+    EmptyHolds = 21,
 }

@@ -4,7 +4,7 @@
 //!
 //! ```text
 //! received -> active -> extended | linked (to a request) -> released
-//! received -> rejected | cancelled | not-available (no records are in its scope)
+//! received -> rejected | cancelled | not-available (a moderation case without records)
 //! any hold that has not ended -> expired
 //! ```
 //! A hold that an authority asks for needs a ticket from an active authority in the register.
@@ -158,9 +158,8 @@ pub(crate) fn store_new_hold(
     if open.len() >= HOLDS_LIMIT {
         return Err(HoldRejection::TooMany { limit: HOLDS_LIMIT }.into());
     }
-    let is_available = is_available(machine, &order.scope)?;
-    // Mark the order as used only if there are records, so that an authority that asked too early
-    // can send the same ticket again.
+    let is_available = is_available(machine, &order.scope, &origin)?;
+    // A hold that ends at once does not use up its order.
     if let (HoldOrigin::Authority(ticket), true) = (&origin, is_available) {
         machine.store.put(HOLD_OF_ORDER, &ticket.order.0, &id.0)?;
     }
@@ -189,7 +188,18 @@ pub(crate) fn store_new_hold(
 /// another hold's capsules can still open do not count, because they are kept by extending that
 /// hold. The result is always true in a partitioned jurisdiction, whose home group cannot tell, and
 /// where the shard must behave like earlier builds, which do not check.
-fn is_available(machine: &Machine<'_>, scope: &[ScopeLine]) -> Result<bool, StoreError> {
+///
+/// # Security
+/// It is also true for an authority, which would otherwise learn from its hold's fate whether there
+/// are records.
+fn is_available(
+    machine: &Machine<'_>,
+    scope: &[ScopeLine],
+    origin: &HoldOrigin,
+) -> Result<bool, StoreError> {
+    if matches!(origin, HoldOrigin::Authority(_)) && machine.has(Feature::EmptyHolds)? {
+        return Ok(true);
+    }
     let store = machine.reader();
     let now = machine.stamp;
     if !tally::is_open(store)? || partitioning::count(store)? > 1 {
@@ -342,7 +352,7 @@ pub(crate) fn decide(
         // The records that existed when the hold was entered may have been lost since.
         let is_late = statement.action == HoldAction::Place
             && machine.has(Feature::SpentPeriods)?
-            && !is_available(machine, &row.order.scope)?;
+            && !is_available(machine, &row.order.scope, &row.origin)?;
         row.phase = match statement.action {
             HoldAction::Place if is_late => Phase::NotAvailable,
             HoldAction::Place => Phase::Active,

@@ -1,4 +1,4 @@
-//! Tests the requests that select no records. Until an order is cleared, nothing that an authority
+//! Tests the requests and holds that select no records. Until an order is cleared, nothing that an authority
 //! can be told depends on whether its targets have records.
 
 use std::collections::BTreeSet;
@@ -7,7 +7,10 @@ use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::approval::{Approval, Decision, RefusalCode};
 use bailiwick_envelope::assessment::{AssessedDisposition as Says, Assessment};
 use bailiwick_envelope::case::{Awaited, RequestView};
+use bailiwick_envelope::change::PreservationPhase as Phase;
+use bailiwick_envelope::hold::HoldAction;
 use bailiwick_envelope::leaf::LeafKind;
+use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::signers::{Grant, Right};
 use bailiwick_envelope::statement::Stated;
@@ -21,7 +24,9 @@ use bailiwick_types::{Category, Digest, RequestId, Role};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
+use crate::changes::{change, enrolment, entry};
 use crate::compat::version_before;
+use crate::holds;
 use crate::orders::{person, ticket};
 use crate::searches::{record, send};
 use crate::signed::{staff, trust};
@@ -335,6 +340,88 @@ fn an_order_takes_the_same_way_with_and_without_records_until_it_is_cleared() {
 fn the_two_worlds_differ_where_an_empty_request_ends_at_its_entry() {
     let shards = shards(version_before(Feature::OpenEmptyRequests));
     assert!((0..20).all(|seed| run_in_both(seed, &shards).is_err()));
+}
+
+/// Returns a shard in which a court may ask for holds, with or without the target's records.
+fn shard_for_holds(version: CommandVersion, has_records: bool) -> World {
+    let mut world = World::governed();
+    let enrolled = enrolment(&world, &entry("tribunal-paris", "martin"));
+    world.now = change(&mut world, &enrolled);
+    world.by("vault-1", CommandBody::Settle);
+    world.adopt_version(version);
+    world.by("vault-1", CommandBody::OpenReportPeriod);
+    let mut session = world.open("edge-1", 1);
+    let records = world.records_of(if has_records { TARGET } else { 1 }, 2);
+    world.append(&mut session, records);
+    world
+}
+
+/// Enters a court's hold, and lets invented things happen to it. Returns the shard's reply to each,
+/// with the hold's phase after it.
+fn run_hold(seed: u64, mut world: World) -> Vec<(Outcome, Phase)> {
+    let rng = &mut StdRng::seed_from_u64(seed);
+    let mut order = holds::order(&world, TARGET, 1);
+    order.authority = name("tribunal-paris");
+    let hold = order.id();
+    let mut ticket = ticket(TicketPriority::Routine);
+    (ticket.authority, ticket.signature) = (order.authority.clone(), None);
+    let enter = |world: &mut World, salt: u8| {
+        let origin = HoldOrigin::Authority(Box::new(ticket.clone()));
+        let mut order = Box::new(order.clone());
+        order.salt = [salt; 32];
+        world.by(
+            "intake-1",
+            CommandBody::Enter(Entry::Hold { order, origin }),
+        )
+    };
+    let mut seen = Vec::new();
+    let mut outcome = enter(&mut world, 1);
+    for step in 2..10 {
+        let view = query::hold(&world.store, hold).unwrap().expect("a hold");
+        seen.push((outcome, view.phase));
+        outcome = match rng.random_range(0..10) {
+            0..=3 => holds::agree(&mut world, hold, HoldAction::Place, view.until),
+            4 => holds::agree(&mut world, hold, HoldAction::Refuse, view.until),
+            5 => holds::agree(&mut world, hold, HoldAction::Extend, view.until.plus(DAY)),
+            6 => holds::agree(&mut world, hold, HoldAction::Release, view.until),
+            7 => world.by("intake-1", CommandBody::CancelHold { hold }),
+            8 => enter(&mut world, step),
+            _ => {
+                world.now = world.now.plus(DAY * 61);
+                world.by("vault-1", CommandBody::Settle)
+            }
+        };
+    }
+    seen
+}
+
+#[test]
+fn an_authoritys_hold_takes_the_same_steps_with_and_without_records() {
+    let [full, empty] = [true, false].map(|has| shard_for_holds(CommandVersion::NEWEST, has));
+    let mut phases = Vec::new();
+    for seed in 0..100 {
+        let seen = run_hold(seed, full.clone());
+        assert_eq!(seen, run_hold(seed, empty.clone()), "seed {seed}");
+        phases.extend(seen.into_iter().map(|(_, phase)| phase));
+    }
+    for phase in [
+        Phase::Active,
+        Phase::Extended,
+        Phase::Released,
+        Phase::Rejected,
+        Phase::Cancelled,
+        Phase::Expired,
+    ] {
+        assert!(phases.contains(&phase), "{phase:?}");
+    }
+}
+
+#[test]
+fn the_two_worlds_differ_where_an_empty_hold_ends_at_its_entry() {
+    for (has_records, phase) in [(true, Phase::Received), (false, Phase::NotAvailable)] {
+        let world = shard_for_holds(version_before(Feature::EmptyHolds), has_records);
+        assert_eq!(run_hold(0, world)[0].1, phase);
+    }
 }
 
 fn entered_empty(order: Order) -> (World, RequestId) {
