@@ -124,7 +124,7 @@ fn apply_blocks<'a>(
     for block in list {
         let stored = block
             .map_err(Stop::from)
-            .and_then(|block| blocks::append(&mut machine, &block));
+            .and_then(|block| blocks::append(&mut machine, &block, retention::late::choose));
         results.push(match stored {
             Ok(stored) => Ok(stored),
             Err(Stop::Rejected(rejection)) => Err(rejection),

@@ -314,4 +314,6 @@ features! {
     EnrolledClerks = 21,
     /// An authority's hold goes to the reviewers, and can stand, whether or not it has records.
     EmptyHolds = 21,
+    /// A record that arrives after its subject's erasure is stored if the purge would keep it.
+    LateRecords = 21,
 }

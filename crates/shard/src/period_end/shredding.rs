@@ -13,7 +13,7 @@ use crate::keys::live_periods::{self, Stage};
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::partitioning::count;
-use crate::records::{indexes, numbers, sweep_queue, tokens};
+use crate::records::{indexes, late_records, numbers, sweep_queue, tokens};
 use crate::rejection::{ErasureRejection, RetentionRejection};
 use crate::retention::{self, partitioned};
 use crate::state::rows::{PeriodRow, PeriodStatistics, SessionRow, parse, read};
@@ -95,6 +95,7 @@ fn drop_records(machine: &mut Machine<'_>, number: u32) -> Result<u64, StoreErro
     let statistics: PeriodStatistics =
         read(machine.reader(), STATISTICS, &key)?.unwrap_or_default();
     numbers::endings::before_dropping(machine, number)?;
+    late_records::forget(machine, number)?;
     let state = &mut machine.state;
     state.records = state.records.saturating_sub(statistics.records);
     state.phones = state.phones.saturating_sub(statistics.phones);

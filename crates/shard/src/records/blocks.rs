@@ -5,12 +5,14 @@
 //! stored is reported individually, and never causes the block to be rejected. The `duplicates`
 //! module finds such records.
 
+use std::collections::BTreeSet;
+
 use bailiwick_envelope::DecodeError;
 use bailiwick_envelope::block::{BlockPlace, BorrowedBlock, root_of_leaves};
 use bailiwick_envelope::leaf::LeafContent;
 pub(crate) use bailiwick_envelope::loss::MINUTE_LEAD;
 use bailiwick_envelope::numbers::NumberTag;
-use bailiwick_envelope::rank::Rank;
+use bailiwick_envelope::rank::{EventTime, Rank};
 use bailiwick_tlog::chunk_roots;
 use bailiwick_types::limits::{HEADER_CLOCK_SKEW, SESSION_GRACE};
 use bailiwick_types::store::StoreError;
@@ -18,6 +20,7 @@ use bailiwick_types::{Category, Digest, Timestamp};
 use bytes::Bytes;
 
 use super::duplicates::{KnownIds, StoredId};
+use super::late_records::{self, Chooser, LateRecord};
 use super::sessions::{SessionPlace, place_of_blocks};
 use super::{numbers, removal_budget, stored_blocks, sweep_queue, tokens, tombstones};
 use crate::administration::enrolment::edge_key;
@@ -57,6 +60,7 @@ pub(crate) struct IncomingBlock<'a> {
 pub(crate) fn append(
     machine: &mut Machine<'_>,
     incoming: &IncomingBlock<'_>,
+    choose_late: Chooser,
 ) -> Result<BlockStored, Stop> {
     let block = if incoming.may_have_tokens {
         BorrowedBlock::from_wire(incoming.wire)
@@ -75,7 +79,7 @@ pub(crate) fn append(
         let reason = "expected one rank for each record".to_owned();
         return Err(BlockRejection::Malformed { reason }.into());
     }
-    check_and_store(machine, block, incoming)
+    check_and_store(machine, block, incoming, choose_late)
 }
 
 fn malformed(error: DecodeError) -> BlockRejection {
@@ -88,6 +92,7 @@ fn check_and_store(
     machine: &mut Machine<'_>,
     block: BorrowedBlock<'_>,
     incoming: &IncomingBlock<'_>,
+    choose_late: Chooser,
 ) -> Result<BlockStored, Stop> {
     let sid = block.manifest.sid;
     let unknown = BlockRejection::UnknownSession(sid);
@@ -130,23 +135,19 @@ fn check_and_store(
         None => KnownIds::new(period, before),
     };
     sweep_queue::store(machine, period, number, &block, is_lasting)?;
-    let duplicates = store_records(machine, &known, number, &block, &incoming.ranks)?;
+    let ranks = &incoming.ranks;
+    let (duplicates, late) = store_records(machine, &known, number, &block, ranks, choose_late)?;
+    let mut dropped = duplicates.clone();
+    dropped.retain(|index| !late.contains(&(index & INDEX_BITS)));
     if incoming.may_have_tokens {
-        tokens::store(machine, period, number, &session, &block, &duplicates)?;
+        tokens::store(machine, period, number, &session, &block, &dropped)?;
     }
     if is_lasting {
         numbers::checks::begin(machine)?;
     }
-    numbers::store(
-        machine,
-        period,
-        number,
-        &block,
-        &duplicates,
-        &incoming.numbers,
-    )?;
+    numbers::store(machine, period, number, &block, &dropped, &incoming.numbers)?;
     let manifest = ManifestRow {
-        dropped: duplicates
+        dropped: dropped
             .iter()
             .map(|index| index & INDEX_BITS)
             .map(|index| (index, leaves[usize::from(index)].into()))
@@ -264,29 +265,44 @@ fn check_root(
 }
 
 /// Stores a block's new records, and returns the indices of those whose id was already stored or
-/// whose subject was erased.
+/// whose subject was erased. The second result has those of the latter that are stored all the same.
 fn store_records(
     machine: &mut Machine<'_>,
     known: &KnownIds<'_>,
     session: u32,
     block: &BorrowedBlock<'_>,
     ranks: &[Rank],
-) -> Result<Vec<u16>, StoreError> {
+    choose_late: Chooser,
+) -> Result<(Vec<u16>, BTreeSet<u16>), StoreError> {
     let period = known.period();
     let mut statistics: PeriodStatistics =
         read(machine.reader(), STATISTICS, &period.to_be_bytes())?.unwrap_or_default();
-    let records_before = statistics.records;
-    let phones_before = statistics.phones;
+    let rank_of = |index: u16| ranks.get(usize::from(index)).copied().unwrap_or_default();
     let erased = tombstones::covered_records(machine.reader(), &block.records, ranks)?;
+    let late: Vec<LateRecord> = (0_u16..)
+        .zip(&block.records)
+        .filter(|(index, _)| erased[usize::from(*index)])
+        .map(|(index, record)| LateRecord {
+            index,
+            id: record.record,
+            subject: record.subject,
+            category: record.category,
+            time: EventTime::new(record.minute, rank_of(index)),
+        })
+        .collect();
+    let late = choose_late(machine, &late)?;
+    let (mut new_records, mut new_phones) = (0, 0);
     let mut duplicates = Vec::new();
     let mut lookups = known.look_up(machine.reader(), &block.records)?;
     for (index, record) in (0_u16..).zip(&block.records) {
         // Check this first, because reporting a held record as a duplicate would reveal the hold.
-        if erased[usize::from(index)] {
+        let is_erased = erased[usize::from(index)];
+        if is_erased {
             duplicates.push(index | ERASED);
-            continue;
-        }
-        if let Some(stored) = known.find(machine.reader(), index, record, &mut lookups)? {
+            if !late.contains(&index) {
+                continue;
+            }
+        } else if let Some(stored) = known.find(machine.reader(), index, record, &mut lookups)? {
             duplicates.push(match stored {
                 StoredId::Same => index,
                 StoredId::Other => index | CONFLICT,
@@ -299,28 +315,37 @@ fn store_records(
             index,
         };
         let place = known.encode_place(position);
-        let rank = ranks.get(usize::from(index)).copied().unwrap_or_default();
+        let rank = rank_of(index);
         let subject_key = subject_key(&record.subject, record.minute, record.category, position);
         // The order of the rows must not change, because replicas of different releases compare a
         // checksum of their writes.
-        machine.store.put_many(&[
+        let rows = [
             (records(period), place.position(), record.row),
-            (subjects(period), &subject_key, rank.as_bytes()),
-            (record_ids(period), &record.record.0, place.as_bytes()),
-        ])?;
+            (subjects(period), &subject_key[..], rank.as_bytes()),
+            (record_ids(period), &record.record.0[..], place.as_bytes()),
+        ];
+        let phones = u64::from(record.category == Category::Phone);
+        if is_erased {
+            machine.store.put_many(&rows[..2])?;
+            late_records::mark(machine, period, position, record.category)?;
+        } else {
+            machine.store.put_many(&rows)?;
+            new_records += 1;
+            new_phones += phones;
+        }
         statistics.records += 1;
-        statistics.phones += u64::from(record.category == Category::Phone);
+        statistics.phones += phones;
         statistics.first_minute = statistics.first_minute.min(record.minute);
         statistics.last_minute = statistics.last_minute.max(record.minute);
     }
     removal_budget::note_size(machine)?;
-    machine.state.records += statistics.records - records_before;
-    machine.state.phones += statistics.phones - phones_before;
+    machine.state.records += new_records;
+    machine.state.phones += new_phones;
     write(
         machine.store,
         STATISTICS,
         &period.to_be_bytes(),
         &statistics,
     )?;
-    Ok(duplicates)
+    Ok((duplicates, late))
 }

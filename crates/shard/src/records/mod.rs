@@ -9,6 +9,7 @@ pub(crate) mod duplicates;
 pub(crate) mod in_scope;
 pub(crate) mod indexes;
 pub(crate) mod last_address;
+pub(crate) mod late_records;
 pub(crate) mod lookups;
 pub(crate) mod numbers;
 pub(crate) mod origins;

@@ -10,6 +10,9 @@ use crate::machine::Machine;
 use crate::state::rows::{array, corrupt, write};
 use crate::state::tables::PURGES;
 
+/// The delay before held records are checked again.
+pub(crate) const RECHECK_HELD: Duration = Duration::from_secs(3600);
+
 /// The progress of a pass over one subject's records.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct PassRow {
@@ -25,7 +28,7 @@ pub(crate) struct PassRow {
     pub(crate) owed_until: Option<Timestamp>,
 }
 
-pub(crate) fn key(due: Timestamp, subject: &SubjectPseudonym) -> Vec<u8> {
+fn key(due: Timestamp, subject: &SubjectPseudonym) -> Vec<u8> {
     [&due.0.to_be_bytes()[..], &subject.0].concat()
 }
 
@@ -43,4 +46,23 @@ pub(crate) fn schedule(
 ) -> Result<(), StoreError> {
     let key = key(machine.deletion_time().plus(delay), subject);
     write(machine.store, PURGES, &key, &PassRow::default())
+}
+
+/// Schedules a further pass over an erased subject's records.
+pub(crate) fn repeat(
+    machine: &mut Machine<'_>,
+    subject: &SubjectPseudonym,
+    due: Timestamp,
+) -> Result<(), StoreError> {
+    let repeat = PassRow {
+        is_repeat: true,
+        ..PassRow::default()
+    };
+    // A newer erasure of this subject may be scheduled for the same time, and its row must not be
+    // replaced.
+    let key = key(due, subject);
+    if machine.store.get(PURGES, &key)?.is_none() {
+        write(machine.store, PURGES, &key, &repeat)?;
+    }
+    Ok(())
 }

@@ -19,7 +19,7 @@ use crate::machine::Machine;
 use crate::state::rows::{self, corrupt, parse, write};
 use crate::state::tables::TOMBSTONES;
 
-fn key(subject: &SubjectPseudonym) -> [u8; 32] {
+pub(super) fn key(subject: &SubjectPseudonym) -> [u8; 32] {
     let digest = hash(HashTag::Salt, |e| {
         e.bytes(&subject.0).text("erased subject");
     });
@@ -132,8 +132,8 @@ fn latest_erased_minute(store: &dyn ReadStore) -> Result<Option<Minute>, StoreEr
     rows::read(store, TOMBSTONES, &[])
 }
 
-/// Returns for each record of a block whether it is from before its subject's erasure, and so must
-/// not be stored. `ranks` has one rank for each record, or is empty. Records that are newer than
+/// Returns for each record of a block whether it is from before its subject's erasure.
+/// `ranks` has one rank for each record, or is empty. Records that are newer than
 /// every erasure need no lookup.
 pub(crate) fn covered_records(
     store: &dyn ReadStore,

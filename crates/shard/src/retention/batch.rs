@@ -11,6 +11,7 @@ use super::guard::Guard;
 use super::{Pass, RECHECK_HELD, RECORDS_PER_STEP};
 use crate::machine::Machine;
 use crate::records::blocks::CHUNK;
+use crate::records::late_records::is_late;
 use crate::records::sweep_queue::{self as queue, Listed, Run};
 use crate::state::rows::{PlacedRecord, array, corrupt, parse, rows_after, rows_between, write};
 use crate::state::tables::{Position, records, sweep_queue};
@@ -153,7 +154,7 @@ impl Batch<'_> {
         let (category, minute) = (record.category, record.minute);
         if self.is_due(category, minute) {
             if self.guard.keeps(&record)? {
-                self.pass.held += 1;
+                self.pass.held += u64::from(!is_late(self.store, self.pass.period, position)?);
                 self.pass.next = self.pass.next.min(self.now.plus(RECHECK_HELD));
             } else {
                 self.gone.push((position, record));

@@ -107,6 +107,20 @@ impl<'a> Guard<'a> {
         Ok(lines)
     }
 
+    /// Returns the lines about a subject as the holds and requests state them, without the numbers that
+    /// they carry into their windows.
+    pub(super) fn scope_about(
+        &mut self,
+        subject: &SubjectPseudonym,
+    ) -> Result<Vec<ScopeLine>, StoreError> {
+        let mut lines = Vec::new();
+        for place in self.index_entries(subject)? {
+            let scope = self.active_scope(place)?.iter();
+            lines.extend(scope.filter(|line| line.subject == *subject).cloned());
+        }
+        Ok(lines)
+    }
+
     /// Returns the entries that the `HELD` index has for a subject.
     fn index_entries(&self, subject: &SubjectPseudonym) -> Result<Vec<Place>, StoreError> {
         let place = |key: &[u8]| -> Result<Place, StoreError> {

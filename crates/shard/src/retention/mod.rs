@@ -22,6 +22,7 @@ pub(crate) mod backdated;
 mod batch;
 mod cohorts;
 pub(crate) mod guard;
+pub(crate) mod late;
 pub(crate) mod numbers;
 pub(crate) mod partitioned;
 pub(crate) mod purge;
@@ -45,13 +46,13 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::records::numbers::{checks, endings};
 use crate::records::reader::RecordReader;
-use crate::records::{indexes, sweep_queue, tokens};
+use crate::records::{indexes, late_records, sweep_queue, tokens};
 use crate::state::rows::{
     PeriodStatistics, PlacedRecord, corrupt, read, read_numbered, statistics, write,
 };
 use crate::state::tables::{
-    STATISTICS, SWEEP, SWEPT, UNLOGGED, block_key, manifests, record_ids, records, subject_key,
-    subjects,
+    Position, STATISTICS, SWEEP, SWEPT, UNLOGGED, block_key, manifests, record_ids, records,
+    subject_key, subjects,
 };
 
 use crate::administration::retention_terms::retention_terms;
@@ -170,7 +171,9 @@ pub fn view(store: &dyn ReadStore, now: Timestamp) -> Result<RetentionView, Stor
     let row: SweepRow = read(store, SWEEP, &[])?.unwrap_or_default();
     let mut view = RetentionView {
         terms: retention_terms(store, now)?.ok(),
-        deleted: row.deleted,
+        deleted: row
+            .deleted
+            .saturating_sub(late_records::count_deleted(store)?),
         shredded: erasures::count_shredded(store)?,
         ..RetentionView::default()
     };
@@ -182,9 +185,10 @@ pub fn view(store: &dyn ReadStore, now: Timestamp) -> Result<RetentionView, Stor
     };
     let now = deletion_time(store, now)?;
     view.due_since = checks::due_since(store, &terms, now)?;
-    for (turn, _, statistics) in sweep_schedule(store, &terms)? {
+    for (turn, period, statistics) in sweep_schedule(store, &terms)? {
         if turn <= now {
-            view.unswept += statistics.records;
+            let late = late_records::count(store, period)?;
+            view.unswept += statistics.records.saturating_sub(late.records);
             view.due_since = Some(view.due_since.map_or(turn, |since| since.min(turn)));
         }
     }
@@ -366,8 +370,9 @@ fn erase(machine: &mut Machine<'_>, period: u32, gone: &[PlacedRecord]) -> Resul
     }
     let same =
         |(a, _): &PlacedRecord, (b, _): &PlacedRecord| (a.session, a.block) == (b.session, b.block);
+    let late = late_records::unmark(machine, period, gone)?;
     for block in gone.chunk_by(same) {
-        erase_in_block(machine, period, block)?;
+        erase_in_block(machine, period, block, &late)?;
     }
     tokens::erase(machine, period, gone)?;
     crate::records::numbers::erase(machine, period, gone)?;
@@ -384,11 +389,13 @@ fn erase(machine: &mut Machine<'_>, period: u32, gone: &[PlacedRecord]) -> Resul
     write(machine.store, STATISTICS, &key, &statistics)
 }
 
-/// Deletes records of one block, and stores their leaf hashes with its manifest.
+/// Deletes records of one block, and stores their leaf hashes with its manifest. The records at the
+/// positions in `late` have no row in the index of ids.
 fn erase_in_block(
     machine: &mut Machine<'_>,
     period: u32,
     gone: &[PlacedRecord],
+    late: &BTreeSet<Position>,
 ) -> Result<(), StoreError> {
     let Some((first, _)) = gone.first() else {
         return Ok(());
@@ -409,7 +416,9 @@ fn erase_in_block(
         let subject = subject_key(&record.subject, minute, category, *position);
         machine.store.delete(records(period), &position.key())?;
         machine.store.delete(subjects(period), &subject)?;
-        machine.store.delete(record_ids(period), &record.record.0)?;
+        if !late.contains(position) {
+            machine.store.delete(record_ids(period), &record.record.0)?;
+        }
     }
     manifest.dropped.sort_unstable_by_key(|(index, _)| *index);
     let key = block_key(first.session, first.block);

@@ -16,22 +16,21 @@ use bailiwick_envelope::request::ScopeLine;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{RecordId, SubjectPseudonym, Timestamp};
 
-use super::RECORDS_PER_STEP;
 use super::guard::Guard;
 use super::subject_erasure::{ErasurePlan, carry_out, note_open_requests};
 use super::subject_records::{Lifetimes, known_terms, list_records};
+use super::{RECORDS_PER_STEP, late};
 use crate::clock_jump::deletion_time;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
+use crate::records::late_records::is_late;
 use crate::records::numbers::reports;
-use crate::records::purge_queue::{PassRow, key, key_parts};
+use crate::records::purge_queue::{self, PassRow, RECHECK_HELD, key_parts};
 use crate::state::rows::{parse, rows_after, statistics, write};
 use crate::state::tables::{PURGES, record_ids, subject_key};
 
 /// The maximum number of subjects in one step. Each costs one lookup in every key period.
 const SUBJECTS_PER_STEP: usize = 64;
-/// The delay before held records are checked again.
-const RECHECK_HELD: Duration = Duration::from_secs(3600);
 /// The longest delay before an erased subject's records are checked again, if the policy's minimum
 /// retention still keeps them. That retention ends record by record, and every pass that deletes
 /// some adds a leaf to the log.
@@ -73,6 +72,7 @@ pub(crate) fn step(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
             break;
         }
         let mut pass: PassRow = parse(PURGES, &value)?;
+        let awaited = late::review(machine, terms, &subject)?;
         let (found, staying) = examine(machine, terms, subject, &mut pass, &mut room)?;
         for (period, id) in staying {
             machine.store.delete(record_ids(period), &id.0)?;
@@ -85,17 +85,8 @@ pub(crate) fn step(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
             break;
         }
         machine.store.delete(PURGES, &old_key)?;
-        if let Some(next) = pass.next_at(now) {
-            let repeat = PassRow {
-                is_repeat: true,
-                ..PassRow::default()
-            };
-            // A newer erasure of this subject may be scheduled for the same time, and its row must
-            // not be replaced.
-            let key = key(next, &subject);
-            if machine.store.get(PURGES, &key)?.is_none() {
-                write(machine.store, PURGES, &key, &repeat)?;
-            }
+        if let Some(next) = pass.next_at(now).into_iter().chain(awaited).min() {
+            purge_queue::repeat(machine, &subject, next)?;
         } else {
             reports::forget(machine, &subject)?;
         }
@@ -164,7 +155,8 @@ fn examine(
                 gone.push(record.read(store)?);
                 continue;
             }
-            if !pass.is_repeat {
+            // A late record's id is in no index, and another record may have it there.
+            if !pass.is_repeat && !is_late(store, period, record.position)? {
                 staying.push((period, record.read(store)?.1.record));
             }
         }

@@ -24,7 +24,7 @@ use super::cohorts::Allowance;
 use super::guard::Guard;
 use super::numbers::earliest_place;
 use super::subject_records::{Lifetimes, known_terms, list_records};
-use super::{SweepRow, check_terms, erase};
+use super::{SweepRow, check_terms, erase, late};
 use crate::administration::enrolment::{check_sender, edge_key};
 use crate::administration::thefts;
 use crate::cases::held_index::note_requests;
@@ -33,10 +33,10 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::partitioning::layout;
 use crate::records::blocks::MINUTE_LEAD;
-use crate::records::indexes;
 use crate::records::numbers::{endings, number_periods, number_records, reports};
 use crate::records::removal_budget::Removal;
 use crate::records::tombstones::{self, Source};
+use crate::records::{indexes, late_records};
 use crate::rejection::{BlockRejection, HoldRejection, Rejection, RetentionRejection};
 use crate::state::rows::{Place, PlacedRecord, read, statistics, write};
 use crate::state::tables::{SWEEP, subject_bound};
@@ -68,6 +68,7 @@ pub(crate) fn erase_subject(
             subject,
             whole(LAST_MINUTE),
         )?;
+        let previous = tombstones::read(machine.reader(), &subject)?;
         tombstones::place(
             machine,
             &subject,
@@ -75,9 +76,11 @@ pub(crate) fn erase_subject(
             CLERKS_HEAD_START,
             Source::Clerk,
         )?;
+        late_records::await_numbers(machine, &subject, previous)?;
         terms
     };
     note_open_requests(machine)?;
+    late::review(machine, terms, &subject)?;
     let found = plan_erasure(machine, terms, subject)?;
     let receipt = carry_out(machine, subject, &found)?;
     // The outcome omits the subject, because remembered outcomes outlive the erased records.
@@ -137,11 +140,13 @@ pub(crate) fn delete_account(
         at = latest_time(machine, subject, at)?;
     }
     charge(machine, Removal::Deletion, terms, subject, at)?;
+    let previous = tombstones::read(machine.reader(), &subject)?;
     tombstones::place(machine, &subject, at, Duration::ZERO, Source::Edge(backend))?;
     // The minimum retention of a number may count from its end.
     if matches!(deleted_at, DeletedAt::Minute(_)) {
         endings::end_erased(machine, &subject, Minute(last.0.saturating_add(1)))?;
     } else {
+        late_records::await_numbers(machine, &subject, previous)?;
         reports::record_deletion(machine, backend, &subject, at)?;
     }
     let kept_until = terms
@@ -285,6 +290,7 @@ pub(super) fn carry_out(
     subject: SubjectPseudonym,
     found: &ErasurePlan,
 ) -> Result<ErasureReceipt, StoreError> {
+    late::keep_ends(machine, &subject, &found.gone)?;
     let mut erased = 0;
     let mut indexed = Vec::new();
     let mut deleted = endings::DeletedMinutes::new();

@@ -120,6 +120,10 @@
 //!                              "by" | hash of theft and operator 32         TheftDeclaration
 //! 115   -    DELETION_SOURCES  hash of subject 32                           a list of Deletion
 //!                             hash of subject 32 | "covered"               a list of Report
+//! 191   -    AWAITED_NUMBERS   hash of subject 32                           AwaitedRow
+//!                              (empty)                                      the late records deleted, u64
+//! 192   p    LATE_MARKS        position 8                                   (empty)
+//!                              (empty)                                      LateCount
 //! 116   -    LOSSES            "open" or "closed"                           its start, or a list of Loss
 //! 122   -    UNCONFIRMED_REPORTS  as in NUMBER_REPORTS                      Report
 //! 123   -    UNCONFIRMED_QUEUE    arrival u64 | the key in table 122        the subject
@@ -246,6 +250,7 @@ pub(crate) const ERASED_TODAY: Table = Table::new(112);
 pub(crate) const DAILY_SIZES: Table = Table::new(113);
 pub(crate) const THEFTS: Table = Table::new(114);
 pub(crate) const DELETION_SOURCES: Table = Table::new(115);
+pub(crate) const AWAITED_NUMBERS: Table = Table::new(191);
 pub(crate) const LOSSES: Table = Table::new(116);
 pub(crate) const SIGNER_ROSTERS: Table = Table::new(130);
 pub(crate) const ROSTER_EXTENSIONS: Table = Table::new(141);
@@ -363,6 +368,11 @@ pub(crate) const fn nonces(period: u32) -> Table {
 /// Returns the table of a period's phone records, keyed by subject and minute.
 pub(crate) const fn numbers(period: u32) -> Table {
     Table::of_period(55, period)
+}
+
+/// Returns the table that marks those of a period's records which arrived after their erasure.
+pub(crate) const fn late_marks(period: u32) -> Table {
+    Table::of_period(192, period)
 }
 
 /// Returns the table that finds a period's records by their search tokens.

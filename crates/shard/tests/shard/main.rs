@@ -33,6 +33,7 @@ mod home_proofs;
 mod indexes;
 mod kept;
 mod lapse;
+mod late_records;
 mod left_open;
 mod limits;
 mod log;

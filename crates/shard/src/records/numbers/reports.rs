@@ -37,7 +37,7 @@ use crate::daily_budget::spend_budget;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::records::removal_budget::{ENDINGS_A_DAY, Removal};
-use crate::records::tombstones;
+use crate::records::{late_records, tombstones};
 use crate::state::PAGE;
 use crate::state::rows::{Place, SessionRow, parse, read_required, rows_between, write};
 use crate::state::tables::{ENDINGS, NUMBER_REPORTS, sessions};
@@ -45,6 +45,9 @@ use crate::state::tables::{ENDINGS, NUMBER_REPORTS, sessions};
 /// The most endings that are kept for one subject and instant. Only the first is charged, so without
 /// a limit a backend could fill the store for free. An account has only one number to end.
 const ENDINGS_PER_INSTANT: usize = 8;
+/// The number of a subject's endings at which the shard stops awaiting its late numbers. No budget counts
+/// most of the rows that it keeps for those.
+const ROWS_WHILE_AWAITING: usize = 512;
 /// How long after the declaration of a theft an edge may still store a copy of the thief's event. The
 /// partitions take the declaration one after another, and the copy's call can be repeated.
 const COPIES_ARRIVE_WITHIN: Duration = Duration::from_secs(3 * 60);
@@ -540,11 +543,12 @@ fn record_late_number(
 ) -> Result<(), StoreError> {
     let mut history = History::read(machine.reader(), periods, subject, report.at.minute)?;
     if !history.apply(machine.reader(), &report)? {
-        return Ok(());
+        (report.cause, report.is_copy) = (Cause::Number(NumberTag::NONE), true);
+        return store_if_awaited(machine, &history, subject, report);
     }
     // If the tags cannot be compared, the late number may only repeat the stored one.
     let is_uncertain = report.is_copy && report.cause == Cause::Elsewhere(NumberTag::NONE);
-    if is_uncertain || !spend_budget(machine, ENDINGS, b"late", 1, ENDINGS_A_DAY)? {
+    if is_uncertain || !spend_on_late_number(machine)? {
         if matches!(report.cause, Cause::Refused(_))
             && !free_rows::admit(machine, subject, &report)?
         {
@@ -553,6 +557,11 @@ fn record_late_number(
         (report.cause, report.is_copy) = (Cause::Number(NumberTag::NONE), true);
     }
     store_if_effective(machine, periods, subject, report)
+}
+
+/// Charges the daily budget of [`record_late_number`], and returns false if it has no room.
+pub(crate) fn spend_on_late_number(machine: &mut Machine<'_>) -> Result<bool, StoreError> {
+    spend_budget(machine, ENDINGS, b"late", 1, ENDINGS_A_DAY)
 }
 
 /// Works like [`record_late_number`] for a number that is too old. If the policy keeps numbers in use,
@@ -631,9 +640,30 @@ fn store_if_effective(
 ) -> Result<(), StoreError> {
     let mut history = History::read(machine.reader(), periods, subject, report.at.minute)?;
     if history.apply(machine.reader(), &report)? {
-        store(machine, &history, subject, report)?;
+        store(machine, &history, subject, report)
+    } else {
+        store_if_awaited(machine, &history, subject, report)
     }
-    Ok(())
+}
+
+/// Stores an ending that changes nothing now, if the number that it ends may still arrive and be kept.
+fn store_if_awaited(
+    machine: &mut Machine<'_>,
+    history: &History,
+    subject: &SubjectPseudonym,
+    report: Report,
+) -> Result<(), StoreError> {
+    let reader = machine.reader();
+    // A repeated report keeps its sender and its time of arrival.
+    if !late_records::is_awaited(reader, subject, report.at)?
+        || reader.get(NUMBER_REPORTS, &report.key(subject))?.is_some()
+    {
+        return Ok(());
+    }
+    if read_rows(reader, NUMBER_REPORTS, subject, LAST_MINUTE)?.len() >= ROWS_WHILE_AWAITING {
+        return late_records::stop_awaiting(machine, subject);
+    }
+    store(machine, history, subject, report)
 }
 
 /// Writes an ending, and schedules the deletion of the number that it may have ended.
