@@ -316,4 +316,6 @@ features! {
     EmptyHolds = 21,
     /// A record that arrives after its subject's erasure is stored if the purge would keep it.
     LateRecords = 21,
+    /// An ending that names a record puts it in doubt if it is not dated after that record.
+    EarlyEndings = 21,
 }

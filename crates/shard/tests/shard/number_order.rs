@@ -549,6 +549,41 @@ fn an_ending_that_cannot_be_matched_leaves_the_number_in_doubt() {
     );
 }
 
+/// The ending has the record's own time, comes from a slow clock, or has only the date.
+#[test]
+fn an_ending_that_is_not_later_than_the_record_it_names_leaves_it_in_doubt() {
+    let confirmed = time(30, 17_000);
+    let in_doubt = [(ago(30), NumberEnd::NotBefore(ago(30)))];
+    for number in [1, CONCEALED] {
+        for ended in [confirmed, time(30, 15_000), time(31, 0)] {
+            let events = [
+                (confirmed, Event::Confirm(number)),
+                (ended, Event::EndRecord(number, confirmed)),
+            ];
+            in_every_order(&ready(), &events, &|world| {
+                assert_eq!(spans(world, 2, 1), in_doubt, "{events:?}");
+            });
+
+            let mut world = World::governed();
+            world.adopt_version(version_before(Feature::EarlyEndings));
+            store(&mut world, Some(number), confirmed);
+            let open = [(ago(30), NumberEnd::Open)];
+            let (mut upgraded, kind) = (world.clone(), EndingKind::Record(id(confirmed)));
+            let reply = report(&mut world, kind, ended);
+            assert_eq!(spans(&world, 2, 1), open);
+            world.adopt();
+            assert_eq!(spans(&world, 2, 1), in_doubt, "a stored ending counts");
+
+            upgraded.adopt();
+            let unmatched = report(&mut upgraded, EndingKind::Record(id(START)), ended);
+            assert_eq!((unmatched, &spans(&upgraded, 2, 1)[..]), (reply, &open[..]));
+            let copy = Ending::new(subject(1), event_time(ended), kind).for_other_case();
+            report_all(&mut upgraded, vec![copy]);
+            assert_eq!(spans(&upgraded, 2, 1), in_doubt, "a copy counts");
+        }
+    }
+}
+
 #[test]
 fn a_number_that_was_ended_late_is_deleted_after_a_delay_and_stays_ended() {
     let mut world = numbers_in_use::ready();

@@ -276,12 +276,13 @@ impl History {
         doubt: Option<Doubt>,
     ) -> Result<bool, StoreError> {
         let minute = report.at.minute;
+        let mut has_changed = self.doubt_later_record(store, report, doubt)?;
         let (named_place, named_tag) = match report.cause {
             Cause::Number(tag) => (None, Some(tag)),
             Cause::Record(_, Some(tag)) if tag != NumberTag::NONE => (None, Some(tag)),
             Cause::Record(id, _) => match self.find_record(store, id, minute)? {
                 Some(record) => (Some(record.place()), Some(record.row().tag)),
-                None => return Ok(false),
+                None => return Ok(has_changed),
             },
             Cause::AnyNumber
             | Cause::Elsewhere(_)
@@ -319,7 +320,6 @@ impl History {
         let last = self.last_where(minute, is_before).copied();
         let first_minute = last.map_or(minute, |last| last.minute);
         let range = self.0.len() - self.since(first_minute).len()..self.until(minute).len();
-        let mut has_changed = false;
         for record in &mut self.0[range] {
             let is_last = is_before(record) && last.is_some_and(|last| last.is_same_moment(record));
             let is_unordered = record.time().compare(report.at).is_none();
@@ -328,6 +328,34 @@ impl History {
                 Some(true) | None if is_last || is_unordered => record.note_doubt(minute, doubt),
                 _ => false,
             };
+        }
+        Ok(has_changed)
+    }
+
+    /// Puts a record in doubt from its own minute on, if the ending names it but is not dated after it.
+    /// The sender's clock may be slow or coarse, so the number has probably ended, at an unknown time.
+    fn doubt_later_record(
+        &mut self,
+        store: &dyn ReadStore,
+        report: &Report,
+        doubt: Option<Doubt>,
+    ) -> Result<bool, StoreError> {
+        let Cause::Record(id, tag) = report.cause else {
+            return Ok(false);
+        };
+        let mut has_changed = false;
+        for record in &mut self.0 {
+            // An ending has a tag only if its record is not from a later minute.
+            if record
+                .time()
+                .compare(report.at)
+                .is_some_and(Ordering::is_ge)
+                && (tag.is_none() || record.minute == report.at.minute)
+                && record.id(store)? == Some(id)
+                && has_feature(store, Feature::EarlyEndings)?
+            {
+                has_changed |= record.note_doubt(record.minute, doubt);
+            }
         }
         Ok(has_changed)
     }

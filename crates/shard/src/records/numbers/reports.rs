@@ -638,7 +638,11 @@ fn store_if_effective(
     subject: &SubjectPseudonym,
     report: Report,
 ) -> Result<(), StoreError> {
-    let mut history = History::read(machine.reader(), periods, subject, report.at.minute)?;
+    let last = match report.cause {
+        Cause::Record(..) if machine.has(Feature::EarlyEndings)? => LAST_MINUTE,
+        _ => report.at.minute,
+    };
+    let mut history = History::read(machine.reader(), periods, subject, last)?;
     if history.apply(machine.reader(), &report)? {
         store(machine, &history, subject, report)
     } else {
