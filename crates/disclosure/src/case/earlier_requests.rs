@@ -16,7 +16,9 @@ use bailiwick_policy::case::EarlierFact;
 use bailiwick_policy::law::Law;
 use bailiwick_policy::{is_same_reference, searchable};
 use bailiwick_types::limits::CASES_KEPT;
-use bailiwick_types::{Digest, Jurisdiction, Name, RequestId, SubjectPseudonym, Timestamp};
+use bailiwick_types::{
+    Digest, Jurisdiction, Name, RequestId, RequestState, SubjectPseudonym, Timestamp,
+};
 
 use crate::facts::{LeafPlace, RequestHistory, utc_day};
 use crate::follower::LogFollower;
@@ -42,6 +44,8 @@ struct EarlierRequest {
     deleted_at: Timestamp,
     /// The end of its windows, if it asks for the last address.
     last_address_end: Option<Timestamp>,
+    /// Whether a vault has said that it has ended.
+    is_said_to_have_ended: bool,
 }
 
 /// An earlier request for the same order for the last address.
@@ -147,12 +151,47 @@ impl EarlierRequests {
                 .last_address_lines()
                 .map(|line| line.to.start())
                 .max(),
+            is_said_to_have_ended: false,
         };
         let id = request.id();
         if request.purpose == Purpose::Search && !self.is_search(id) {
             Arc::make_mut(&mut self.searches).insert(id);
         }
         self.requests.insert(id, earlier);
+    }
+
+    /// Notes the state in which a vault has shown a request that has been read.
+    ///
+    /// # Security
+    /// The log does not say when a request ends as `no-data`. The vault's word counts only if the log
+    /// shows that the request selected no records, so a lie cannot have any records released twice.
+    pub fn note_state(&mut self, request: RequestId, state: RequestState) {
+        if let Some(earlier) = self.requests.get_mut(&request) {
+            earlier.is_said_to_have_ended = state.is_end();
+        }
+    }
+
+    /// Returns the requests to fetch before the order of `request`, which was logged at `place`, is
+    /// checked. These are the unread ones, and those of its case that selected no records and may have
+    /// ended since they were read.
+    pub fn to_fetch(
+        &self,
+        follower: &LogFollower,
+        place: LeafPlace,
+        request: &DisclosureRequest,
+    ) -> Vec<RequestId> {
+        let may_have_ended = |earlier: &EarlierRequest| {
+            !earlier.is_said_to_have_ended
+                && follower.log_time() < earlier.not_after
+                && earlier.authority == request.authority
+                && is_same_reference(&earlier.reference, &request.reference)
+        };
+        requests_logged_before(follower, place)
+            .filter(|(_, history)| history.is_some_and(RequestHistory::has_selected_nothing))
+            .map(|(id, _)| id)
+            .filter(|id| self.requests.get(id).is_some_and(may_have_ended))
+            .chain(self.unread(follower, place))
+            .collect()
     }
 
     /// Drops the requests that the follower has dropped because they ended long ago, as a restart
@@ -433,7 +472,11 @@ impl EarlierRequests {
                 .any(|line| subjects.contains(&line.subject));
             if same_case || same_subject || earlier.documents == request.documents {
                 let recalled = history.is_some_and(|history| history.recall().is_some());
-                let is_over = refused || recalled || earlier.not_after <= follower.log_time();
+                // While a request is open, a refusal of its repetition must not show whether it has records.
+                let is_denied = earlier.is_said_to_have_ended
+                    && history.is_some_and(RequestHistory::has_selected_nothing);
+                let is_over =
+                    refused || recalled || is_denied || earlier.not_after <= follower.log_time();
                 // A correction can recall a request between its release and its answer. The
                 // request stays in this list, so reviewers must still judge the repetition.
                 let may_ask_again = !released || may_be_corrected(follower, id, request.id(), law);

@@ -189,6 +189,8 @@ impl QuorumCertificate {
         let (logged, place) = history
             .selection(selection)
             .filter(|(_, place)| place.index < size)
+            // The order of an empty request may have been repeated, so it must never get records.
+            .filter(|(logged, _)| logged.count == 0 || !history.has_selected_nothing())
             .ok_or(missing)?;
         let logged_at = request.place().logged_at;
         let certificates =

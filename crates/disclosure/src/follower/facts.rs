@@ -89,6 +89,12 @@ impl RequestHistory {
         &self.selections
     }
 
+    /// Returns whether the request's first selection is empty.
+    pub(crate) fn has_selected_nothing(&self) -> bool {
+        let first = self.selections.first();
+        first.is_some_and(|(selection, _)| selection.count == 0)
+    }
+
     /// Returns the selection with this id, and the first leaf that logged it.
     pub fn selection(&self, id: SelectionId) -> Option<(&Selection, LeafPlace)> {
         let entry = self.selections.iter().find(|(s, _)| s.id() == id)?;

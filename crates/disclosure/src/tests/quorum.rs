@@ -359,6 +359,23 @@ fn a_refusal_takes_the_slots_approval_back() {
     assert_eq!(check_quorum(&mut world, &case), Ok(()));
 }
 
+/// Attack: a vault calls an empty request `no-data`, so that its order can be repeated, and then logs a
+/// second selection for it.
+#[test]
+fn an_empty_request_gets_no_records_later() {
+    let mut world = World::new();
+    let request = world.request(1);
+    let mut empty = world.find(&request);
+    empty.selection.count = 0;
+    world.submit_case(&empty);
+    let case = world.submit(&request);
+    world.approve_by_quorums(&case);
+    assert!(matches!(
+        check_quorum(&mut world, &case),
+        Err(QuorumRefusal::SelectionNotLogged { .. })
+    ));
+}
+
 /// A selection or a certificate is refused if it is not in the audit log.
 #[test]
 fn unlogged_selection_or_certificate_refused() {

@@ -389,7 +389,7 @@ impl Orders {
         };
         let subjects = opened.map_err(refusal_error)?;
         let unread = if subjects.has_order() {
-            self.unread_earlier_requests(connection.log(), request.id())
+            self.earlier_requests_to_fetch(connection.log(), request)
         } else {
             let follower = connection.log();
             let earlier = &self.earlier;
@@ -470,17 +470,19 @@ impl Orders {
         }
     }
 
-    /// Returns the requests that were logged before `request` and have not been fetched yet.
-    fn unread_earlier_requests(
+    /// Returns the requests that were logged before `request`, and must be fetched to check it.
+    fn earlier_requests_to_fetch(
         &self,
         follower: &LogFollower,
-        request: RequestId,
+        request: &DisclosureRequest,
     ) -> Vec<RequestId> {
         follower
             .facts()
-            .request(request)
+            .request(request.id())
             .and_then(|history| history.logged())
-            .map_or_else(Vec::new, |place| self.earlier.unread(follower, place))
+            .map_or_else(Vec::new, |place| {
+                self.earlier.to_fetch(follower, place, request)
+            })
     }
 
     /// Fetches earlier requests. A request that the leader withholds or substitutes stays unread,
@@ -497,6 +499,7 @@ impl Orders {
                     if let Err(error) = self.earlier.add_fetched(earlier, &view.request) {
                         tracing::error!(shard = %self.member.shard, %error, "alarm: the vaults withhold an earlier request");
                     }
+                    self.earlier.note_state(earlier, view.state);
                 }
                 Err(LinkError::Refused(refusal)) if !refusal.is_transient() => {
                     let follower = connection.log();

@@ -93,7 +93,7 @@ impl OrderEvaluator<'_> {
              running, then try again"
         );
         if document.case.is_some() {
-            self.read_earlier(request.id()).await?;
+            self.read_earlier(request).await?;
         }
         let mut files = self.fetch_attachments(request.id()).await?;
         let (refusal, policies) = match (frozen, subjects) {
@@ -196,27 +196,31 @@ impl OrderEvaluator<'_> {
 
     /// Fetches every request that was logged before this one. A request that the vaults refuse to
     /// show stays unread, and rule R20 reports that.
-    async fn read_earlier(&self, request: RequestId) -> anyhow::Result<()> {
+    async fn read_earlier(&self, request: &DisclosureRequest) -> anyhow::Result<()> {
         let Some(place) = self
             .follower
             .facts()
-            .request(request)
+            .request(request.id())
             .and_then(|history| history.logged())
         else {
             return Ok(());
         };
         self.lock_earlier_requests().forget_ended(self.follower);
         let jurisdiction = self.trust.jurisdiction();
-        let unread = self.lock_earlier_requests().unread(self.follower, place);
+        let unread = self
+            .lock_earlier_requests()
+            .to_fetch(self.follower, place, request);
         for chunk in unread.chunks(AT_ONCE) {
             let reads = chunk
                 .iter()
                 .map(|earlier| find_request(self.cluster, jurisdiction, *earlier));
             for (earlier, reply) in chunk.iter().zip(join_all(reads).await) {
                 match reply {
-                    Ok(Some(view)) => self
-                        .lock_earlier_requests()
-                        .add_fetched(*earlier, &view.request)?,
+                    Ok(Some(view)) => {
+                        let mut known = self.lock_earlier_requests();
+                        known.add_fetched(*earlier, &view.request)?;
+                        known.note_state(*earlier, view.state);
+                    }
                     Ok(None) => {
                         self.lock_earlier_requests()
                             .note_missing(self.follower, *earlier);

@@ -7,7 +7,7 @@ use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_types::limits::CASES_KEPT;
-use bailiwick_types::{Digest, Role};
+use bailiwick_types::{Digest, RequestState, Role};
 
 use super::super::world::{Case, NOON, World, name, seat, signing_key};
 use super::refusing_disposition;
@@ -169,6 +169,39 @@ fn later_generation_of_a_refused_request_is_a_second_attempt() {
             .collect();
         let expected: &[bool] = if refused { &[false] } else { &[] };
         assert_eq!(answered, expected);
+    }
+}
+
+/// While the first request is open, its repetition is refused with and without records. A vault that
+/// falsely calls a request with records `no-data` gains nothing.
+#[test]
+fn an_order_that_has_ended_without_records_makes_no_duplicate() {
+    let duplicate = refusing_disposition(20, RefusalCode::Duplicate);
+    for (is_empty, after_end) in [(true, AssessedDisposition::Review), (false, duplicate)] {
+        let mut story = Story::new();
+        let filing = story.filing(1);
+        let (request, ticket) = story.seal(filing);
+        let mut first = story.world.find(&request);
+        if is_empty {
+            first.selection.count = 0;
+        }
+        story.submit_selection(&first, ticket);
+        let filing = story.filing(2);
+        let again = story.submit_filing(filing);
+        let to_fetch = |story: &Story| {
+            let World {
+                follower, earlier, ..
+            } = &story.world;
+            let history = follower.facts().request(again.request.id()).unwrap();
+            earlier.to_fetch(follower, history.logged().unwrap(), &again.request)
+        };
+        let id = request.id();
+        story.world.earlier.note_state(id, RequestState::Triage);
+        assert_eq!(story.assess(&again), duplicate);
+        assert_eq!(to_fetch(&story) == [id], is_empty);
+        story.world.earlier.note_state(id, RequestState::NoData);
+        assert_eq!(story.assess(&again), after_end);
+        assert_eq!(to_fetch(&story), []);
     }
 }
 
