@@ -124,6 +124,29 @@ impl BenchCluster {
             .collect()
     }
 
+    /// Stops a server and starts it again. Returns how long it took from its start until it was ready.
+    ///
+    /// # Errors
+    /// Fails if the cluster has no such server, or if it does not become ready.
+    pub async fn restart(&mut self, id: &str) -> anyhow::Result<Duration> {
+        let service = self.layout.service_of(id).context("no such server")?;
+        self.fleet.stop(id)?;
+        let started_at = Instant::now();
+        self.fleet.start(id, &service.arguments())?;
+        self.wait_for_service(id, "/readyz").await?;
+        Ok(started_at.elapsed())
+    }
+
+    /// Returns the cluster's folder.
+    pub fn root(&self) -> &Path {
+        self.layout.root()
+    }
+
+    /// Returns the path of a server's log.
+    pub fn log_of(&self, id: &str) -> PathBuf {
+        self.fleet.log_of(id)
+    }
+
     /// Returns the data folder of the first vault.
     pub fn vault_data(&self) -> PathBuf {
         self.layout.root().join("vault-1/data")
@@ -155,7 +178,7 @@ impl BenchCluster {
 
     /// Creates all jurisdictions in the first one's region, with their enrolments, policies and keys.
     async fn set_up_jurisdictions(&self, codes: &[&str]) -> anyhow::Result<()> {
-        let cluster = connect::cluster(&self.profile(OPERATOR)?)?;
+        let cluster = self.as_operator()?;
         let operator = Operator::new(cluster.clone());
         let mut nodes = NodesFile::load(&self.layout.root().join("nodes.toml"))?.nodes;
         nodes.truncate(NODES);
@@ -168,6 +191,14 @@ impl BenchCluster {
             ceremony::settle(&self.layout, &operator, code.parse()?).await?;
         }
         Ok(())
+    }
+
+    /// Returns a client of the cluster that authenticates as the operator.
+    ///
+    /// # Errors
+    /// Fails if the operator's profile is unusable.
+    pub fn as_operator(&self) -> anyhow::Result<Cluster> {
+        Ok(connect::cluster(&self.profile(OPERATOR)?)?)
     }
 
     /// Returns a client of the cluster that authenticates as the edge.

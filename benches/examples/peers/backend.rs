@@ -78,6 +78,14 @@ impl Backend {
         }
     }
 
+    /// Sends events that are written as JSON Lines, and returns the edge's answer.
+    pub(crate) async fn ingest(&mut self, lines: Vec<u8>) -> anyhow::Result<Ingested> {
+        self.body = lines;
+        let (status, body) = self.post("/v1/ingest").await?;
+        ensure!(status == 200, "the edge answered {status}: {body}");
+        Ok(serde_json::from_str(body)?)
+    }
+
     /// Posts the body, and returns the response's status and body.
     async fn post(&mut self, path: &str) -> anyhow::Result<(u16, &str)> {
         self.message.clear();

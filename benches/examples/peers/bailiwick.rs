@@ -2,7 +2,7 @@
 //! them on three vaults. Searches, numbers that stay while they are in use, and backups are on.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
@@ -38,18 +38,17 @@ impl Bailiwick {
     /// Starts a cluster that serves the first `served` of the [`COUNTRIES`].
     pub(crate) async fn start(
         parent: &Path,
-        servers: Option<&Path>,
+        program: PathBuf,
         served: usize,
         conceals: bool,
     ) -> anyhow::Result<Self> {
-        let program = match servers {
-            Some(program) => program.to_owned(),
-            None => std::env::current_exe().context("cannot find this program")?,
-        };
         let codes: Vec<&str> = COUNTRIES[..served].iter().map(|(code, _)| *code).collect();
         let change_files = |root: &Path| {
             add_jurisdictions(root, &codes[JURISDICTIONS.len()..])?;
-            prepare(root, &codes)?;
+            prepare_policies(root, &codes)?;
+            backup_key::generate(&root.join("backup.key"))?;
+            // With the default of a minute, most increments would be written during another system's turn.
+            configure_backups(root, 1)?;
             rewrite(&root.join("edge-1/edge-1.toml"), |edge| {
                 if conceals {
                     edge.insert("conceal_addresses".to_owned(), true.into());
@@ -142,8 +141,8 @@ fn add_to_configuration(config: &mut toml::Table, code: &str, key: &Path) {
     }
 }
 
-/// Gives all jurisdictions the development cluster's German policy, and turns backups on.
-fn prepare(root: &Path, codes: &[&str]) -> anyhow::Result<()> {
+/// Gives all jurisdictions the development cluster's German policy, and allows searches.
+pub(crate) fn prepare_policies(root: &Path, codes: &[&str]) -> anyhow::Result<()> {
     let german = fs::read_to_string(root.join("policies/DE.toml"))?;
     let policy = |code: &str| {
         german
@@ -172,11 +171,14 @@ fn prepare(root: &Path, codes: &[&str]) -> anyhow::Result<()> {
             Ok(())
         })?;
     }
-    backup_key::generate(&root.join("backup.key"))?;
+    Ok(())
+}
+
+/// Turns backups on in the vaults' configurations. They need the key `backup.key` in `root`.
+pub(crate) fn configure_backups(root: &Path, every_seconds: u32) -> anyhow::Result<()> {
     fs::create_dir(root.join("backups"))?;
-    // With the default of a minute, most increments would be written during another system's turn.
-    let backup: toml::Table =
-        "key = '../backup.writer'\nfolder = '../backups'\nevery_seconds = 1".parse()?;
+    let mut backup: toml::Table = "key = '../backup.writer'\nfolder = '../backups'".parse()?;
+    backup.insert("every_seconds".to_owned(), i64::from(every_seconds).into());
     for number in 1..=NODES {
         rewrite(
             &root.join(format!("vault-{number}/vault-{number}.toml")),

@@ -99,7 +99,7 @@ pub(crate) fn write_events(
 }
 
 /// Writes a record's field `ip`, up to the value of its time. Two in five addresses are IPv6.
-fn write_address(json: &mut Vec<u8>, rng: &mut ThreadRng) -> io::Result<()> {
+pub(crate) fn write_address(json: &mut Vec<u8>, rng: &mut ThreadRng) -> io::Result<()> {
     let address: IpAddr = if rng.random_ratio(2, 5) {
         Ipv6Addr::from((0x2a01_cb00_u128 << 96) | (rng.random::<u128>() >> 32)).into()
     } else {

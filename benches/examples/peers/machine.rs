@@ -72,7 +72,7 @@ pub(crate) fn free_ports<const COUNT: usize>() -> anyhow::Result<[u16; COUNT]> {
 }
 
 /// Returns the value of the first line `name: value` in a file.
-fn read_field(path: &str, name: &str) -> Option<String> {
+pub(crate) fn read_field(path: &str, name: &str) -> Option<String> {
     fs::read_to_string(path)
         .ok()?
         .lines()

@@ -6,6 +6,8 @@
 //! The program starts all three on the loopback interface, lets them take turns at each job, prints
 //! the results as Markdown tables, and stops them again. It needs Linux, and the packages of
 //! PostgreSQL and etcd. docs/explanation/benchmarks.md describes the method.
+//!
+//! With `--upkeep`, it instead measures what a day's upkeep costs Bailiwick as the store grows.
 
 mod backend;
 mod bailiwick;
@@ -17,6 +19,7 @@ mod machine;
 mod postgres;
 mod report;
 mod system;
+mod upkeep;
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -68,6 +71,28 @@ struct Options {
     /// Run Bailiwick's servers from this `bailiwick` program, such as an installed one.
     #[arg(long, value_name = "PROGRAM")]
     servers: Option<PathBuf>,
+    /// Instead of comparing, measure a restart, a status, a backup, a sweep and erasures in a
+    /// jurisdiction with each of these numbers of records. The default is 300000,3000000.
+    #[arg(
+        long,
+        value_name = "RECORDS",
+        num_args = 0..,
+        value_delimiter = ',',
+        default_missing_values = ["300000", "3000000"],
+        value_parser = clap::value_parser!(u64).range(upkeep::LEAST_RECORDS..),
+        conflicts_with_all = ["jobs", "short", "jurisdictions", "conceal", "grow_to"]
+    )]
+    upkeep: Vec<u64>,
+}
+
+impl Options {
+    /// Returns the program from which Bailiwick's servers run.
+    fn program(&self) -> anyhow::Result<PathBuf> {
+        match &self.servers {
+            Some(program) => Ok(program.clone()),
+            None => std::env::current_exe().context("cannot find this program"),
+        }
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -109,6 +134,14 @@ async fn compare(options: &Options) -> anyhow::Result<()> {
         .folder
         .canonicalize()
         .with_context(|| format!("cannot use the folder {}", options.folder.display()))?;
+    if !options.upkeep.is_empty() {
+        return Box::pin(upkeep::measure(
+            &options.program()?,
+            &folder,
+            &options.upkeep,
+        ))
+        .await;
+    }
     let usual_size = if options.short { 500_000 } else { 3_000_000 };
     let grow_to = options.grow_to.unwrap_or(usual_size);
     let mut jobs = Job::value_variants().to_vec();
@@ -156,8 +189,8 @@ async fn start_systems(
             .context("cannot start etcd (`--without etcd` leaves it out)")?;
         systems.push(Box::new(etcd));
     }
-    let servers = options.servers.as_deref();
-    let bailiwick = Box::pin(Bailiwick::start(folder, servers, served, options.conceal))
+    let program = options.program()?;
+    let bailiwick = Box::pin(Bailiwick::start(folder, program, served, options.conceal))
         .await
         .context("cannot start Bailiwick")?;
     systems.insert(0, Box::new(bailiwick));
