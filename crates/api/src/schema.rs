@@ -49,23 +49,17 @@ impl Schemas {
 
     /// Builds the schema of an object in which exactly one of several fields is set, as a separate
     /// schema for each choice. Client generators turn each into a type. Most of them cannot handle
-    /// `oneOf` next to an object's own fields.
+    /// `oneOf` next to an object's own fields, or a field whose only type is `null`. The other fields
+    /// therefore stay optional, and an object that sets two is invalid because it matches two choices.
     pub fn one_of(&mut self, object: &Value, choices: &[(&str, &str)]) -> Value {
         let variants: Vec<Value> = choices
             .iter()
             .map(|(chosen, name)| {
                 let mut variant = object.clone();
-                for (field, _) in choices {
-                    let property = &mut variant["properties"][*field];
-                    if field == chosen {
-                        let description = property["description"].take();
-                        *property = property["anyOf"][0].take();
-                        property["description"] = description;
-                    } else {
-                        let description = format!("Left out when `{chosen}` is given.");
-                        *property = json!({ "type": "null", "description": description });
-                    }
-                }
+                let property = &mut variant["properties"][*chosen];
+                let description = property["description"].take();
+                *property = property["anyOf"][0].take();
+                property["description"] = description;
                 if let Some(required) = variant["required"].as_array_mut() {
                     required.push((*chosen).into());
                 }
@@ -545,6 +539,13 @@ mod tests {
                 "expected one of: tcp, udp",
             ),
             ("[]", "body", "expected a value of type object"),
+            (
+                r#"{"records":[{"account":"a","ip":{"address":"::1","transport":"tcp",
+                    "event":"login","seen_at":"2026-01-02T03:04:05Z"},
+                    "phone":{"number":"+33612345678","confirmed_at":"2026-01-02T03:04:05Z"}}]}"#,
+                "records[0]",
+                "matches more than one of the possible forms",
+            ),
         ] {
             assert_eq!(
                 wrong(text),

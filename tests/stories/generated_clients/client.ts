@@ -27,7 +27,8 @@ const login: IpRecord = {
   residence: "FR",
   ip: { address: "192.0.2.8", event: "login", seen_at: now, transport: "tcp" },
 };
-// @ts-expect-error A record has exactly one of them.
+// @ts-expect-error A record needs one of them.
+const neither: RecordInput = { account: "node-1" };
 const both: RecordInput = { ...phone, ...login };
 
 const stored = await putRecord({ client, body: phone });
