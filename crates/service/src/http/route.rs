@@ -62,6 +62,8 @@ pub struct Route<S> {
     body_bytes: Option<usize>,
     /// The statuses that come with `reply`. The error responses are the same for every route.
     statuses: &'static [u16],
+    /// What the caller must do after those of `statuses` that do not simply mean success.
+    advice: Vec<(u16, &'static str)>,
     reply: Schema,
     handler: MethodRouter<S>,
 }
@@ -76,6 +78,13 @@ impl<S> Route<S> {
     #[must_use]
     pub fn with_body_bytes(mut self, limit: usize) -> Self {
         self.body_bytes = Some(limit);
+        self
+    }
+
+    /// Describes one of the route's own statuses, and says what the caller must do after it.
+    #[must_use]
+    pub fn with_advice(mut self, status: u16, advice: &'static str) -> Self {
+        self.advice.push((status, advice));
         self
     }
 
@@ -96,6 +105,7 @@ impl<S> Route<S> {
             body: Some(Schemas::of::<Body>),
             body_bytes: None,
             statuses,
+            advice: Vec::new(),
             reply: Schemas::of::<Reply>,
             handler,
         }
@@ -135,6 +145,7 @@ where
         body: None,
         body_bytes: None,
         statuses: &[200],
+        advice: Vec::new(),
         reply: Schemas::of::<Reply>,
         handler: on(MethodFilter::GET, handler),
     }
@@ -326,33 +337,41 @@ pub fn document<S>(title: &str, description: &str, routes: &[Route<S>]) -> Value
     })
 }
 
+/// The description of a route's own status for which it gives no advice.
+const SUCCESS: &str = "The call has succeeded. Use the answer, and do not send the call again.";
+
 /// The error statuses that every route may return, with their descriptions. All have the same body
 /// format.
 const REFUSALS: [(&str, &str); 7] = [
-    ("400", "The path, the query or the body is malformed."),
+    (
+        "400",
+        "The path, the query or the body is malformed. Correct the field that the error names.",
+    ),
     (
         "403",
-        "This certificate may not call this service, or may not do this.",
+        "This certificate may not make this call. Use one that may, or ask the administrator.",
     ),
     (
         "413",
-        "The body is too long, before or after decompression.",
+        "The body is too long, before or after decompression. Send less in each call.",
     ),
     (
         "415",
-        "The body is compressed with something other than gzip or zstd.",
+        "The body's type or compression is not supported. Send JSON, plain or with gzip or zstd.",
     ),
     (
         "503",
-        "Temporarily unavailable: send the same call again after a pause.",
+        "The service is unavailable for now. Send the same call again after `Retry-After`.",
     ),
     (
         "4XX",
-        "Refused: the answer names the field at fault, and why.",
+        "The call was refused. After 408 or 429, send it again later. Otherwise correct what the \
+         error names.",
     ),
     (
         "5XX",
-        "Not done because of a temporary fault: send the same call again.",
+        "A fault has occurred, and the call may or may not have taken effect. Send the same call \
+         again after a pause.",
     ),
 ];
 
@@ -362,7 +381,9 @@ fn openapi_operation<S>(route: &Route<S>, schemas: &mut Schemas) -> Value {
     let mut responses = Map::new();
     for status in route.statuses {
         let reply = (route.reply)(schemas);
-        let answer = json!({ "description": "done", "content": content(reply) });
+        let advice = route.advice.iter().find(|(own, _)| own == status);
+        let description = advice.map_or(SUCCESS, |(_, advice)| *advice);
+        let answer = json!({ "description": description, "content": content(reply) });
         responses.insert(status.to_string(), answer);
     }
     for (status, description) in REFUSALS {
