@@ -549,6 +549,8 @@ impl FieldErrorCode {
     pub const CLOCK: &'static str = "clock";
     /// The edge conceals phone numbers, so it cannot use an ending that names one's digits.
     pub const CONCEALED: &'static str = "concealed";
+    /// The certificate may only store records.
+    pub const NOT_ALLOWED: &'static str = "not_allowed";
 }
 
 shapes! {

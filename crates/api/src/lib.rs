@@ -29,6 +29,8 @@ pub mod ingest;
 pub mod log;
 pub mod moment;
 #[cfg(any(feature = "full", not(keyholder_build)))]
+pub mod number_rows;
+#[cfg(any(feature = "full", not(keyholder_build)))]
 pub mod numbers;
 pub mod objection;
 pub mod order;

@@ -4,14 +4,17 @@
 //!
 //! This crate is part of the offered library: its released items are never removed or changed.
 //!
-//! # Store a record
-//! A backend needs only its client certificate and the address of an edge. The edge derives a
-//! record's id from its content, so it is safe to send a record again after any failure.
+//! # Store a phone number
+//! A backend needs only its client certificate and the address of an edge. It saves the time of each
+//! change of an account's number, and can then send the same row again after any failure.
+//!
+//! A login goes to [`edge_http::EdgeClient::put`]. Give it a random id, and keep that for every retry.
+//! Without an id, an edge that conceals addresses stores each retry again.
 //!
 //! ```no_run
 //! use std::time::Duration;
 //!
-//! use bailiwick_api::edge::{PhoneInput, RecordInput, RecordStatus};
+//! use bailiwick_api::number_rows::{NumberInput, NumberStatus, PutNumbers};
 //! use bailiwick_client::edge_http::EdgeClient;
 //! use bailiwick_transport::{TlsFiles, TlsIdentity};
 //!
@@ -26,21 +29,18 @@
 //! let identity = TlsIdentity::load(files, "bailiwick.example".parse()?)?;
 //! let edge = EdgeClient::new("127.0.0.1:7400".to_owned(), identity, Duration::from_secs(30));
 //!
-//! let record = RecordInput {
-//!     id: None,
-//!     account: "account-4711".to_owned(),
-//!     residence: Some("DE".to_owned()),
-//!     phone: Some(PhoneInput {
-//!         number: "+4915112345678".to_owned(),
-//!         confirmed_at: bailiwick_client::now().to_string(),
-//!     }),
-//!     ip: None,
-//! };
-//! let result = edge.put_one(&record).await?;
-//! match result.status {
-//!     RecordStatus::Stored | RecordStatus::Duplicate => println!("stored in {:?}", result.custody),
-//!     RecordStatus::Refused => println!("invalid: {:?}", result.error),
-//!     RecordStatus::Unknown => println!("send the record again"),
+//! let row = NumberInput::new(
+//!     "account-4711".to_owned(),
+//!     "DE".to_owned(),
+//!     Some("+4915112345678".to_owned()),
+//!     bailiwick_client::now().to_string(),
+//! );
+//! for result in edge.put_numbers(&PutNumbers::new(vec![row])).await?.results {
+//!     match result.status {
+//!         NumberStatus::Accepted => println!("kept in {:?}", result.custody),
+//!         NumberStatus::Refused => println!("invalid: {:?}", result.error),
+//!         _ => println!("send the same row again"),
+//!     }
 //! }
 //! # Ok(())
 //! # }

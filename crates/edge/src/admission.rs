@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use axum::response::Response;
-use bailiwick_api::edge::{BATCH_RECORDS, FieldError, FieldErrorCode};
+use bailiwick_api::edge::{BATCH_RECORDS, CheckedRecord, FieldError, FieldErrorCode};
 use bailiwick_client::normalise::record_text::RecordText;
 use bailiwick_client::normalise::{
     ContentTag, NormalisedEnding, NormalisedRecord, RecordKey, Rules, Unserved, format_record_id,
@@ -39,7 +39,9 @@ pub(super) struct ValidRecord {
     collision: Option<usize>,
     /// Whether it has a value from which no id and no tag may be derived. Without a tag, the vaults
     /// take a record for a repetition if it has the same id, account, kind and minute.
-    is_concealed: bool,
+    pub(super) is_concealed: bool,
+    /// Whether it is a row of `POST /v1/numbers`, whose id is derived from its account and its time.
+    pub(super) is_row: bool,
     /// The ending in the account's former jurisdiction. Few records have one.
     former_ending: Option<Box<NormalisedEnding>>,
 }
@@ -117,12 +119,34 @@ fn value(valid: &ValidRecord) -> (Option<&str>, Option<&IpAddr>) {
 /// A valid record, or the reason that it is refused.
 pub(super) type Admission = Result<ValidRecord, FieldError>;
 
+/// Converts a record's validation result to its entry in the reply to a dry run.
+///
+/// # Security
+/// A derived id is left out. Sending another record with it would show whether this one is stored.
+pub(super) fn dry_run_result(admission: Admission) -> CheckedRecord {
+    let (record, has_own_id, error) = match admission {
+        Ok(valid) => (Some(valid.record), valid.has_own_id, None),
+        Err(error) => (None, false, Some(error)),
+    };
+    CheckedRecord {
+        custody: record.as_ref().map(|record| record.custody),
+        basis: record.as_ref().map(|record| record.basis),
+        territory: record.as_ref().and_then(|record| record.territory),
+        record: record.map(|record| {
+            let mut input = record.to_input();
+            input.id = input.id.filter(|_| has_own_id);
+            input
+        }),
+        error,
+    }
+}
+
 /// A call's records after all checks.
 pub(super) struct Admissions {
     /// One entry for each input.
     pub(super) records: Vec<Admission>,
     /// The phone numbers that are refused because they are past their retention.
-    pub(super) too_old: Vec<NormalisedRecord>,
+    pub(super) too_old: Vec<ValidRecord>,
     /// The endings in the accounts' former jurisdictions, each with its number's index in the call. A
     /// number that is too old still ends its predecessor.
     pub(super) former_endings: Vec<(usize, NormalisedEnding)>,
@@ -174,7 +198,7 @@ impl Admissions {
         if let Ok(valid) = std::mem::replace(&mut self.records[index], Err(error))
             && valid.record.plaintext.category() == Category::Phone
         {
-            self.too_old.push(valid.record);
+            self.too_old.push(valid);
         }
     }
 }
@@ -235,6 +259,7 @@ impl Edge {
             is_identified: false,
             collision: None,
             is_concealed,
+            is_row: false,
             former_ending: ending.map(Box::new),
         })
     }
@@ -333,7 +358,11 @@ fn permitted_former_ending(
     if ending.is_some() && !may_end {
         let message = "this certificate may only store records, and a former custody ends a number: \
                        send it with one that is not in the edge's `store_only`";
-        return Err(FieldError::new("former_custody", "not_allowed", message));
+        return Err(FieldError::new(
+            "former_custody",
+            FieldErrorCode::NOT_ALLOWED,
+            message,
+        ));
     }
     Ok(ending)
 }

@@ -1,6 +1,6 @@
-//! The handlers of the edge's HTTP API: `POST /v1/record`, `POST /v1/records` and
-//! `POST /v1/endings`. Every record gets its own result. A whole call is refused only if it cannot
-//! be parsed, or if none of its records could be processed.
+//! The handlers of the edge's HTTP API for records, numbers and endings. Every record gets its own
+//! result. A whole call is refused only if it cannot be parsed, or if none of its records could be
+//! processed.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -14,9 +14,10 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use axum::{Extension, Json, Router};
 use bailiwick_api::edge::{
-    BODY_BYTES, BackendRecord, CheckReply, CheckedRecord, ErrorBody, FieldError, FieldErrorCode,
-    PutNamedEndings, PutRecords, PutRecordsReply, RecordResult, RecordStatus,
+    BODY_BYTES, BackendRecord, CheckReply, ErrorBody, FieldError, FieldErrorCode, PutNamedEndings,
+    PutRecords, PutRecordsReply, RecordResult, RecordStatus,
 };
+use bailiwick_api::number_rows::{PutNumbers, PutNumbersReply};
 use bailiwick_client::normalise::parse_named_endings;
 use bailiwick_client::normalise::record_text::RecordText;
 use bailiwick_daemon::clock;
@@ -26,8 +27,9 @@ use bailiwick_types::{Category, Identity, Jurisdiction, PeerRole};
 use tokio::task::JoinError;
 
 use super::Edge;
-use super::admission::Admission;
+use super::admission::{Admission, dry_run_result};
 use super::endings::OverBudget;
+use super::number_rows::Translation;
 use super::silence::Patience;
 
 /// How long a dry run waits for the cluster to report its id.
@@ -41,6 +43,9 @@ pub(super) const USUAL_RECORD_BYTES: usize = 160;
 /// The size of a stored record's result in JSON, rounded up.
 const RESULT_BYTES: usize = 128;
 
+/// The advice after a dry run.
+const AFTER_CHECK: &str = "Nothing was stored. Correct each entry whose result has an `error`.";
+
 /// Returns all of the edge's routes.
 fn routes() -> Vec<Route<Arc<Edge>>> {
     vec![
@@ -50,6 +55,20 @@ fn routes() -> Vec<Route<Arc<Edge>>> {
             "Store one record.",
             &[200, 201, 202, 409, 422],
             post(put_one),
+        )
+        .with_advice(200, "The record was stored before. Do not send it again.")
+        .with_advice(201, "The record is stored. Do not send it again.")
+        .with_advice(
+            202,
+            "The record may or may not be stored. Send it again with the same id.",
+        )
+        .with_advice(
+            409,
+            "A different record has this id. Give this one a new id, and send it again.",
+        )
+        .with_advice(
+            422,
+            "The record was refused. Correct what `error` names, or drop the record.",
         ),
         Route::raw::<PutRecords, PutRecordsReply>(
             "/v1/records",
@@ -57,6 +76,11 @@ fn routes() -> Vec<Route<Arc<Edge>>> {
             "Store up to 1,000 records; each has a result.",
             &[200],
             post(put_batch),
+        )
+        .with_advice(
+            200,
+            "Read each result. Send a record again with the same id if its status is `unknown`, \
+             and correct or drop it if it is `refused`.",
         ),
         Route::raw::<PutRecords, CheckReply>(
             "/v1/records/check",
@@ -65,13 +89,40 @@ fn routes() -> Vec<Route<Arc<Edge>>> {
              stored.",
             &[200],
             post(check_batch),
+        )
+        .with_advice(200, AFTER_CHECK),
+        Route::raw::<PutNumbers, PutNumbersReply>(
+            "/v1/numbers",
+            "putNumbers",
+            "State the phone numbers of up to 1,000 accounts; each row has a result. The row with \
+             the latest `since` wins, and a row can be sent any number of times.",
+            &[200],
+            post(put_numbers),
+        )
+        .with_advice(
+            200,
+            "Read each result. Send a row again if its status is `unknown`, and correct it if it is \
+             `refused`.",
         ),
+        Route::raw::<PutNumbers, CheckReply>(
+            "/v1/numbers/check",
+            "checkNumbers",
+            "Check the values of up to 1,000 rows. No number is stored, ended or looked up.",
+            &[200],
+            post(check_numbers),
+        )
+        .with_advice(200, AFTER_CHECK),
         Route::raw::<PutNamedEndings, PutRecordsReply>(
             "/v1/endings",
             "putEndings",
             "End up to 1,000 phone numbers that no new number replaces; each has a result.",
             &[200],
             post(put_endings),
+        )
+        .with_advice(
+            200,
+            "Read each result. Send an ending again if its status is `unknown`, or after midnight \
+             UTC if its code is `over_budget`. Correct any other that is `refused`.",
         ),
         Route::raw::<PutNamedEndings, CheckReply>(
             "/v1/endings/check",
@@ -79,7 +130,8 @@ fn routes() -> Vec<Route<Arc<Edge>>> {
             "Check the values of up to 1,000 endings. No number is ended or looked up.",
             &[200],
             post(check_endings),
-        ),
+        )
+        .with_advice(200, AFTER_CHECK),
         super::deletions::route(),
         super::ingest::route(),
     ]
@@ -213,6 +265,44 @@ fn results_response(status: StatusCode, reply: &impl serde::Serialize, count: us
     response
 }
 
+async fn put_numbers(
+    State(edge): State<Arc<Edge>>,
+    Extension(caller): Extension<Arc<Identity>>,
+    body: Bytes,
+) -> Result<Json<PutNumbersReply>, Response> {
+    let rows = read_numbers(&edge, &caller, body).await?.map_err(|error| {
+        edge.metrics.unreadable(&caller.id, &error);
+        bad_request(error)
+    })?;
+    let mut reply = PutNumbersReply::default();
+    reply.results = edge.store_rows(&caller.id, rows).await?;
+    Ok(Json(reply))
+}
+
+async fn check_numbers(
+    State(edge): State<Arc<Edge>>,
+    Extension(caller): Extension<Arc<Identity>>,
+    body: Bytes,
+) -> Result<Json<CheckReply>, Response> {
+    let rows = read_numbers(&edge, &caller, body)
+        .await?
+        .map_err(bad_request)?;
+    let mut reply = CheckReply::default();
+    reply.results = edge.check_rows(&caller.id, rows).await?;
+    Ok(Json(reply))
+}
+
+/// Parses and validates the body of a call that states numbers.
+async fn read_numbers(
+    edge: &Arc<Edge>,
+    caller: &Arc<Identity>,
+    body: Bytes,
+) -> Result<Result<Translation, FieldError>, Response> {
+    let (edge, caller) = (edge.clone(), caller.clone());
+    let rows = body.len() / USUAL_RECORD_BYTES;
+    compute(rows, move || edge.translate_rows(&caller.id, &body)).await
+}
+
 async fn check_endings(
     State(edge): State<Arc<Edge>>,
     body: Bytes,
@@ -288,28 +378,6 @@ fn http_status(result: &RecordResult) -> StatusCode {
     }
 }
 
-/// Converts a record's validation result to its entry in the reply to a dry run.
-///
-/// # Security
-/// A derived id is left out. Sending another record with it would show whether this one is stored.
-fn dry_run_result(admission: Admission) -> CheckedRecord {
-    let (record, has_own_id, error) = match admission {
-        Ok(valid) => (Some(valid.record), valid.has_own_id, None),
-        Err(error) => (None, false, Some(error)),
-    };
-    CheckedRecord {
-        custody: record.as_ref().map(|record| record.custody),
-        basis: record.as_ref().map(|record| record.basis),
-        territory: record.as_ref().and_then(|record| record.territory),
-        record: record.map(|record| {
-            let mut input = record.to_input();
-            input.id = input.id.filter(|_| has_own_id);
-            input
-        }),
-        error,
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -319,6 +387,39 @@ mod tests {
     fn every_route_of_the_edge_has_a_rule() {
         let differences = table::EDGE.differences(routes().iter().map(Route::action));
         assert!(differences.is_empty(), "{differences:#?}");
+    }
+
+    #[test]
+    fn a_status_that_is_no_plain_success_has_its_own_advice() {
+        let document = document();
+        let advice = |path: &str, status: &str| {
+            let response = &document["paths"][path]["post"]["responses"][status];
+            response["description"].as_str().unwrap_or_default()
+        };
+        for (path, status) in [
+            ("/v1/record", "202"),
+            ("/v1/records", "200"),
+            ("/v1/numbers", "200"),
+            ("/v1/endings", "200"),
+            ("/v1/deletions", "429"),
+            ("/v1/deletions", "503"),
+            ("/v1/ingest", "503"),
+        ] {
+            let text = advice(path, status);
+            assert!(
+                text.contains("Send") && text.contains("again"),
+                "{path}: {text}"
+            );
+        }
+        for (path, operations) in document["paths"].as_object().expect("paths") {
+            let responses = operations["post"]["responses"].as_object();
+            for status in responses.expect("responses").keys() {
+                assert!(
+                    !advice(path, status).contains("succeeded"),
+                    "{path} {status}"
+                );
+            }
+        }
     }
 
     #[test]

@@ -42,6 +42,22 @@ pub(super) fn route() -> Route<Arc<Edge>> {
         &[200, 409, 429, 503],
         post(delete),
     )
+    .with_advice(
+        200,
+        "Every jurisdiction has recorded the deletion. Do not send it again.",
+    )
+    .with_advice(
+        409,
+        "This edge does not serve one of the jurisdictions. Send the same call to an edge that does.",
+    )
+    .with_advice(
+        429,
+        "A jurisdiction's daily budget is used up. Send the same call again after `Retry-After`.",
+    )
+    .with_advice(
+        503,
+        "The deletion has not reached a jurisdiction. Send the same call again after `Retry-After`.",
+    )
 }
 
 async fn delete(

@@ -116,7 +116,7 @@ fn copies(
 }
 
 /// Adds a copy's result to that of its ending, which is acknowledged only if both are stored.
-fn combine(own: &mut RecordResult, of_copy: RecordResult) {
+pub(super) fn combine(own: &mut RecordResult, of_copy: RecordResult) {
     let is_done = |result: &RecordResult| {
         matches!(
             result.status,

@@ -147,6 +147,7 @@ impl Edge {
         let mut groups = BTreeMap::<ShardId, Group>::new();
         let mut copied = BTreeMap::<usize, CopiedEnding>::new();
         let mut results = Vec::with_capacity(endings.len());
+        let mut changes = self.metrics.pending_changes();
         let events: Vec<_> = endings
             .iter()
             .flatten()
@@ -171,7 +172,6 @@ impl Edge {
             match ending {
                 Err(error) => (result.status, result.error) = (status_after(&error), Some(error)),
                 Ok(ending) => {
-                    self.metrics.account_change(AccountChange::Ending);
                     (result.custody, result.basis) = (Some(ending.custody), Some(ending.basis));
                     let key = keys.next().map_or(Ok(1), |key| key.map(|key| key.stored));
                     result.error = key.as_ref().err().cloned();
@@ -184,6 +184,7 @@ impl Edge {
                         let (places, endings) = groups.entry(shard).or_default();
                         places.push(place);
                         endings.push(own.2);
+                        changes.add(place, AccountChange::Ending);
                         copied.insert(place, (own, copies));
                     }
                 }
@@ -211,6 +212,9 @@ impl Edge {
                     Ok(outcome) => status(outcome),
                     Err(failure) => (RecordStatus::Unknown, Some(ending_failure(failure))),
                 };
+                if results[*place].status == RecordStatus::Duplicate {
+                    changes.remove(*place);
+                }
                 match (outcome.ok().flatten(), copied.remove(place)) {
                     // A repeated ending counts too, because its first call may have ended early.
                     (Some(EndingOutcome::Ended | EndingOutcome::Repeated), Some((_, copies))) => {
@@ -425,7 +429,7 @@ impl Edge {
     }
 }
 
-fn has_code(result: &RecordResult, code: &str) -> bool {
+pub(super) fn has_code(result: &RecordResult, code: &str) -> bool {
     let error = result.error.as_ref();
     error.is_some_and(|error| error.code.as_str() == code)
 }

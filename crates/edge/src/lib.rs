@@ -22,6 +22,7 @@ mod ingest;
 mod key_choice;
 mod metrics;
 mod number_lookups;
+mod number_rows;
 mod outbox;
 mod propagation;
 mod put;

@@ -1,5 +1,6 @@
 //! The edge's metrics. Users rely on their names, which tests/metrics.txt lists.
 
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use bailiwick_api::edge::{CustodyBasis, FieldError, FieldErrorCode, RecordResult, RecordStatus};
@@ -66,6 +67,32 @@ impl AccountChange {
     }
 }
 
+/// The changes that a call sends to the vaults, by their places in it. They are counted when this is
+/// dropped, so that a backend cannot avoid the count by closing its connection.
+pub(super) struct PendingChanges<'a> {
+    metrics: &'a EdgeMetrics,
+    changes: BTreeMap<usize, AccountChange>,
+}
+
+impl PendingChanges<'_> {
+    pub(super) fn add(&mut self, place: usize, change: AccountChange) {
+        self.changes.insert(place, change);
+    }
+
+    /// Takes out an event that is known to have changed nothing, such as a repetition.
+    pub(super) fn remove(&mut self, place: usize) {
+        self.changes.remove(&place);
+    }
+}
+
+impl Drop for PendingChanges<'_> {
+    fn drop(&mut self) {
+        for change in self.changes.values() {
+            self.metrics.account_change(*change);
+        }
+    }
+}
+
 /// All metrics of an edge.
 pub(super) struct EdgeMetrics {
     records: Family<WordLabel, Counter>,
@@ -116,7 +143,7 @@ impl EdgeMetrics {
             account_changes: registered(
                 own,
                 "account_changes",
-                "Valid phone numbers, endings and deletions that backends have sent, by kind",
+                "New phone numbers, new endings and deletions that backends have sent, by kind",
             ),
             queued: registered(
                 own,
@@ -200,8 +227,15 @@ impl EdgeMetrics {
         metrics
     }
 
-    /// Counts a change to an account before it is sent to the vaults, so that a backend cannot
-    /// avoid the count by closing its connection.
+    /// Starts to collect the changes of one call.
+    pub(super) fn pending_changes(&self) -> PendingChanges<'_> {
+        PendingChanges {
+            metrics: self,
+            changes: BTreeMap::new(),
+        }
+    }
+
+    /// Counts a change to an account.
     pub(super) fn account_change(&self, change: AccountChange) {
         self.account_changes.get_or_create(&change.label()).inc();
     }
@@ -300,10 +334,14 @@ mod tests {
         let mut registry = Registry::default();
         let metrics = EdgeMetrics::register(&mut registry);
         let now = Timestamp::from_seconds(1_800_000_000);
-        for hours in [0, 168, 169] {
+        let mut changes = metrics.pending_changes();
+        for (place, hours) in [0, 168, 169, 170].into_iter().enumerate() {
             let confirmed_at = now.minus(Duration::from_secs(hours * 3600));
-            metrics.account_change(AccountChange::for_number(confirmed_at, now));
+            changes.add(place, AccountChange::for_number(confirmed_at, now));
         }
+        // The last one is a repetition, and the call ends before the others have an answer.
+        changes.remove(3);
+        drop(changes);
         let mut page = String::new();
         prometheus_client::encoding::text::encode(&mut page, &registry).expect("a page");
         for (kind, count) in [("number", 2), ("backdated-number", 1), ("deletion", 0)] {

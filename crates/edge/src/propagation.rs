@@ -35,6 +35,7 @@ use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
 use super::Edge;
+use super::admission::ValidRecord;
 use super::endings::AddressedEnding;
 use super::number_lookups::Topic;
 use super::thefts::lacks_theft;
@@ -121,6 +122,7 @@ impl Edge {
     pub(super) fn confirmations_for_places(
         &self,
         record: &NormalisedRecord,
+        is_concealed: bool,
         stored: Option<(SubjectPseudonym, NumberTag)>,
     ) -> Vec<Confirmation> {
         let (Plaintext::Phone(phone), Some(served)) =
@@ -132,7 +134,7 @@ impl Edge {
         let other_cases = Zeroizing::new(other_cases(&record.account));
         // If the number is stored under no pseudonym, only the other half of a confirmation is used.
         let (stored_as, tag) = stored.unwrap_or((SubjectPseudonym([0; 16]), NumberTag::NONE));
-        let concealed = self.config.conceal_numbers.then_some(record.id);
+        let concealed = is_concealed.then_some(record.id);
         // Most accounts have only the place that stores the number, whose values are known.
         if key.count() == 1 && other_cases.is_empty() && stored.is_some() {
             let place = (record.custody, stored_as);
@@ -180,11 +182,13 @@ impl Edge {
         backend: &Name,
         confirmations: Vec<(usize, Confirmation)>,
         results: &[RecordResult],
-        too_old: &[NormalisedRecord],
+        too_old: &[ValidRecord],
     ) {
         let mut updates = Vec::new();
-        for record in too_old {
-            for mut confirmation in self.confirmations_for_places(record, None) {
+        for old in too_old {
+            for mut confirmation in
+                self.confirmations_for_places(&old.record, old.is_concealed, None)
+            {
                 confirmation.backend = Some(backend.clone());
                 let ending = self.forward(&PlaceUpdate::Confirmation(confirmation));
                 updates.push(TimedEvent::now(PlaceUpdate::Kept(ending)));

@@ -98,6 +98,16 @@ impl Edge {
         let keys = self.choose_keys(&events, &patience).await;
         let edge = self.clone();
         let call = compute(records.len(), move || edge.prepare(records, keys)).await?;
+        let (mut changes, now) = (self.metrics.pending_changes(), clock::now());
+        for (place, prepared) in call.places.iter().zip(&call.records) {
+            let plaintext = &prepared.record.plaintext;
+            if plaintext.category() == Category::Phone {
+                changes.add(
+                    *place,
+                    AccountChange::for_number(plaintext.observed_at(), now),
+                );
+            }
+        }
         let mut results = call.results;
         let abandoned = |shard: ShardId| patience.until_abandoned(shard.jurisdiction).boxed();
         let outcomes = store_until(self.groups_for(&call.records), call.records, abandoned).await;
@@ -106,6 +116,9 @@ impl Edge {
             has_stored |= outcome.is_ok();
             overloaded |= matches!(outcome, Err(SealingError::Overloaded));
             frozen |= matches!(outcome, Err(SealingError::Frozen));
+            if changes_nothing(&outcome) {
+                changes.remove(place);
+            }
             (results[place].status, results[place].error) = match outcome {
                 Ok(appended) => appended_status(appended),
                 Err(error) => sealing_failure(&error),
@@ -158,6 +171,7 @@ impl Edge {
         let mut call = PreparedCall::default();
         let mut keyed = self.begin_results(records, keys, &mut call);
         self.identify_under_later_keys(&mut keyed);
+        self.identify_rows(&mut keyed);
         let subjects = pseudonyms(keyed.iter().map(|keyed| {
             let account = keyed.valid.record.account.as_str();
             (&keyed.served.pseudonym_key, account)
@@ -173,15 +187,17 @@ impl Edge {
         for (keyed, first_pseudonym) in keyed.into_iter().zip(subjects) {
             let (category, is_searched) = (keyed.category(), keyed.is_searched());
             let (place, served, version) = (keyed.place, keyed.served, keyed.choice.stored);
-            let record = keyed.valid.record;
+            let (record, is_concealed) = (keyed.valid.record, keyed.valid.is_concealed);
             let subject = served
                 .pseudonym_key
                 .pseudonym_under(version, first_pseudonym);
             let mut number = NumberTag::NONE;
             if category == Category::Phone {
-                number = numbers.next().unwrap_or(number);
-                for confirmation in self.confirmations_for_places(&record, Some((subject, number)))
-                {
+                if !is_concealed {
+                    number = numbers.next().unwrap_or(number);
+                }
+                let stored = Some((subject, number));
+                for confirmation in self.confirmations_for_places(&record, is_concealed, stored) {
                     call.confirmations.push((place, confirmation));
                 }
             }
@@ -221,7 +237,6 @@ impl Edge {
         keys: Vec<Result<KeyChoice, FieldError>>,
         call: &mut PreparedCall,
     ) -> Vec<KeyedRecord<'_>> {
-        let now = clock::now();
         let mut keyed = Vec::with_capacity(keys.len());
         let mut keys = keys.into_iter();
         call.results.reserve(records.len());
@@ -240,10 +255,6 @@ impl Edge {
             let record = &valid.record;
             if record.is_unplanned {
                 self.metrics.unplanned(RecordStatus::Stored);
-            }
-            if record.plaintext.category() == Category::Phone {
-                let change = AccountChange::for_number(record.plaintext.observed_at(), now);
-                self.metrics.account_change(change);
             }
             let guess = self.guesses.note(record, valid.content, valid.has_own_id);
             call.guesses.extend(guess.map(|guess| (place, guess)));
@@ -294,14 +305,21 @@ impl Edge {
         }
     }
 
+    /// Gives each row of `POST /v1/numbers` its id.
+    fn identify_rows(&self, records: &mut [KeyedRecord<'_>]) {
+        for keyed in records.iter_mut().filter(|keyed| keyed.valid.is_row) {
+            let name = keyed.name_under(keyed.choice.newest);
+            let record = &mut keyed.valid.record;
+            let since = record.plaintext.observed_at();
+            record.id = self.record_key.id_of_row(&name, record.custody, since);
+        }
+    }
+
     /// Returns the tags of the phone numbers among `records`, in order. Concealed numbers have none.
     fn number_tags(&self, records: &[KeyedRecord<'_>]) -> Vec<NumberTag> {
-        if self.config.conceal_numbers {
-            return Vec::new();
-        }
         let numbers: Vec<_> = records
             .iter()
-            .filter(|keyed| keyed.category() == Category::Phone)
+            .filter(|keyed| keyed.category() == Category::Phone && !keyed.valid.is_concealed)
             .map(|keyed| (keyed.name_under(keyed.choice.stored), &keyed.valid.record))
             .collect();
         let numbers = numbers
@@ -330,6 +348,17 @@ pub(super) fn bare_result(status: RecordStatus, error: Option<FieldError>) -> Re
         basis: None,
         territory: None,
         error,
+    }
+}
+
+/// Returns whether a record was stored before, or certainly has not been stored.
+fn changes_nothing(outcome: &Result<Appended, SealingError>) -> bool {
+    match outcome {
+        Ok(appended) => matches!(appended.sealed, Sealed::Duplicate),
+        Err(error) => matches!(
+            error,
+            SealingError::Overloaded | SealingError::Frozen | SealingError::NoSession(_)
+        ),
     }
 }
 

@@ -61,6 +61,12 @@ impl Tally {
     }
 }
 
+/// Returns whether a refused event is not at fault, because the vaults refused its whole block or
+/// a daily budget is used up.
+pub(super) fn is_temporary(error: &FieldError) -> bool {
+    error.code == FieldErrorCode::ShardRefused || error.code.as_str() == FieldErrorCode::OVER_BUDGET
+}
+
 /// An error code as a metric's label. It is always one of the API's words, never a caller's text.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct CodeLabel(FieldErrorCode);

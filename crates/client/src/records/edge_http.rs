@@ -12,6 +12,7 @@ use bailiwick_api::account::{DeletionInput, DeletionReply};
 use bailiwick_api::edge::{
     CheckReply, CheckedRecords, ErrorBody, FieldError, PutRecords, PutRecordsReply, RecordInput,
 };
+use bailiwick_api::number_rows::{PutNumbers, PutNumbersReply};
 use bailiwick_transport::http::{HttpConnection, connect_tls, read_body};
 use bailiwick_transport::{ExpectedPeer, PendingHandshake, TlsIdentity, Validity};
 use bytes::Bytes;
@@ -136,6 +137,42 @@ impl EdgeClient {
             } else {
                 Err(EdgeFailure::Malformed(200))
             }
+        })
+    }
+
+    /// States the phone numbers of 1 to 1,000 accounts, and returns one result for each row, in
+    /// order. The same rows can be sent any number of times.
+    ///
+    /// # Errors
+    /// As [`EdgeClient::put`]; status 404 from an edge before release 1.6.0.
+    pub fn put_numbers<'a>(
+        &'a self,
+        rows: &'a PutNumbers,
+    ) -> BoxFuture<'a, Result<PutNumbersReply, EdgeFailure>> {
+        Box::pin(async move {
+            let reply: PutNumbersReply = self.post("/v1/numbers", rows).await?;
+            let is_complete = reply.results.len() == rows.numbers.len();
+            is_complete
+                .then_some(reply)
+                .ok_or(EdgeFailure::Malformed(200))
+        })
+    }
+
+    /// Checks the rows of [`EdgeClient::put_numbers`] without storing them. The result of a row
+    /// without a number has no record.
+    ///
+    /// # Errors
+    /// As [`EdgeClient::put_numbers`].
+    pub fn check_numbers<'a>(
+        &'a self,
+        rows: &'a PutNumbers,
+    ) -> BoxFuture<'a, Result<CheckedRecords, EdgeFailure>> {
+        Box::pin(async move {
+            let reply: CheckedRecords = self.post("/v1/numbers/check", rows).await?;
+            let is_complete = reply.results.len() == rows.numbers.len();
+            is_complete
+                .then_some(reply)
+                .ok_or(EdgeFailure::Malformed(200))
         })
     }
 

@@ -47,7 +47,7 @@ pub use ending::{
 pub use instant::{check_not_future, parse_instant};
 pub use json::{
     RECORD_BYTES, parse_backend_batch, parse_backend_record, parse_batch, parse_ending,
-    parse_endings, parse_named_endings, parse_record,
+    parse_endings, parse_named_endings, parse_numbers, parse_record,
 };
 pub use numbering::numbering_plans;
 pub use phone::{E164, may_be_phone, parse_phone};

@@ -62,7 +62,7 @@ impl<Record> Events<Record> {
             if !may_remove {
                 let reason = "this certificate may only store records: send endings and deletions \
                               with one that is not in the edge's `store_only`";
-                return Err(FieldError::new(field, "not_allowed", reason));
+                return Err(FieldError::new(field, FieldErrorCode::NOT_ALLOWED, reason));
             }
             Ok(())
         };

@@ -72,6 +72,14 @@ pub(super) fn route() -> Route<Arc<Edge>> {
         &[200, 422],
         post(ingest),
     )
+    .with_advice(
+        200,
+        "Every valid record is stored. Do not send the call again, but correct the `refusals`.",
+    )
+    .with_advice(
+        422,
+        "No record is valid. Do not send the call again, but correct the `refusals`.",
+    )
     .with_body_bytes(INGEST_BODY_BYTES)
 }
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_api::edge::{FieldError, FieldErrorCode, RecordResult, RecordStatus};
+use bailiwick_api::edge::{FieldError, RecordResult, RecordStatus};
 use bailiwick_api::ingest::{Ingested, LISTED_REFUSALS};
 
-use crate::refusals::Tally;
+use crate::refusals::{Tally, is_temporary};
 
 /// The results of a call's events so far.
 #[derive(Default)]
@@ -67,10 +67,4 @@ impl Outcomes {
         reply.refused = self.tally.total() as u32;
         reply
     }
-}
-
-/// Returns whether a refused event is not at fault, because the vaults refused its whole block or
-/// a daily budget is used up.
-fn is_temporary(error: &FieldError) -> bool {
-    error.code == FieldErrorCode::ShardRefused || error.code.as_str() == FieldErrorCode::OVER_BUDGET
 }

@@ -23,6 +23,7 @@ use super::*;
 use crate::config::EdgeConfig;
 use crate::ingest::read_events;
 use crate::metrics::EdgeMetrics;
+use crate::number_rows::Translation;
 
 const RECORDS: usize = 1000;
 
@@ -417,7 +418,7 @@ fn stored_in_clear(edge: &Edge, id: &str, value: &str) -> anyhow::Result<impl Pa
     let body = format!(r#"{{"records":[{{"id":"{id}","account":"{ACCOUNT}",{content}}}]}}"#);
     let validate = || edge.validate_batch(&name("backend-1"), body.as_bytes());
     let (call, refused) = (prepare(edge, validate()?), validate()?.remove(0)?);
-    let if_too_old = edge.confirmations_for_places(&refused.record, None);
+    let if_too_old = edge.confirmations_for_places(&refused.record, refused.is_concealed, None);
     assert_eq!(if_too_old.is_empty(), !value.starts_with('+'));
     let mut row = SealedBlock::from_wire(&seal(&mut sealer()?, &call))?
         .records
@@ -462,6 +463,80 @@ fn an_edges_keys_cannot_tell_concealed_addresses_apart() -> anyhow::Result<()> {
         let is_number = record.record.plaintext.category() == Category::Phone;
         assert_eq!(record.content.0 != [0; 4], is_number);
         assert_eq!(record.number != NumberTag::NONE, is_number);
+    }
+    Ok(())
+}
+
+/// Translates one row of `POST /v1/numbers`, which has these fields beside its residence.
+fn translate(edge: &Edge, fields: &str) -> anyhow::Result<Translation> {
+    let body = format!(r#"{{"numbers":[{{"residence":"FR",{fields}}}]}}"#);
+    Ok(edge.translate_rows(&name("backend-1"), body.as_bytes())?)
+}
+
+/// The edge does not have `conceal_numbers`. The account is a UUID, whose other case hears of the number.
+#[test]
+fn a_row_is_concealed_and_its_id_depends_on_its_account_and_time() -> anyhow::Result<()> {
+    const ACCOUNT: &str = "7c9e6679-7425-40de-944b-e07fc1f90ae7";
+    let folder = tempfile::tempdir()?;
+    let edge = sample_edge(folder.path())?;
+    let stored = |account: &str, number: &str, since: &str| {
+        let fields = format!(r#""account":"{account}","number":"{number}","since":"{since}""#);
+        let (_, record) = translate(&edge, &fields)?.records.remove(0);
+        let call = prepare(&edge, vec![record]);
+        let prepared = &call.records[0];
+        assert_eq!(prepared.content.0, [0; 4]);
+        assert_eq!(prepared.number, NumberTag::NONE);
+        let confirmations = serde_json::to_string(&call.confirmations)?;
+        anyhow::Ok((prepared.record.record, confirmations))
+    };
+    let (real, since) = ("+33612345671", "2026-01-02T03:04:05Z");
+    let first = stored(ACCOUNT, real, since)?;
+    assert_eq!(first, stored(ACCOUNT, "+33798765432", since)?);
+    assert_eq!(first, stored(ACCOUNT, real, "2026-01-02T04:04:05+01:00")?);
+    assert_ne!(first.0, stored("another", real, since)?.0);
+    assert_ne!(
+        first.0,
+        stored(ACCOUNT, real, "2026-01-02T03:04:05.000001Z")?.0
+    );
+    let at = bailiwick_types::Timestamp::parse_rfc3339(since)?;
+    assert_eq!(first.0, edge.record_key.id_of_row(ACCOUNT, france(), at));
+    assert_ne!(
+        first.0,
+        edge.record_key.id_of_row(ACCOUNT, "DE".parse()?, at)
+    );
+    Ok(())
+}
+
+#[test]
+fn only_an_explicit_null_ends_a_number() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let edge = sample_edge(folder.path())?;
+    for (fields, expected) in [
+        (r#""number":null,"#, Ok(1)),
+        (r#""number":null,"former_custody":"","#, Ok(1)),
+        (r#""number":null,"former_custody":"fr","#, Ok(2)),
+        (r#""number":"+33612345671","#, Ok(0)),
+        (
+            r#""number":null,"former_custody":"France","#,
+            Err("former_custody"),
+        ),
+        (r#""number":null,"number":"+33612345671","#, Err("number")),
+        (r#""number":"","#, Err("phone.number")),
+        (r#""number":"NULL","#, Err("phone.number")),
+        (r#""number":false,"#, Err("number")),
+        (r#""phone":null,"#, Err("record")),
+        ("", Err("number")),
+    ] {
+        let events = translate(
+            &edge,
+            &format!(r#"{fields}"account":4711,"since":1700000000"#),
+        )?;
+        let found = match events.records.first() {
+            Some((_, Err(error))) => Err(error.field.as_str()),
+            _ => Ok(events.endings.len()),
+        };
+        assert_eq!(found, expected, "{fields}");
+        assert!(found.is_ok() || events.endings.is_empty(), "{fields}");
     }
     Ok(())
 }

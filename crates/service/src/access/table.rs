@@ -41,6 +41,8 @@ table! {
     "POST /v1/record", Backend | Shipper, Always;
     "POST /v1/records", Backend | Shipper, Always;
     "POST /v1/records/check", Backend | Shipper, Always;
+    "POST /v1/numbers", Backend, Always;
+    "POST /v1/numbers/check", Backend, Always;
     "POST /v1/endings", Backend, Always;
     "POST /v1/endings/check", Backend, Always;
     "POST /v1/deletions", Backend, Always;

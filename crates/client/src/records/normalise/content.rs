@@ -20,7 +20,7 @@ use bailiwick_envelope::record::{IpRecord, PhoneRecord, Plaintext};
 use bailiwick_envelope::{HashTag, MacTag, hash, hash_each};
 use bailiwick_hashing::{Message, SecretDigests};
 use bailiwick_threshold::{Prf, RecordToSeal};
-use bailiwick_types::{Category, RecordId, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Jurisdiction, RecordId, SubjectPseudonym, Timestamp};
 use std::net::IpAddr;
 use zeroize::Zeroizing;
 
@@ -100,6 +100,22 @@ impl RecordKey {
             (id, ContentTag::from_derived_id(&id))
         };
         contents.iter().map(identify).collect()
+    }
+
+    /// Derives the id of the number that the account `name` has had in `custody` from `since` on.
+    ///
+    /// # Security
+    /// The id does not depend on the number, so it tests no guess of one. With the key, it tests a
+    /// guess of the account and the time. Ids in different jurisdictions cannot be linked without it.
+    pub fn id_of_row(&self, name: &str, custody: Jurisdiction, since: Timestamp) -> RecordId {
+        let hashes = self.keyed_hashes(HashTag::Record, 1, |_, message| {
+            message
+                .field(name.as_bytes())
+                .field(b"since")
+                .field(custody.as_str().as_bytes())
+                .field(&since.0.to_be_bytes());
+        });
+        RecordId(std::array::from_fn(|byte| hashes[0][byte]))
     }
 
     /// Computes the tag of a record's content.

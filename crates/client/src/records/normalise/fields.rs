@@ -9,6 +9,7 @@ use std::fmt;
 use bailiwick_api::edge::{
     BackendRecord, EndingInput, FieldError, IpInput, NamedEndingInput, PhoneInput, Whole,
 };
+use bailiwick_api::number_rows::NumberInput;
 use bailiwick_envelope::record::{IpEvent, TransportProtocol};
 use bailiwick_types::Timestamp;
 use bailiwick_types::account::plain;
@@ -99,6 +100,35 @@ pub(super) fn named_ending(raw: &RawValue) -> Result<NamedEndingInput, FieldErro
     ending.ended_at = faults.time(&object, "ended_at");
     ending.id = faults.text(&object, "id");
     faults.finish(ending)
+}
+
+/// Reads a row of `POST /v1/numbers`. Its `number` must be present, because `null` ends a number.
+pub(super) fn number_row(raw: &RawValue) -> Result<NumberInput, FieldError> {
+    let mut faults = Faults::default();
+    let known = ["account", "residence", "number", "since", "former_custody"];
+    let Some(object) = faults.object("", raw, &known) else {
+        return Err(faults.into_error());
+    };
+    if !object.pairs.iter().any(|(name, _)| name == "number") {
+        let message = "missing field: give the number, or null if the account no longer has one";
+        faults.add("number", Code::Missing, message);
+    }
+    let account = faults.account(&object);
+    let residence = faults.required(&object, "residence");
+    if residence.as_ref().is_some_and(|text| !is_given(text, true)) {
+        let message = "missing value: give the user's country of residence";
+        faults.add("residence", Code::Missing, message);
+    }
+    let mut row = NumberInput::new(
+        account,
+        residence.unwrap_or_default(),
+        faults.text(&object, "number"),
+        faults.time(&object, "since"),
+    );
+    row.former_custody = faults
+        .text(&object, "former_custody")
+        .filter(|text| is_given(text, true));
+    faults.finish(row)
 }
 
 /// A JSON object within a record.

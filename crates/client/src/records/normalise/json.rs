@@ -10,6 +10,7 @@ use bailiwick_api::edge::{
     BATCH_RECORDS, BODY_BYTES, BackendRecord, EndingInput, FieldError, NamedEndingInput,
     RecordInput,
 };
+use bailiwick_api::number_rows::NumberInput;
 use serde::Deserialize;
 use serde::de::{Deserializer, SeqAccess, Visitor};
 use serde_json::value::RawValue;
@@ -78,31 +79,41 @@ pub fn parse_ending(text: &[u8]) -> Result<NamedEndingInput, FieldError> {
     fields::named_ending(envelope(text)?)
 }
 
+/// Parses the body of `POST /v1/numbers`.
+///
+/// # Errors
+/// As [`parse_batch`], with the field `numbers`.
+pub fn parse_numbers(body: &[u8]) -> Result<Vec<Result<NumberInput, FieldError>>, FieldError> {
+    let rows = list(body, "numbers", NUMBERS_FORM)?;
+    Ok(rows.into_iter().map(fields::number_row).collect())
+}
+
 /// Splits a call's body into its unparsed records, and checks their number.
 fn batch(body: &[u8]) -> Result<Vec<&RawValue>, FieldError> {
-    let wrong = |field, code| fault(field, code, FORM);
-    let Pairs(pairs) = envelope(body)?;
-    if pairs.iter().any(|(name, _)| name != "records") {
+    list(body, "records", FORM)
+}
+
+/// Works like [`batch`] for a body whose only field is `key`, and which `form` describes.
+fn list<'a>(body: &'a [u8], key: &str, form: &str) -> Result<Vec<&'a RawValue>, FieldError> {
+    let wrong = |field, code| fault(field, code, form);
+    let Pairs(pairs) = envelope(body).map_err(|error| match error.code {
+        Code::Form => wrong("body", Code::Form),
+        _ => error,
+    })?;
+    if pairs.iter().any(|(name, _)| name != key) {
         return Err(wrong("body", Code::UnknownField));
     }
     let records: Records<'_> = match pairs[..] {
-        [] => return Err(wrong("records", Code::Missing)),
+        [] => return Err(wrong(key, Code::Missing)),
         [(_, list)] => serde_json::from_str(list.get()).map_err(|_| wrong("body", Code::Form))?,
-        _ => return Err(wrong("records", Code::DuplicateField)),
+        _ => return Err(wrong(key, Code::DuplicateField)),
     };
+    let wrong_count = |code| fault(key, code, &format!("a call must have 1 to 1000 {key}"));
     if records.has_too_many {
-        return Err(fault(
-            "records",
-            Code::TooMany,
-            "a call must have 1 to 1000 records",
-        ));
+        return Err(wrong_count(Code::TooMany));
     }
     if records.texts.is_empty() {
-        return Err(fault(
-            "records",
-            Code::Empty,
-            "a call must have 1 to 1000 records",
-        ));
+        return Err(wrong_count(Code::Empty));
     }
     Ok(records.texts)
 }
@@ -151,6 +162,8 @@ fn envelope<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Result<T, FieldError> {
 }
 
 const FORM: &str = "expected an object with one field, `records`, which is a list of objects; POST /v1/ingest also takes a bare list or JSON Lines";
+const NUMBERS_FORM: &str =
+    "expected an object with one field, `numbers`, which is a list of objects";
 
 fn record(raw: &RawValue) -> ParsedRecord {
     if raw.get().len() > RECORD_BYTES {
