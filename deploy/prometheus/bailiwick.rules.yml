@@ -200,6 +200,18 @@ groups:
         annotations:
           summary: "backend {{ $labels.backend }} has sent no record for six hours"
           runbook_url: docs/runbooks.md#alert-BailiwickFeedSilent
+      - alert: BailiwickChangesRefused
+        expr: sum(increase(bailiwick_edge_refused_changes_total[1h])) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "the edges have refused a phone number, an ending or a deletion, so answers about that account may be wrong"
+          runbook_url: docs/runbooks.md#alert-BailiwickChangesRefused
+      - alert: BailiwickRecordsWithoutId
+        expr: sum(increase(bailiwick_edge_records_without_id_total[1h])) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "a backend sends concealed records without an id, so each retry stores them again"
+          runbook_url: docs/runbooks.md#alert-BailiwickRecordsWithoutId
       - alert: BailiwickEndingsUnusable
         expr: sum(increase(bailiwick_edge_unusable_endings_total[1h])) > 0
         labels: {severity: ticket}

@@ -805,6 +805,40 @@ tests:
       - alertname: BailiwickEndingsUnusable
         eval_time: 80m
         exp_alerts: []
+  - name: ChangesRefused fires for one event, and is quiet an hour later
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_edge_refused_changes_total{instance="edge-1:7481",job="bailiwick-edge"}'
+        values: '0x10 1x80'
+    alert_rule_test:
+      - alertname: BailiwickChangesRefused
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels:
+              severity: 'ticket'
+            exp_annotations:
+              summary: 'the edges have refused a phone number, an ending or a deletion, so answers about that account may be wrong'
+              runbook_url: docs/runbooks.md#alert-BailiwickChangesRefused
+      - alertname: BailiwickChangesRefused
+        eval_time: 80m
+        exp_alerts: []
+  - name: RecordsWithoutId fires for one event, and is quiet an hour later
+    interval: 1m
+    input_series:
+      - series: 'bailiwick_edge_records_without_id_total{instance="edge-1:7481",job="bailiwick-edge"}'
+        values: '0x10 1x80'
+    alert_rule_test:
+      - alertname: BailiwickRecordsWithoutId
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels:
+              severity: 'ticket'
+            exp_annotations:
+              summary: 'a backend sends concealed records without an id, so each retry stores them again'
+              runbook_url: docs/runbooks.md#alert-BailiwickRecordsWithoutId
+      - alertname: BailiwickRecordsWithoutId
+        eval_time: 80m
+        exp_alerts: []
   - name: FeedRefused fires
     interval: 1m
     input_series:

@@ -47,6 +47,11 @@ pub(super) struct ValidRecord {
 }
 
 impl ValidRecord {
+    /// Returns whether it gets a random id, so that a retry would store it again.
+    pub(super) fn lacks_id(&self) -> bool {
+        self.is_concealed && !self.has_own_id && !self.is_row
+    }
+
     fn dated(&self, terms: &BTreeMap<Jurisdiction, RetentionTerms>) -> Dated {
         let (custody, plaintext) = (self.record.custody, &self.record.plaintext);
         let (category, at) = (plaintext.category(), plaintext.observed_at());

@@ -7,9 +7,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::body::Bytes;
-use axum::extract::State;
+use axum::extract::{Request, State};
 use axum::http::header::CONTENT_TYPE;
 use axum::http::{HeaderValue, StatusCode};
+use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use axum::{Extension, Json, Router};
@@ -24,12 +25,15 @@ use bailiwick_daemon::clock;
 use bailiwick_service::access::{AccessRole, Service, Table, forbidden, table};
 use bailiwick_service::http::{self, Problem, Route, refuse};
 use bailiwick_types::{Category, Identity, Jurisdiction, PeerRole};
+use serde::Deserialize;
+use serde_json::value::RawValue;
 use tokio::task::JoinError;
 
 use super::Edge;
 use super::admission::{Admission, dry_run_result};
 use super::endings::OverBudget;
 use super::number_rows::Translation;
+use super::refusals::is_change;
 use super::silence::Patience;
 
 /// How long a dry run waits for the cluster to report its id.
@@ -163,7 +167,24 @@ impl Service for Edge {
 
 /// Builds the router of the edge's HTTP API.
 pub(super) fn router(edge: Arc<Edge>) -> Router {
-    http::router(routes(), BODY_BYTES, edge)
+    let counter = from_fn_with_state(edge.clone(), count_refused_call);
+    http::router(routes(), BODY_BYTES, edge).layer(counter)
+}
+
+/// Counts a call with numbers, endings or deletions that is refused as a whole, with its HTTP status
+/// as the code. Most such calls never reach their handler.
+async fn count_refused_call(State(edge): State<Arc<Edge>>, call: Request, next: Next) -> Response {
+    let has_changes = ["/v1/numbers", "/v1/endings", "/v1/deletions"].contains(&call.uri().path());
+    let caller = call.extensions().get::<Arc<Identity>>().cloned();
+    let response = next.run(call).await;
+    if let Some(caller) = caller
+        && has_changes
+        && matches!(response.status().as_u16(), 400 | 403 | 413 | 415)
+    {
+        let error = FieldError::new("call", response.status().as_str(), "refused");
+        edge.metrics.change_refused(&caller.id, &error);
+    }
+    response
 }
 
 /// Builds the edge's OpenAPI document.
@@ -203,18 +224,41 @@ fn bad_request(error: FieldError) -> Response {
     (StatusCode::BAD_REQUEST, Json(ErrorBody { error })).into_response()
 }
 
+/// Counts and refuses a call with records whose body cannot be read.
+fn unreadable(edge: &Edge, caller: &Identity, body: &[u8], error: FieldError) -> Response {
+    edge.metrics.unreadable(&caller.id, &error);
+    if is_change(body) {
+        edge.metrics.change_refused(&caller.id, &error);
+    }
+    bad_request(error)
+}
+
+fn has_refusal(results: &[RecordResult]) -> bool {
+    results
+        .iter()
+        .any(|result| result.status == RecordStatus::Refused)
+}
+
+/// The body of `POST /v1/records`, with its records unparsed.
+#[derive(Deserialize)]
+struct RecordTexts<'a> {
+    #[serde(borrow)]
+    records: Vec<&'a RawValue>,
+}
+
 async fn put_one(
     State(edge): State<Arc<Edge>>,
     Extension(caller): Extension<Arc<Identity>>,
     body: Bytes,
 ) -> Result<Response, Response> {
-    let record = RecordText::parse(&body).map_err(|error| {
-        edge.metrics.unreadable(&caller.id, &error);
-        bad_request(error)
-    })?;
+    let record =
+        RecordText::parse(&body).map_err(|error| unreadable(&edge, &caller, &body, error))?;
     let record = edge.validate(&caller.id, &record, clock::now());
     let results = edge.put(&caller.id, vec![record]).await?;
     edge.metrics.answered_each(&caller.id, &results);
+    if has_refusal(&results) && is_change(&body) {
+        edge.metrics.changes_answered(&caller.id, &results);
+    }
     let [result] = &results[..] else {
         let status = StatusCode::INTERNAL_SERVER_ERROR;
         let reason = "one record gave several results";
@@ -228,12 +272,21 @@ async fn put_batch(
     Extension(caller): Extension<Arc<Identity>>,
     body: Bytes,
 ) -> Result<Response, Response> {
-    let records = read_batch(&edge, &caller, body).await?.map_err(|error| {
-        edge.metrics.unreadable(&caller.id, &error);
-        bad_request(error)
-    })?;
+    let records = read_batch(&edge, &caller, body.clone())
+        .await?
+        .map_err(|error| unreadable(&edge, &caller, &body, error))?;
     let results = edge.put(&caller.id, records).await?;
     edge.metrics.answered_each(&caller.id, &results);
+    // An invalid record has lost its kind, so that is read from its text.
+    if has_refusal(&results)
+        && let Ok(RecordTexts { records }) = serde_json::from_slice(&body)
+    {
+        let numbers = results
+            .iter()
+            .zip(records)
+            .filter_map(|(result, text)| is_change(text.get().as_bytes()).then_some(result));
+        edge.metrics.changes_answered(&caller.id, numbers);
+    }
     let count = results.len();
     Ok(results_response(
         StatusCode::OK,
@@ -329,6 +382,7 @@ async fn put_endings(
     let results = edge
         .end_numbers(Some(&caller.id), endings, OverBudget::Refuse)
         .await;
+    edge.metrics.changes_answered(&caller.id, &results);
     Ok(Json(PutRecordsReply { results }))
 }
 

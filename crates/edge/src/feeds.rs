@@ -1,5 +1,6 @@
-//! Notices a backend whose records are mostly refused, and counts each backend's records so that an
-//! alert can notice its silence. Many backends never read the edge's answers.
+//! Notices a backend whose records are mostly refused, whose changes of accounts are refused, or whose
+//! concealed records have no id. It also counts each backend's records, so that an alert can notice its
+//! silence. Many backends never read the edge's answers.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -29,6 +30,9 @@ type OfBackend = [(&'static str, u32); 1];
 /// The recent results of each backend.
 pub(super) struct Feeds {
     records: Family<(OfBackend, WordLabel), Counter>,
+    // These two have no label for the backend, because an alert would miss the first event of a new series.
+    refused_changes: Counter,
+    without_id: Counter,
     backends: Mutex<BTreeMap<Name, Feed>>,
 }
 
@@ -39,33 +43,81 @@ struct Feed {
     excess: u64,
     /// The time and the main reason of the last call with a refusal.
     last_refusal: Option<(Instant, String)>,
+    /// The same for the last refused number, ending or deletion.
+    last_refused_change: Option<(Instant, String)>,
+    /// The time of the last concealed record without an id.
+    last_without_id: Option<Instant>,
 }
 
 impl Feeds {
-    /// Registers the metric.
+    /// Registers the metrics.
     pub(super) fn register(registry: &mut Registry) -> Self {
         let help = "Records of each backend that were accepted or refused";
         Self {
             records: registered(registry, "feed_records", help),
+            refused_changes: registered(
+                registry,
+                "refused_changes",
+                "Phone numbers, endings and deletions that were refused for a fault",
+            ),
+            without_id: registered(
+                registry,
+                "records_without_id",
+                "Concealed records that needed an id and had none",
+            ),
             backends: Mutex::default(),
         }
     }
 
     /// Notes the final results of one call.
     pub(super) fn note(&self, backend: &Name, accepted: u64, refused: &Tally, now: Instant) {
+        self.update(backend, |feed| {
+            feed.accepted.inc_by(accepted);
+            feed.refused.inc_by(refused.total());
+            let excess = (feed.excess + refused.total()).saturating_sub(accepted);
+            feed.excess = excess.min(MAX_EXCESS);
+            if let Some((field, code)) = refused.main_reason() {
+                feed.last_refusal = Some((now, format!("field {field}, code {code}")));
+            }
+        });
+    }
+
+    /// Notes refused numbers, endings and deletions. A single one can make an answer wrong.
+    pub(super) fn note_changes(&self, backend: &Name, refused: &Tally) {
+        let Some((field, code)) = refused.main_reason() else {
+            return;
+        };
+        self.refused_changes.inc_by(refused.total());
+        self.update(backend, |feed| {
+            let reason = format!("field {field}, code {code}");
+            let last = feed.last_refused_change.replace((Instant::now(), reason));
+            if last.is_none_or(|(at, _)| at.elapsed() >= REPORTED_FOR) {
+                tracing::warn!(%backend, %field, %code, "refused a number, an ending or a deletion");
+            }
+        });
+    }
+
+    /// Notes concealed records without an id, which every retry stores again.
+    pub(super) fn note_without_id(&self, backend: &Name, records: usize) {
+        if records == 0 {
+            return;
+        }
+        self.without_id.inc_by(records as u64);
+        self.update(backend, |feed| {
+            let last = feed.last_without_id.replace(Instant::now());
+            if last.is_none_or(|at| at.elapsed() >= REPORTED_FOR) {
+                tracing::warn!(%backend, "a concealed record has no id");
+            }
+        });
+    }
+
+    fn update(&self, backend: &Name, change: impl FnOnce(&mut Feed)) {
         let mut backends = self.backends.lock().unwrap_or_else(PoisonError::into_inner);
         if !backends.contains_key(backend) && backends.len() < BACKENDS {
             backends.insert(backend.clone(), self.new_feed(backend));
         }
-        let Some(feed) = backends.get_mut(backend) else {
-            return;
-        };
-        feed.accepted.inc_by(accepted);
-        feed.refused.inc_by(refused.total());
-        let excess = (feed.excess + refused.total()).saturating_sub(accepted);
-        feed.excess = excess.min(MAX_EXCESS);
-        if let Some((field, code)) = refused.main_reason() {
-            feed.last_refusal = Some((now, format!("field {field}, code {code}")));
+        if let Some(feed) = backends.get_mut(backend) {
+            change(feed);
         }
     }
 
@@ -82,18 +134,39 @@ impl Feeds {
             refused: counter("refused"),
             excess: 0,
             last_refusal: None,
+            last_refused_change: None,
+            last_without_id: None,
         }
     }
 
-    /// Returns a line for each backend whose recent records are mostly refused.
+    /// Returns a line for each recent fault of each backend.
     pub(super) fn faults(&self, now: Instant) -> Vec<String> {
         let backends = self.backends.lock().unwrap_or_else(PoisonError::into_inner);
-        let fault = |(backend, feed): (&Name, &Feed)| {
-            let (at, reason) = feed.last_refusal.as_ref()?;
-            (feed.excess >= REPORTED_EXCESS && now.duration_since(*at) < REPORTED_FOR)
-                .then(|| format!("most recent records of {backend} are refused ({reason})"))
-        };
-        backends.iter().filter_map(fault).collect()
+        let is_recent = |at: &Instant| now.duration_since(*at) < REPORTED_FOR;
+        let mut lines = Vec::new();
+        for (backend, feed) in backends.iter() {
+            if let Some((at, reason)) = &feed.last_refusal
+                && is_recent(at)
+                && feed.excess >= REPORTED_EXCESS
+            {
+                lines.push(format!(
+                    "most recent records of {backend} are refused ({reason})"
+                ));
+            }
+            if let Some((at, reason)) = &feed.last_refused_change
+                && is_recent(at)
+            {
+                lines.push(format!(
+                    "a number, an ending or a deletion of {backend} was refused ({reason})"
+                ));
+            }
+            if feed.last_without_id.as_ref().is_some_and(is_recent) {
+                lines.push(format!(
+                    "{backend} sends concealed records without an id, so a retry stores them again"
+                ));
+            }
+        }
+        lines
     }
 }
 
@@ -113,6 +186,33 @@ mod tests {
             (0..count).for_each(|_| tally.add(&FieldError::new(field, code, "a reason")));
         }
         tally
+    }
+
+    #[test]
+    fn one_refused_change_or_missing_id_is_reported_for_an_hour() {
+        let feeds = Feeds::register(&mut Registry::default());
+        let (backend, mut tally) = (name("backend-1"), Tally::default());
+        for code in ["erased", "past_retention", "over_budget"] {
+            tally.add_change(&FieldError::new("account", code, "a reason"));
+        }
+        feeds.note_changes(&backend, &tally);
+        feeds.note_without_id(&backend, 0);
+        assert_eq!(feeds.faults(Instant::now()), [""; 0]);
+
+        tally.add_change(&FieldError::new("deleted_at", "not_allowed", "a reason"));
+        feeds.note_changes(&backend, &tally);
+        feeds.note_without_id(&backend, 2);
+        feeds.note(&backend, 1000, &Tally::default(), Instant::now());
+        let lines = [
+            "a number, an ending or a deletion of backend-1 was refused (field deleted_at, code not_allowed)",
+            "backend-1 sends concealed records without an id, so a retry stores them again",
+        ];
+        assert_eq!(feeds.faults(Instant::now()), lines);
+        assert_eq!(
+            (feeds.refused_changes.get(), feeds.without_id.get()),
+            (1, 2)
+        );
+        assert_eq!(feeds.faults(Instant::now() + REPORTED_FOR), [""; 0]);
     }
 
     #[test]

@@ -287,6 +287,23 @@ impl EdgeMetrics {
         self.answered(backend, accepted, &Tally::from_results(results));
     }
 
+    /// Counts the refusals among the results of numbers, endings or deletions.
+    pub(super) fn changes_answered<'a>(
+        &self,
+        backend: &Name,
+        results: impl IntoIterator<Item = &'a RecordResult>,
+    ) {
+        self.feeds
+            .note_changes(backend, &Tally::from_changes(results));
+    }
+
+    /// Counts a whole call with numbers, endings or deletions as one refused change.
+    pub(super) fn change_refused(&self, backend: &Name, error: &FieldError) {
+        let mut tally = Tally::default();
+        tally.add_change(error);
+        self.feeds.note_changes(backend, &tally);
+    }
+
     /// Counts a call whose body cannot be read as one refused record.
     pub(super) fn unreadable(&self, backend: &Name, error: &FieldError) {
         let mut tally = Tally::default();

@@ -137,6 +137,7 @@ impl Edge {
         // Under some policies a present number expires, and repeating its row must raise no alert.
         results.retain(|result| !has_code(result, FieldErrorCode::PAST_RETENTION));
         self.metrics.answered_each(backend, &results);
+        self.metrics.changes_answered(backend, &results);
         Ok(reply)
     }
 

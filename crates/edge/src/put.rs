@@ -88,6 +88,12 @@ impl Edge {
             .flatten()
             .map(|valid| valid.record.custody)
             .collect();
+        let without_id = records
+            .iter()
+            .flatten()
+            .filter(|valid| valid.lacks_id())
+            .count();
+        self.metrics.feeds.note_without_id(backend, without_id);
         let patience = Patience::new(self, custodies);
         let Admissions {
             records,

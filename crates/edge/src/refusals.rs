@@ -37,6 +37,29 @@ impl Tally {
         tally
     }
 
+    /// Works like [`Self::add_change`] for each refusal among the `results` of changes.
+    pub(super) fn from_changes<'a>(results: impl IntoIterator<Item = &'a RecordResult>) -> Self {
+        let mut tally = Self::default();
+        results
+            .into_iter()
+            .filter(|result| result.status == RecordStatus::Refused)
+            .filter_map(|result| result.error.as_ref())
+            .for_each(|error| tally.add_change(error));
+        tally
+    }
+
+    /// Counts a refused number, ending or deletion, unless a correct backend gets this refusal too.
+    pub(super) fn add_change(&mut self, error: &FieldError) {
+        let expected = [
+            FieldErrorCode::ERASED,
+            FieldErrorCode::PAST_RETENTION,
+            FieldErrorCode::OVER_BUDGET,
+        ];
+        if !expected.contains(&error.code.as_str()) {
+            self.add(error);
+        }
+    }
+
     /// Counts one refused record.
     pub(super) fn add(&mut self, error: &FieldError) {
         let reason = (error.field.clone(), error.code.to_string());
@@ -61,6 +84,24 @@ impl Tally {
     }
 }
 
+/// Returns whether a refused text was meant as a number, an ending or a deletion. It may be invalid
+/// JSON, so this only looks for one of their fields with a value.
+pub(super) fn is_change(text: &[u8]) -> bool {
+    let text = String::from_utf8_lossy(text);
+    let has_value = |rest: &str| {
+        let value = rest.trim_start().strip_prefix(':');
+        value.is_some_and(|value| !value.trim_start().starts_with("null"))
+    };
+    [
+        r#""phone""#,
+        r#""since""#,
+        r#""ended_at""#,
+        r#""deleted_at""#,
+    ]
+    .into_iter()
+    .any(|key| text.split(key).skip(1).any(has_value))
+}
+
 /// Returns whether a refused event is not at fault, because the vaults refused its whole block or
 /// a daily budget is used up.
 pub(super) fn is_temporary(error: &FieldError) -> bool {
@@ -78,6 +119,7 @@ impl CodeLabel {
             FieldErrorCode::ERASED,
             FieldErrorCode::NO_NUMBER,
             FieldErrorCode::CONCEALED,
+            FieldErrorCode::NOT_ALLOWED,
         ]
         .contains(&code);
         match FieldErrorCode::from(code) {
@@ -136,6 +178,25 @@ impl Refusals {
                 logged_at.insert(reason.clone(), Instant::now());
                 tracing::warn!(%field, %code, records = *records, "refused invalid records");
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_change_is_recognised_even_if_it_is_cut_off() {
+        for (text, expected) in [
+            (r#"{"account":"a","phone" : {"number":"+49"#, true),
+            (r#"{"account":"a","number":null,"since":1}"#, true),
+            (r#"{"account":"a","ended_at":"soon"}"#, true),
+            (r#"{"deleted_at":1,"host":"web-1"}"#, true),
+            (r#"{"account":"phone","phone": null,"ip":{}}"#, false),
+            ("[INFO] started", false),
+        ] {
+            assert_eq!(is_change(text.as_bytes()), expected, "{text}");
         }
     }
 }

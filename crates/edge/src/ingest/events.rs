@@ -20,6 +20,7 @@ use serde::de::IgnoredAny;
 use super::outcomes::Outcomes;
 use super::split::{Piece, TooMany, split};
 use crate::api::USUAL_RECORD_BYTES;
+use crate::refusals::{Tally, is_change};
 use crate::time_checks::defer_future;
 
 /// Parsed events of one kind, each with its place in the call.
@@ -33,6 +34,8 @@ pub(crate) struct Events<Record> {
     /// The texts that are already refused. Such a text can have one byte, so it must take no memory
     /// of its own.
     pub(super) invalid: Outcomes,
+    /// The numbers, endings and deletions among them.
+    pub(super) invalid_changes: Tally,
 }
 
 /// The fields by which endings and deletions are recognised.
@@ -85,8 +88,13 @@ impl<Record> Events<Record> {
             Ok(())
         };
         let (mut invalid, mut place) = (Outcomes::default(), 0);
+        let mut invalid_changes = Tally::default();
         split(body, INGEST_RECORDS, |piece| {
+            let text = piece.text;
             if let Err(error) = sort(place, piece) {
+                if is_change(text) {
+                    invalid_changes.add_change(&error);
+                }
                 invalid.refuse(place, error);
             }
             place += 1;
@@ -96,6 +104,7 @@ impl<Record> Events<Record> {
             endings,
             deletions,
             invalid,
+            invalid_changes,
         })
     }
 }
@@ -188,6 +197,7 @@ mod tests {
         ];
         let events = parse(&lines.join("\n"), false);
         assert!(events.endings.is_empty() && events.deletions.is_empty());
+        assert_eq!(events.invalid_changes.total(), 2);
         assert_eq!(valid_places(&events.records), [1]);
         assert_eq!(count(events), lines.len(), "every text gets a result");
     }

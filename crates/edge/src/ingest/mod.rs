@@ -30,7 +30,7 @@ use bailiwick_api::schema::{Described, Schemas};
 use bailiwick_client::normalise::record_text::RecordText;
 use bailiwick_daemon::clock;
 use bailiwick_service::http::{Route, refuse};
-use bailiwick_types::{Identity, Name};
+use bailiwick_types::{Category, Identity, Name};
 use futures::future::join_all;
 
 use super::Edge;
@@ -105,11 +105,23 @@ async fn ingest(
     })?;
     let mut outcomes = events.invalid;
     edge.metrics.invalid(&outcomes.tally);
+    edge.metrics
+        .feeds
+        .note_changes(&caller.id, &events.invalid_changes);
     // Every event states its own time. Records go first, because vaults of an earlier release
     // refuse an ending that comes before its number.
     for (places, records) in batches(events.records, BATCH_RECORDS) {
+        let kinds: Vec<_> = records
+            .iter()
+            .map(|valid| valid.record.plaintext.category())
+            .collect();
         let records = records.into_iter().map(Ok).collect();
         let results = edge.put(&caller.id, records).await?;
+        let numbers = results
+            .iter()
+            .zip(kinds)
+            .filter_map(|(result, kind)| (kind == Category::Phone).then_some(result));
+        edge.metrics.changes_answered(&caller.id, numbers);
         outcomes.add(places, results).map_err(send_again)?;
     }
     for (places, endings) in batches(events.endings, BATCH_RECORDS) {
@@ -117,6 +129,7 @@ async fn ingest(
         let results = edge
             .end_numbers(Some(&caller.id), endings, OverBudget::Accept)
             .await;
+        edge.metrics.changes_answered(&caller.id, &results);
         outcomes.add(places, results).map_err(send_again)?;
     }
     for (places, deletions) in batches(events.deletions, CONCURRENT_DELETIONS) {
@@ -126,10 +139,11 @@ async fn ingest(
             .collect();
         let results = join_all(calls).await;
         let refused = |error| bare_result(RecordStatus::Refused, Some(error));
-        let results = results
+        let results: Vec<_> = results
             .into_iter()
             .map(|result| result.map_or_else(refused, deletion_result))
             .collect();
+        edge.metrics.changes_answered(&caller.id, &results);
         outcomes.add(places, results).map_err(send_again)?;
     }
     // Count refusals only now, or a repeated call would count them again.
