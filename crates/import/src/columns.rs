@@ -11,6 +11,8 @@ use bailiwick_api::edge::{FieldError, FieldErrorCode, PhoneInput, RecordInput};
 use bailiwick_client::normalise::RecordRow;
 use bailiwick_daemon::failure::Failure;
 
+use super::number_rows;
+
 /// The column with the reason in a file of refused rows; an import ignores it.
 pub const REFUSED: &str = "refused";
 
@@ -47,10 +49,15 @@ pub enum Field {
     /// The time at which an account lost its phone number. It appears only in files that list
     /// numbers no longer in use.
     EndedAt,
+    /// The time from which an account has had a number, or none. It appears only in files that
+    /// state accounts' numbers.
+    Since,
+    /// The account's previous residence, in the same files.
+    FormerCustody,
 }
 
 /// Every field with its column name and its path in the API's JSON.
-const FIELDS: [(Field, &str, &str); 12] = [
+const FIELDS: [(Field, &str, &str); 14] = [
     (Field::Id, "id", "id"),
     (Field::Account, "account", "account"),
     (Field::Residence, "residence", "residence"),
@@ -63,6 +70,8 @@ const FIELDS: [(Field, &str, &str); 12] = [
     (Field::SeenAt, "seen_at", "ip.seen_at"),
     (Field::AccuracyMs, "accuracy_ms", "ip.accuracy_ms"),
     (Field::EndedAt, "ended_at", "ended_at"),
+    (Field::Since, "since", "since"),
+    (Field::FormerCustody, "former_custody", "former_custody"),
 ];
 
 impl Field {
@@ -107,11 +116,11 @@ impl Field {
     /// Stores `text` as this field's value in `row`.
     pub fn put(self, row: &mut RecordRow, text: String) {
         let place = match self {
-            Self::Id => &mut row.id,
+            Self::Id | Self::FormerCustody => &mut row.id,
             Self::Account => &mut row.account,
             Self::Residence => &mut row.residence,
             Self::Phone => &mut row.phone,
-            Self::ConfirmedAt | Self::EndedAt => &mut row.confirmed_at,
+            Self::ConfirmedAt | Self::EndedAt | Self::Since => &mut row.confirmed_at,
             Self::Address => &mut row.address,
             Self::Port => &mut row.port,
             Self::Transport => &mut row.transport,
@@ -140,6 +149,7 @@ pub struct Mapping {
     said: BTreeMap<String, ColumnOverride>,
     ignores_unknown: bool,
     has_endings: bool,
+    has_numbers: bool,
     ignored: IgnoredColumns,
 }
 
@@ -202,6 +212,7 @@ impl Mapping {
             let column = match (field.trim(), Field::named(field)) {
                 ("", _) => Column::LeftOut,
                 (_, Some(field)) => Column::Holds(field),
+                ("number", _) => Column::Holds(Field::Phone),
                 (other, None) => {
                     let names: Vec<&str> = FIELDS.iter().map(|(_, name, _)| *name).collect();
                     let what = format!("--map {text}: {other} is not a field of a record");
@@ -238,10 +249,31 @@ impl Mapping {
         self.has_endings
     }
 
+    /// Sets whether each row states an account's number, as in `POST /v1/numbers`.
+    #[must_use]
+    pub fn with_numbers(self, has_numbers: bool) -> Self {
+        Self {
+            has_numbers,
+            ..self
+        }
+    }
+
+    /// Returns whether each row of the file states an account's number.
+    pub(crate) fn has_numbers(&self) -> bool {
+        self.has_numbers
+    }
+
+    /// Returns whether an empty value of this field says something, and so differs from an absent one.
+    pub(crate) fn keeps_empty(&self, field: Field) -> bool {
+        self.has_numbers && field == Field::Phone
+    }
+
     /// Returns the field that has the time of a row about a phone number.
     pub(crate) fn phone_time(&self) -> Field {
         if self.has_endings {
             Field::EndedAt
+        } else if self.has_numbers {
+            Field::Since
         } else {
             Field::ConfirmedAt
         }
@@ -250,6 +282,9 @@ impl Mapping {
     /// Parses a row's values. An ending takes the form of a phone record with the time of its end,
     /// and its number is empty if the row names none.
     pub(crate) fn read(&self, mut row: RecordRow) -> Result<RecordInput, FieldError> {
+        if self.has_numbers {
+            return number_rows::read(row);
+        }
         if !self.has_endings {
             return row.read();
         }
@@ -275,6 +310,8 @@ impl Mapping {
     /// Returns the meaning of the column with this heading.
     pub fn column(&self, heading: &str) -> Column {
         match self.named_column(heading) {
+            Column::Holds(field) if !self.allows(field) => Column::Unknown,
+            column if self.has_numbers => column,
             Column::Holds(Field::EndedAt) if self.has_endings => Column::Holds(Field::EndedAt),
             Column::Holds(Field::EndedAt) if self.ignores_unknown => Column::LeftOut,
             Column::Holds(Field::EndedAt) => Column::Unknown,
@@ -299,10 +336,21 @@ impl Mapping {
         }
     }
 
-    /// Returns the field that a heading names. The API calls an ending's phone number `number`.
+    /// Returns the field that a heading names. Only a record calls its number `phone`.
     fn field(&self, heading: &str) -> Option<Field> {
-        let is_number = self.has_endings && folded(heading) == "number";
-        Field::named(heading).or(is_number.then_some(Field::Phone))
+        let is_number = (self.has_endings || self.has_numbers) && folded(heading) == "number";
+        Field::named(heading)
+            .filter(|field| self.allows(*field))
+            .or(is_number.then_some(Field::Phone))
+    }
+
+    /// Returns whether this kind of file can have a field.
+    fn allows(&self, field: Field) -> bool {
+        match field {
+            Field::Account | Field::Residence | Field::Phone => true,
+            Field::Since | Field::FormerCustody => self.has_numbers,
+            _ => !self.has_numbers,
+        }
     }
 
     /// Returns whether a `--map` option explicitly ignores this heading.
@@ -344,7 +392,7 @@ impl Mapping {
     /// Returns whether the import has no options that change the meaning of columns, such as
     /// `--map`, so that all defaults apply.
     pub fn is_plain(&self) -> bool {
-        self.said.is_empty() && !self.ignores_unknown && !self.has_endings
+        self.said.is_empty() && !self.ignores_unknown && !self.has_endings && !self.has_numbers
     }
 }
 

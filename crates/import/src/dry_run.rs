@@ -14,6 +14,7 @@ use bailiwick_types::Jurisdiction;
 use serde::Serialize;
 
 use super::edge_sink::{ending, endings};
+use super::number_rows;
 use super::source::{Line, Source};
 use super::times::ShownOrder;
 use super::transfer::{Places, Summary, is_fallback};
@@ -105,6 +106,8 @@ async fn check_rows(
         } else {
             let reply = if has_endings {
                 edge.check_named_endings(&endings(call.records)).await
+            } else if source.has_numbers() {
+                edge.check_numbers(&number_rows::call(call.records)).await
             } else {
                 edge.check(&call).await
             };
@@ -112,9 +115,18 @@ async fn check_rows(
         }
         .into_iter();
         for line in lines {
-            let row = line.record.as_ref().ok().filter(|_| has_endings).cloned();
+            let is_ending = |row: &&RecordInput| {
+                let is_empty = row
+                    .phone
+                    .as_ref()
+                    .is_some_and(|phone| phone.number.is_empty());
+                has_endings || (source.has_numbers() && is_empty)
+            };
+            let row = line.record.as_ref().ok().filter(is_ending).cloned();
             let answer = match line.record {
-                Ok(record) if record.id.is_some() => answers.next().map(|answer| ids.check(answer)),
+                Ok(record) if record.id.is_some() && source.has_records() => {
+                    answers.next().map(|answer| ids.check(answer))
+                }
                 Ok(_) => answers.next(),
                 Err(error) => Some(refused_record(error)),
             };

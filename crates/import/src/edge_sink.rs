@@ -9,6 +9,7 @@ use bailiwick_client::edge_http::EdgeClient;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_service::failure::calls::edge_failure;
 
+use super::number_rows;
 use super::transfer::Sink;
 
 /// The edge that an import sends to, with a pool of connections: one for each batch that is sent at
@@ -17,6 +18,7 @@ pub struct EdgeSink {
     first: EdgeClient,
     idle: Mutex<Vec<EdgeClient>>,
     has_endings: bool,
+    has_numbers: bool,
 }
 
 impl EdgeSink {
@@ -26,6 +28,7 @@ impl EdgeSink {
             first: edge,
             idle: Mutex::default(),
             has_endings: false,
+            has_numbers: false,
         }
     }
 
@@ -35,6 +38,15 @@ impl EdgeSink {
     pub fn with_endings(self, has_endings: bool) -> Self {
         Self {
             has_endings,
+            ..self
+        }
+    }
+
+    /// Sets whether each row states an account's number ([`crate::columns::Mapping::with_numbers`]).
+    #[must_use]
+    pub fn with_numbers(self, has_numbers: bool) -> Self {
+        Self {
+            has_numbers,
             ..self
         }
     }
@@ -50,14 +62,18 @@ impl Sink for EdgeSink {
     async fn put(&self, records: Vec<RecordInput>) -> Result<Vec<RecordResult>, Failure> {
         let kept = self.lock_idle_clients().pop();
         let edge = kept.unwrap_or_else(|| self.first.clone());
-        let put = if self.has_endings {
-            edge.end_named_numbers(&endings(records)).await
+        let put = if self.has_numbers {
+            let reply = edge.put_numbers(&number_rows::call(records)).await;
+            reply.map(|reply| reply.results.into_iter().map(number_rows::result).collect())
+        } else if self.has_endings {
+            let reply = edge.end_named_numbers(&endings(records)).await;
+            reply.map(|reply| reply.results)
         } else {
-            edge.put(&PutRecords { records }).await
+            let reply = edge.put(&PutRecords { records }).await;
+            reply.map(|reply| reply.results)
         };
         self.lock_idle_clients().push(edge);
-        put.map(|reply| reply.results)
-            .map_err(|error| edge_failure(&error))
+        put.map_err(|error| edge_failure(&error))
     }
 }
 

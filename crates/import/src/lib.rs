@@ -28,6 +28,9 @@ pub mod identity;
 pub mod journal;
 #[cfg(test)]
 mod kinds_tests;
+mod number_rows;
+#[cfg(test)]
+mod number_rows_tests;
 #[cfg(test)]
 mod property_tests;
 mod quotes;

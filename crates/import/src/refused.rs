@@ -61,6 +61,11 @@ bailiwick_types::debug_as!(RefusedLine as row: "RefusedLine({}, {:?})", row.line
 impl RefusedLine {
     /// Returns the interpreted time if `field` is the row's time field.
     fn time(&self, field: Field) -> Option<&str> {
+        // Every row about a number carries its time as `confirmed_at`.
+        let field = match field {
+            Field::EndedAt | Field::Since => Field::ConfirmedAt,
+            other => other,
+        };
         match &self.time {
             Some((timed, time)) if *timed == field => Some(time),
             _ => None,

@@ -196,9 +196,14 @@ impl Source {
         &self.path
     }
 
-    /// Returns whether the rows are endings, and not records.
-    pub(crate) fn has_endings(&self) -> bool {
-        self.reading.mapping.has_endings()
+    /// Returns whether the rows are records, and neither endings nor statements of numbers.
+    pub(crate) fn has_records(&self) -> bool {
+        !self.reading.mapping.has_endings() && !self.has_numbers()
+    }
+
+    /// Returns whether each row states an account's number.
+    pub(crate) fn has_numbers(&self) -> bool {
+        self.reading.mapping.has_numbers()
     }
 
     /// Returns the format of the table, or `None` if the file is JSON.

@@ -71,6 +71,7 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
     }
     if let Some(line) = first_line
         && foreign_ids == rows
+        && !reading.mapping.has_numbers()
     {
         let cause = "none of the file's ids is a record id: record ids are UUIDs";
         let remedy = "leave the ids out, for example with --map 'id=': the records then get ids \
@@ -85,7 +86,9 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
         has_numbers,
         has_addresses,
         rounding: accounts.rounding(),
-        times: forms.settle(options).map_err(|fault| fault.of(path))?,
+        times: forms
+            .settle(options, reading.mapping.phone_time())
+            .map_err(|fault| fault.of(path))?,
     })
 }
 

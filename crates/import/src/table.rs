@@ -18,7 +18,7 @@ use bailiwick_client::normalise::RecordRow;
 use csv::StringRecord;
 
 use super::cells::{CellForm, CellRows, SEPARATORS, first_row, line_ends};
-use super::columns::{Column, Field, Mapping, is_refusal_heading};
+use super::columns::{Column, Field, Mapping, folded, is_refusal_heading};
 use super::fault::FileFault;
 use super::source::{Line, Written};
 use super::text::PlainEncoding;
@@ -126,6 +126,10 @@ impl Layout {
         self.columns.contains(&Column::Holds(field))
     }
 
+    fn has_heading(&self, name: &str) -> bool {
+        self.headings.iter().any(|heading| folded(heading) == name)
+    }
+
     /// Returns a cell without the apostrophe that keeps a spreadsheet from evaluating it. An account
     /// id may really begin with an apostrophe, so it loses one only if an import has added it.
     fn unmarked<'a>(&self, cell: &'a str, column: Option<&Column>) -> &'a str {
@@ -139,11 +143,17 @@ impl Layout {
     fn lacks_columns(&self) -> FileFault {
         let lacks = match self.has_column(Field::Account) {
             true if self.mapping.has_endings() => "ended_at",
+            true if self.mapping.has_numbers() => "number",
             true => "phone and no column address",
             false => "account",
         };
         let cause = format!("the heading has no column {lacks}");
-        FileFault::new(self.line, cause, NAME_COLUMNS)
+        let remedy = if self.mapping.has_numbers() || self.has_heading("since") {
+            STATE_NUMBERS
+        } else {
+            NAME_COLUMNS
+        };
+        FileFault::new(self.line, cause, remedy)
     }
 
     /// Checks that the heading has no unknown or duplicate columns, and has a time for each phone
@@ -233,7 +243,8 @@ impl Layout {
         let is_given = |cell: &str| cell.contains(|c: char| c.is_ascii_digit());
         value.lines().skip(1).any(|line| {
             self.identifiers().iter().any(|(identifier, time)| {
-                self.cell(line, *identifier).is_some_and(is_given)
+                (self.mapping.keeps_empty(*identifier)
+                    || self.cell(line, *identifier).is_some_and(is_given))
                     && self.cell(line, *time).is_some_and(is_time)
             })
         })
@@ -248,6 +259,9 @@ impl Layout {
 
 const NAME_COLUMNS: &str = "add a heading with the columns account, and phone or address; if \
                             columns have other headings, name them with --map 'HEADING=FIELD'";
+
+const STATE_NUMBERS: &str = "use --numbers with the columns account, residence, number and since; if \
+                             columns have other headings, name them with --map 'HEADING=FIELD'";
 
 /// Returns the lines that could start a heading, each as its number and the text from that line on.
 /// The rest of the text is included because a heading may span several lines.
@@ -485,7 +499,7 @@ impl<R: Read> Rows<R> {
             if field == Field::Account {
                 check_account(cell)?;
             }
-            if !is_missing(field, cell) {
+            if !is_missing(field, cell) || self.layout.mapping.keeps_empty(field) {
                 field.put(&mut row, plain_value(field, cell.to_owned())?);
             }
         }

@@ -289,14 +289,18 @@ impl TimeForms {
     /// # Errors
     /// Returns a [`FileFault`] that names the first line with an ambiguous time, and the option
     /// that would resolve it.
-    pub(super) fn settle(&self, options: &TimeOptions) -> Result<Times, FileFault> {
+    pub(super) fn settle(
+        &self,
+        options: &TimeOptions,
+        phone_time: Field,
+    ) -> Result<Times, FileFault> {
         let is_sent = self.confirmed_at.instant.or(self.seen_at.instant).is_some();
         if !is_sent && self.confirmed_at.whole.or(self.seen_at.whole).is_none() {
-            self.confirmed_at.check_readable(Field::ConfirmedAt)?;
+            self.confirmed_at.check_readable(phone_time)?;
             self.seen_at.check_readable(Field::SeenAt)?;
         }
         let order = |forms: &ColumnForms, field| forms.settle(field, options, is_sent);
-        let (confirmed_at, first) = order(&self.confirmed_at, Field::ConfirmedAt)?;
+        let (confirmed_at, first) = order(&self.confirmed_at, phone_time)?;
         let (seen_at, second) = order(&self.seen_at, Field::SeenAt)?;
         Ok(Times {
             confirmed_at,

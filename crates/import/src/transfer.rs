@@ -286,7 +286,7 @@ async fn send_due<S: Sink>(
         watch(&summary);
     }
     let may_have_lost = summary.duplicate > 0 || summary.skipped > 0 || has_withheld;
-    if may_have_lost && summary.unknown == 0 && !journal.has_line_ids() && !source.has_endings() {
+    if may_have_lost && summary.unknown == 0 && !journal.has_line_ids() && source.has_records() {
         send_twins(&edge, source, digest, journal.options(), &mut summary).await?;
     }
     Ok(summary)

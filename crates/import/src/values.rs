@@ -47,7 +47,7 @@ impl Order {
 /// Returns whether a line begins like the body of an API call.
 fn is_call(line: &str) -> bool {
     let rest = line.strip_prefix('{').map(str::trim_start);
-    rest.is_some_and(|rest| rest.starts_with("\"records\""))
+    rest.is_some_and(|rest| rest.starts_with("\"records\"") || rest.starts_with("\"numbers\""))
 }
 
 /// Returns whether more text follows the first JSON value on a line.
@@ -229,10 +229,8 @@ fn truncated_file_fault(line: u64, cause: &str) -> FileFault {
 
 /// Returns whether the start of an object looks like the body of an API call.
 fn is_body(bytes: &[u8]) -> bool {
-    bytes
-        .iter()
-        .filter(|byte| !byte.is_ascii_whitespace())
-        .eq(b"{\"records\":")
+    let dense = || bytes.iter().filter(|byte| !byte.is_ascii_whitespace());
+    dense().eq(b"{\"records\":") || dense().eq(b"{\"numbers\":")
 }
 
 /// Parses one object, either as a record of the API or as a flat row with a table's columns.
@@ -278,7 +276,7 @@ fn read(bytes: &[u8], mapping: &Mapping) -> Result<RecordInput, FieldError> {
             return Err(unknown_field_error(&path));
         };
         let text = text_of(field, value)?;
-        if is_missing(field, &text) {
+        if is_missing(field, &text) && !mapping.keeps_empty(field) {
             continue;
         }
         if known.contains(&field) {
@@ -344,6 +342,7 @@ fn unknown_field_error(path: &str) -> FieldError {
 fn text_of(field: Field, value: Value) -> Result<String, FieldError> {
     match value {
         Value::String(text) => Ok(text),
+        Value::Null => Ok(String::new()),
         Value::Number(number) if field == Field::Account && number.is_f64() => {
             Err(saved_as_fraction())
         }
@@ -362,7 +361,7 @@ pub(super) struct Leaf {
     pub(super) column: Column,
     /// The value's key, joined to the keys of the enclosing objects, such as `phone.number`.
     pub(super) path: String,
-    /// The value; neither an object nor null.
+    /// The value. It is no object, and is null only for an account without a number.
     pub(super) value: Value,
 }
 
@@ -399,7 +398,8 @@ fn add_leaves(leaves: &mut Vec<Leaf>, within: &str, object: Map<String, Value>, 
         match without_type_wrappers(value) {
             _ if is_document_id || mapping.leaves_out(&path) => {}
             Value::Object(object) => add_leaves(leaves, &path, object, mapping),
-            Value::Null => {}
+            Value::Null if !matches!(column, Column::Holds(field) if mapping.keeps_empty(field)) => {
+            }
             _ if column == Column::LeftOut => {
                 mapping.note_ignored(&path, || match shown_path(&path) {
                     Some(shown) => format!("the field {shown}"),

@@ -16,7 +16,8 @@ const NO_ACCOUNT: [&str; 7] = ["N/A", "n/a", "#NV", "#N/D", "<NA>", "[null]", "-
 /// Returns whether a text is a placeholder for a missing value. This is never true for the account,
 /// which is required and checked separately.
 pub(super) fn is_missing(field: Field, text: &str) -> bool {
-    field != Field::Account && is_placeholder(text, field == Field::Residence)
+    let is_country = matches!(field, Field::Residence | Field::FormerCustody);
+    field != Field::Account && is_placeholder(text, is_country)
 }
 
 /// Removes the decoration that programs put around a field's value.

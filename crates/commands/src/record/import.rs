@@ -48,7 +48,13 @@ Columns, in any order; upper and lower case, spaces and underscores do not matte
   id                             the record's id (a UUID); by default it is derived from the record's content
 A row with a phone number and an address is two records. A row that is already past its retention is refused.
 
-Times (confirmed_at, seen_at):
+With --numbers, each row states an account's phone number, and the row with the latest since wins:
+  account, residence             as above, and both are required
+  number, since                  the number, or an empty cell if the account no longer has one; and when that last changed
+  former_custody                 the previous residence, after a move (optional)
+Such a file needs no ids, and can be imported any number of times.
+
+Times (confirmed_at, seen_at, since):
   2026-12-20T08:00:00Z, 2026-12-20 09:00+01, 2026-12-20 08:00 UTC, 2026/12/20 08:00
   20.12.2026 08:00, 20/12/2026 08:00:05, 20-DEC-2026 08:00, 12/20/2026 8:00 AM
   1797753600                     seconds since 1970, or milliseconds, microseconds or nanoseconds
@@ -83,6 +89,10 @@ pub struct ImportOptions {
     /// is stored.
     #[arg(long)]
     pub dry_run: bool,
+    /// State accounts' phone numbers. The file has the columns account, residence, number and since, and may have
+    /// former_custody. An empty number ends the one that the account had.
+    #[arg(long, conflicts_with_all = ["endings", "line_ids"])]
+    pub numbers: bool,
     /// End phone numbers instead of storing records. The file has the columns account, residence and
     /// ended_at. With a column phone, or the id of a record, a row ends only that number. An edge that conceals
     /// numbers refuses a row with a phone.
@@ -127,6 +137,7 @@ impl ImportOptions {
             .chain(maps)
             .chain(encoding)
             .chain(self.endings.then(|| "--endings".to_owned()))
+            .chain(self.numbers.then(|| "--numbers".to_owned()))
             .filter(|text| !text.is_empty())
             .collect::<Vec<_>>()
             .join(" ")
@@ -146,7 +157,9 @@ pub(super) async fn run(
 ) -> Result<(), Failure> {
     let file = &options.file;
     let mut reading = Reading {
-        mapping: Mapping::new(&options.map, options.ignore_unknown)?.with_endings(options.endings),
+        mapping: Mapping::new(&options.map, options.ignore_unknown)?
+            .with_endings(options.endings)
+            .with_numbers(options.numbers),
         encoding: options.encoding.as_deref().map(encoding).transpose()?,
         ..Reading::default()
     };
@@ -173,7 +186,8 @@ pub(super) async fn run(
         note_unsearchable(&survey, &described);
     }
     let concealed = concealed_kinds(&survey, &described);
-    let needs_salt = !options.endings && !concealed.is_empty() && survey.without_id > 0;
+    let needs_salt =
+        !options.endings && !options.numbers && !concealed.is_empty() && survey.without_id > 0;
     if needs_salt && journal.has_line_ids() {
         return Err(Failure::usage(
             format!("nothing of {} was imported", file.display()),
@@ -255,13 +269,17 @@ pub(super) async fn run(
         patience: Duration::from_secs(options.patience),
     };
     let watch = |summary: &Summary| progress.update(summary);
-    let sink = Arc::new(EdgeSink::new(edge).with_endings(options.endings));
+    let sink = Arc::new(
+        EdgeSink::new(edge)
+            .with_endings(options.endings)
+            .with_numbers(options.numbers),
+    );
     let kept = (&mut journal, &mut refused);
     let moved = transfer(sink, source, survey.digest, kept, pace, watch).await;
     progress.end();
     let summary = moved?;
     output.document(&ImportSummary::new(&summary, begun.elapsed()), || {
-        summary_text(&summary)
+        summary_text(&summary, options.numbers)
     });
     note_fallback(summary.fallback, "went");
     if summary.unknown > 0 {
@@ -468,11 +486,17 @@ fn past_retention(summary: &Summary) -> String {
     }
 }
 
-fn summary_text(summary: &Summary) -> String {
-    let mut words = format!(
-        "stored {}, already there {}, refused {}",
-        summary.stored, summary.duplicate, summary.refused
-    );
+fn summary_text(summary: &Summary, has_numbers: bool) -> String {
+    // The edge does not say whether it already had a row that states a number.
+    let mut words = if has_numbers {
+        format!("accepted {}", summary.stored)
+    } else {
+        format!(
+            "stored {}, already there {}",
+            summary.stored, summary.duplicate
+        )
+    };
+    words += &format!(", refused {}", summary.refused);
     words += &past_retention(summary);
     for (count, word) in [
         (summary.unknown, "unknown"),
