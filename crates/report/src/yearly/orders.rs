@@ -13,6 +13,8 @@ use serde::{Deserialize, Serialize};
 
 /// An automatic acknowledgement within this time counts as immediate (Annex II, 1.2.2).
 const IMMEDIATE: Duration = Duration::from_secs(3600);
+/// The longest time between two parts of an order that one command enters.
+const ONE_ENTRY: Duration = Duration::from_secs(60);
 
 /// The facts about one request. They name no user, authority or reference.
 ///
@@ -41,6 +43,9 @@ pub struct RequestFacts {
     case: Digest,
     is_of_authority: bool,
     has_ticket: bool,
+    /// Whether a clerk typed the order in. Each of its requests then has another digest.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_typed: bool,
     is_search: bool,
     is_correction: bool,
     /// Whether records may still be opened for the request.
@@ -71,6 +76,7 @@ impl RequestFacts {
             case: sha256(case.as_bytes()),
             is_of_authority: true,
             has_ticket: ticket.is_some(),
+            is_typed: ticket.is_some_and(|ticket| ticket.signature.is_none()),
             is_search: request.purpose == Purpose::Search,
             is_correction: request.generation > 1,
             is_open: true,
@@ -173,8 +179,8 @@ impl Order<'_> {
 /// Groups requests into orders.
 ///
 /// Requests that share one of their `order_ids` are one order. Any other request continues the
-/// latest order of its case if it is a correction, has no id at all, or is the signed version of an
-/// unsigned order.
+/// latest order of its case if it is a correction, has no id at all, is the signed version of an
+/// unsigned order, or is a further part of a typed order without an arrival.
 pub(super) fn group<'a>(requests: impl IntoIterator<Item = &'a RequestFacts>) -> Vec<Order<'a>> {
     let mut requests: Vec<&RequestFacts> = requests.into_iter().collect();
     requests.sort_by_key(|facts| facts.logged_at);
@@ -211,7 +217,12 @@ pub(super) fn group<'a>(requests: impl IntoIterator<Item = &'a RequestFacts>) ->
 /// Returns whether two requests of one case belong to the same order, although they share no id.
 fn continues(earlier: &RequestFacts, later: &RequestFacts) -> bool {
     let is_signed_version = later.has_ticket && !earlier.has_ticket && !earlier.was_delivered;
-    later.is_correction || later.order_ids.is_empty() || is_signed_version
+    let is_other_part = earlier.custody != later.custody
+        && later.logged_at.since(earlier.logged_at) <= ONE_ENTRY
+        && [earlier, later]
+            .iter()
+            .all(|facts| facts.is_typed && facts.arrived_at.is_none());
+    is_other_part || later.is_correction || later.order_ids.is_empty() || is_signed_version
 }
 
 /// Returns the first request of an order, and shortens the path to it.

@@ -14,14 +14,15 @@ mod orders;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::vocabulary::IssuerKind;
 use bailiwick_report::tables::Rules;
 use bailiwick_report::yearly::{RequestFacts, YearlySheet};
 use bailiwick_report::{Openings, Part, Tables, check_totals};
-use bailiwick_shard::{CommandBody, Outcome, query};
+use bailiwick_shard::{CommandBody, Entry, Outcome, query};
 use bailiwick_types::{Digest, Quarter, RequestId, Timestamp};
 
-use crate::orders::stock_among;
+use crate::orders::{stock_among, stocked, ticket};
 use crate::world::{DAY, World, jurisdiction, policy};
 use model::Model;
 use orders::Script;
@@ -214,4 +215,26 @@ fn every_figure_of_both_reports_equals_the_tests_own_count() {
         28,
         "the orders must fill every other column: {used:?}"
     );
+}
+
+/// The requests of a typed order share no digest, and one from the command line has no arrival.
+#[test]
+fn a_typed_order_with_a_lead_and_a_further_part_counts_once() {
+    for (custody, seconds_later, expected) in [("DE", 5, "1"), ("FR", 5, "2"), ("DE", 600, "2")] {
+        let mut world = stocked();
+        let mut parts = [1, 2].map(|number| {
+            let mut ticket = ticket(TicketPriority::Routine);
+            (ticket.order, ticket.signature) = (Digest([number; 32]), None);
+            let request = world.request(number, number);
+            let id = request.id();
+            let order = Box::new(world.order_of(request, Some(ticket)));
+            world.by("intake-1", CommandBody::Enter(Entry::Order(order)));
+            RequestFacts::new(&world.view(id), world.now)
+        });
+        parts[1].custody = custody.parse().unwrap();
+        parts[1].logged_at = parts[0].logged_at.plus(Duration::from_secs(seconds_later));
+        let year = world.now.to_string()[..4].parse().unwrap();
+        let sheet = rows(&YearlySheet::new(year, &parts).csv("Chat, Inc.", world.now, &[]));
+        assert_eq!(sheet[1][10], expected, "{custody}, {seconds_later}");
+    }
 }

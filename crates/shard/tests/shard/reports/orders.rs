@@ -357,6 +357,15 @@ impl Script {
                 self.handle(&mut case);
             }
             12 | 13 => self.refuse_unproven(&mut case),
+            // The order's lead has no records, and a further part has some.
+            14 | 15 => {
+                let subjects = std::mem::replace(&mut case.subjects, vec![NOBODY]);
+                self.receive(&mut case);
+                self.assess(&mut case, Says::Review);
+                self.deny(&mut case);
+                (case.now, case.subjects) = (entered_at.plus(MINUTE), subjects);
+                self.handle(&mut case);
+            }
             _ => self.handle(&mut case),
         }
         let arrived_at = first.arrival.map(|(_, at)| at);
