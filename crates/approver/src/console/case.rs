@@ -10,7 +10,7 @@ use bailiwick_casework::mail::note::MailNote;
 use bailiwick_casework::review::doubts::Doubts;
 use bailiwick_casework::review::earlier_owner::EarlierOwner;
 use bailiwick_casework::review::views;
-use bailiwick_client::related::{RelatedRequests, related_requests};
+use bailiwick_client::related::{RelatedRequests, related_for_review};
 use bailiwick_envelope::case::CaseView;
 use bailiwick_keyholder::reviewers::protocol::{Case, Json, Question};
 use bailiwick_service::http::{Call, Problem};
@@ -27,7 +27,7 @@ pub(super) async fn read(console: Call<Console>, params: OfRequest) -> Result<Ca
     let from = view.request.scope.first().map(|line| line.from.start());
     let inquiry = Inquiry::of_request(&view.request, view.logged_at).with_targets(targets, from);
     let (related, unasked, may_be_lost, doubts, earlier_owner, mail) = tokio::join!(
-        related_requests(&console.cluster, &view),
+        related_for_review(&console.cluster, &view),
         last_address::note::read(&console.cluster, &view),
         inquiry.is_doubtful(&console.cluster, params.jurisdiction),
         Doubts::read(&console.cluster, &view),

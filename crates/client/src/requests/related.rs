@@ -33,13 +33,37 @@ pub fn related_requests<'a>(
     cluster: &'a Cluster,
     view: &'a RequestView,
 ) -> BoxFuture<'a, Result<RelatedRequests, CallFailure>> {
+    find_related(cluster, view, None)
+}
+
+/// Works like [`related_requests`] for the people who decide on `view`. Besides its own jurisdiction,
+/// it asks only the authority's state. That state normally leads the order, and must not learn
+/// whether the order has other parts.
+///
+/// # Errors
+/// Returns [`CallFailure`] if the list of jurisdictions cannot be read.
+pub fn related_for_review<'a>(
+    cluster: &'a Cluster,
+    view: &'a RequestView,
+) -> BoxFuture<'a, Result<RelatedRequests, CallFailure>> {
+    find_related(cluster, view, Some(view.request.forum))
+}
+
+/// Asks the request's own jurisdiction, and either the `only_other` one or all others.
+fn find_related<'a>(
+    cluster: &'a Cluster,
+    view: &'a RequestView,
+    only_other: Option<Jurisdiction>,
+) -> BoxFuture<'a, Result<RelatedRequests, CallFailure>> {
     Box::pin(async move {
         let here = view.request.jurisdiction;
         let order = view.case.as_ref().map(|case| case.ticket.order);
         let jurisdictions = cluster.describe().await?.jurisdictions();
         let looks = jurisdictions
             .into_iter()
-            .filter(|jurisdiction| *jurisdiction == here || order.is_some())
+            .filter(|place| {
+                *place == here || (order.is_some() && only_other.is_none_or(|only| only == *place))
+            })
             .map(|jurisdiction| async move {
                 let subjects = view
                     .request

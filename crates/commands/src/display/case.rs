@@ -84,7 +84,7 @@ pub(crate) async fn related_requests(
     view: &RequestView,
 ) -> Vec<(&'static str, String)> {
     let name = "also asked";
-    let Ok(related) = related::related_requests(cluster, view).await else {
+    let Ok(related) = related::related_for_review(cluster, view).await else {
         return vec![(
             name,
             "unknown: the cluster does not answer at the moment".to_owned(),
