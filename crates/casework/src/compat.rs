@@ -15,6 +15,8 @@ const READING_ENDED_ORDERS: u16 = 12;
 const DEADLINES_FROM_ARRIVAL: u16 = 17;
 /// The first command version in which a request can have extensions.
 const EXTENSIONS: u16 = 18;
+/// The first command version in which findings can demand the rights panel.
+const PANEL_MARK: u16 = 21;
 
 /// Returns whether approvers can assess a request that has ended. If the vaults do not answer, it assumes that they can.
 pub(crate) async fn reads_ended_orders(cluster: &Cluster) -> bool {
@@ -33,6 +35,12 @@ fn has_reading(reply: &Result<VersionsInForce, SendError>) -> bool {
 /// Returns whether the cluster counts deadlines from an order's arrival.
 pub(crate) async fn counts_from_arrival(cluster: &Cluster) -> Result<bool, CallFailure> {
     has_arrivals(cluster.send(None, calls::READ_VERSIONS, &()).await)
+}
+
+/// Returns whether the cluster has been upgraded to approvers that can read a demand for the panel.
+pub(crate) async fn reads_panel_mark(cluster: &Cluster) -> Result<bool, CallFailure> {
+    let reply = cluster.send(None, calls::READ_VERSIONS, &()).await;
+    has_version(reply, PANEL_MARK)
 }
 
 /// Sends a note as a file to the vaults of release 1.1.0. Earlier ones accept no notes, which came in

@@ -188,7 +188,10 @@ impl CoverNote {
         }
         let signed = entered.ticket.as_ref().zip(note.issued_at);
         let known_from = signed.map(|(ticket, issued_at)| ticket.known_from(issued_at));
-        let has_findings = note.links.has_findings(known_from, thefts);
+        let case = entered.document.case.as_ref();
+        let findings = case.and_then(|case| IntakeFindings::from_bytes(&case.findings).ok());
+        let has_findings = note.links.has_findings(known_from, thefts)
+            || findings.is_some_and(|findings| findings.has_missing_search);
         let mut bound = note.bind(&mut entered.request);
         bound.properties.has_findings = has_findings;
         Some(bound)

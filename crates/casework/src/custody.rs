@@ -23,7 +23,6 @@ use crate::confirmations::ConfirmationLookup;
 use crate::entry::Entered;
 use crate::last_address::{LastAddresses, Origin};
 use crate::losses::Inquiry;
-use crate::plan::places_or_home;
 use crate::profile::{Profile, policies, pseudonym_key};
 
 /// The jurisdictions chosen for a request, hold or erasure.
@@ -50,6 +49,13 @@ impl Custodies {
         codes.dedup();
         codes
     }
+}
+
+/// Returns the jurisdictions that have records. Adds `home` if there are none, or if its lookup failed.
+fn places_or_home(holdings: &Holdings, home: Option<Jurisdiction>) -> Vec<Jurisdiction> {
+    let mut places = holdings.found();
+    places.extend(home.filter(|home| places.is_empty() || holdings.unknown.contains_key(home)));
+    places
 }
 
 /// Chooses the jurisdictions: those in `named`, or, if it is empty, all that have records of the

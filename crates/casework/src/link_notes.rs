@@ -74,12 +74,14 @@ impl LinkNotes {
 
     /// Returns whether the answer to an order with this date must state a reservation about a link.
     pub fn has_reservation(&self, issued_at: Option<Timestamp>) -> bool {
+        let mut elsewhere = self.elsewhere.values();
+        self.has_own_reservation(issued_at) || elsewhere.any(|counts| counts.has_missing_search)
+    }
+
+    /// Works like [`Self::has_reservation`], without other jurisdictions' searches.
+    fn has_own_reservation(&self, issued_at: Option<Timestamp>) -> bool {
         let is_late = |origin: &RecordOrigin| issued_at.is_some_and(|at| origin.is_after(at));
         !self.fits.is_empty()
-            || self
-                .elsewhere
-                .values()
-                .any(|counts| counts.has_missing_search)
             || !self.late_ends.is_empty()
             || self.records.iter().any(|(.., origin)| is_late(origin))
     }
@@ -91,7 +93,7 @@ impl LinkNotes {
         known_from: Option<Timestamp>,
         thefts: &[DeclaredTheft],
     ) -> bool {
-        self.has_reservation(known_from)
+        self.has_own_reservation(known_from)
             || self
                 .records
                 .iter()

@@ -411,3 +411,13 @@ pub fn policies(profile: &Profile) -> Vec<Policy> {
         .filter_map(|jurisdiction| profile.policy(jurisdiction, None).ok())
         .collect()
 }
+
+/// Works like [`policies`], and adds the policy of `forum` if the profile has no key for that state.
+/// The lead of that state's orders follows from the result.
+pub fn policies_for(profile: &Profile, forum: Jurisdiction) -> Vec<Policy> {
+    let mut all = policies(profile);
+    if all.iter().all(|policy| policy.jurisdiction() != forum) {
+        all.extend(profile.policy(forum, None).ok());
+    }
+    all
+}

@@ -149,7 +149,8 @@ impl Entered {
     }
 
     /// Notes for the reviewers and for the answer whether the people found could not be compared with
-    /// those of every other jurisdiction. This changes the request's id.
+    /// those of every other jurisdiction. This changes the request's id. For an order's lead,
+    /// [`crate::submission::adapt_lead`] removes the reviewers' part again.
     #[must_use]
     pub fn with_missing(mut self, missing: &MissingSearches) -> Self {
         if self.found.is_none() || !missing.has_other_than(self.request.jurisdiction) {

@@ -10,7 +10,7 @@ use bailiwick_casework::holds::{self, NewHold};
 use bailiwick_casework::keys::draw;
 use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::order_file::signed_part;
-use bailiwick_casework::profile::pseudonym_key;
+use bailiwick_casework::profile::{policies, pseudonym_key};
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::named::RequestName;
 use bailiwick_client::now;
@@ -18,6 +18,8 @@ use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldOrder};
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::ticket::OrderTicket;
+use bailiwick_policy::lead::Leads;
+use bailiwick_policy::origin::Origin;
 use bailiwick_types::account::marked_spellings;
 use bailiwick_types::{Category, HoldId, Jurisdiction, Timestamp};
 use clap::{Args, Subcommand};
@@ -27,6 +29,7 @@ use crate::caller::Caller;
 use crate::confirmation::{ConfirmOptions, confirm_or_fail};
 use crate::lookup::locate;
 use crate::options::{GlobalOptions, instant};
+use crate::order::served;
 use crate::output::{Output, counted};
 
 pub use bailiwick_casework::holds::named;
@@ -95,7 +98,7 @@ pub struct PlaceHold {
     #[arg(long)]
     pub accounts_as_written: bool,
     /// The custody jurisdiction. By default a hold is placed wherever the subject has records, or where
-    /// that could not be checked; if there are none, in the profile's jurisdiction.
+    /// that could not be checked; if there are none, in the profile's jurisdiction. An authority's hold is always placed in its lead instead.
     #[arg(long)]
     pub jurisdiction: Option<Jurisdiction>,
     /// A kind of record, `phone` or `ip`; may be repeated; defaults to all kinds.
@@ -200,7 +203,12 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
         custody::check_is_account(&caller.profile, &caller.cluster, &options.subject, asked)
             .await?;
     }
-    let custodies = custodies(&caller.profile, &caller.cluster, &named, asked, true).await?;
+    let mut custodies = custodies(&caller.profile, &caller.cluster, &named, asked, true).await?;
+    if let (HoldOrigin::Authority(ticket), Some(holdings)) = (&origin, &custodies.holdings)
+        && let Some(lead) = lead(caller, ticket).await?
+    {
+        custodies.codes = [holdings.found(), vec![lead]].concat();
+    }
     let mut looked = custodies
         .holdings
         .as_ref()
@@ -239,6 +247,19 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
         }
     }
     holds::placed(wanted, missed)
+}
+
+/// Returns the jurisdiction in which an authority's hold is placed with or without records. It is the
+/// lead among those that allow holds, and for which the profile has a key.
+async fn lead(caller: &Caller, ticket: &OrderTicket) -> Result<Option<Jurisdiction>, Failure> {
+    let mut policies = policies(&caller.profile);
+    policies.retain(|policy| policy.law().is_some());
+    let origin = Origin {
+        forum: ticket.forum,
+        authority: Some(&ticket.authority),
+        instrument: Some(&ticket.instrument),
+    };
+    Ok(Leads::new(&policies, served(caller).await?).of(origin, &[]))
 }
 
 /// Builds the hold order for one jurisdiction, and asks the user to confirm it. Returns `None` for

@@ -137,6 +137,17 @@ impl WarningLine {
         })
     }
 
+    /// Returns the warning that the order has no request in its lead.
+    pub(super) fn lead_missing(lead: Jurisdiction) -> Self {
+        let message = format!(
+            "{lead} leads this order: until it is entered there, the authority cannot be told that no data are held"
+        );
+        Self {
+            jurisdiction: Some(lead),
+            ..Self::new("lead_missing", message)
+        }
+    }
+
     /// Returns the warning that several orders were entered from one arrival.
     pub(super) fn shares_case() -> Self {
         let message = "another order was entered from this arrival, and its requests stay: answer each request by \
@@ -162,7 +173,7 @@ impl Described for WarningLine {
             .field::<Jurisdiction>(
                 schemas,
                 "jurisdiction",
-                "The jurisdiction of a `part_missing`.",
+                "The jurisdiction of a `part_missing` or a `lead_missing`.",
                 true,
             )
             .finish(false)

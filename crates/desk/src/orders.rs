@@ -15,12 +15,13 @@ use bailiwick_casework::entry::{Entered, Entry, read_package};
 use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::mail::messages::OrderChange;
 use bailiwick_casework::order_summary;
+use bailiwick_casework::plan::Demand;
 use bailiwick_casework::reading::wait_for_checks;
 use bailiwick_casework::review::views;
 use bailiwick_casework::search::{check_recipient, needs_search};
 use bailiwick_casework::standing::MissingPart;
 use bailiwick_casework::submission::{
-    Duplicates, NamesakeCheck, Options, Warning, add_arrival, submit,
+    Duplicates, NamesakeCheck, Options, Warning, adapt_lead, add_arrival, submit,
 };
 use bailiwick_client::holdings::{AskedAccounts, look_for_records};
 use bailiwick_client::intake::find_requests;
@@ -422,7 +423,9 @@ impl Desk {
             || kept
                 .iter()
                 .any(|kept| kept.mail.versions.has_answered_request);
-        let mut entered = add_arrival(&self.cluster, entered, arrived_at).await?;
+        let policies: Vec<_> = self.policies.values().map(|file| &file.policy).collect();
+        let entered = add_arrival(&self.cluster, entered, arrived_at).await?;
+        let mut entered = adapt_lead(&self.cluster, entered, policies.clone()).await?;
         // Approvers would otherwise take a correction with a later date for a new order.
         if entered.ordered_last_address().is_some() {
             let version = kept.as_ref().map_or(1, |case| case.generation_of(&entered));
@@ -454,7 +457,6 @@ impl Desk {
                 case: &case,
             }),
         };
-        let policies: Vec<_> = self.policies.values().map(|file| &file.policy).collect();
         let submitted = submit(&self.cluster, entered.with_reach(policies), options).await;
         let submission = submitted.map_err(submission_problem)?;
         let mut warnings = warning_lines(&submission.warnings)?;
@@ -509,6 +511,8 @@ impl Desk {
             warnings.push(WarningLine::not_applied());
         }
         warnings.extend(about_case);
+        let lead = self.missing_lead(&asked_order, &view, kept.as_ref()).await;
+        warnings.extend(lead.map(WarningLine::lead_missing));
         if let Some(id) = arrival {
             // If an earlier call created the request, its order may have different text. Do not
             // keep this text as that request's order.
@@ -587,6 +591,26 @@ impl Desk {
             detail: Some(detail),
             warnings,
         })
+    }
+
+    /// Returns the lead of an order with accounts, unless `view` is there, or its case has or expects
+    /// a request there. A search needs no such check, because the order lacks every allowed one.
+    async fn missing_lead(
+        &self,
+        order: &Order,
+        view: &RequestView,
+        case: Option<&Case>,
+    ) -> Option<Jurisdiction> {
+        let lead = self.leads().await.ok()?.of_order(order)?;
+        let is_entered = lead == view.request.jurisdiction
+            || case.is_some_and(|case| {
+                let mut entries = case.current_entries();
+                entries.any(|entry| entry.jurisdiction == lead && !entry.is_search)
+                    || case.mail.versions.missing.contains(&(lead, false))
+            });
+        let accounts = Demand::disclosure(order.forum, &order.scope.subjects).accounts;
+        let is_needed = !accounts.is_empty() && view.request.purpose != Purpose::Search;
+        (is_needed && !is_entered).then_some(lead)
     }
 
     /// Returns where an entered order's accounts have records, and the requests that it lacks. The reply to

@@ -21,6 +21,7 @@ use bailiwick_envelope::approval::Approval;
 use bailiwick_envelope::keys::SignatureError;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
+use bailiwick_policy::lead::Leads;
 use bailiwick_service::http::{Call, Problem, check_signature, signed};
 use bailiwick_types::limits::TEXT_BYTES;
 use bailiwick_types::{Jurisdiction, Name, RequestId, ShardId};
@@ -43,6 +44,16 @@ impl Desk {
             let reason = "the cluster has none";
             Err(Problem::new(status, "jurisdiction", "not_served", reason))
         }
+    }
+
+    /// Returns the policies from which each order's lead follows.
+    pub(super) async fn leads(&self) -> Result<Leads<'_>, Problem> {
+        let mut served: Vec<_> = self.served.load().iter().copied().collect();
+        if self.custodies.keys().any(|place| !served.contains(place)) {
+            served = self.cluster.describe().await?.jurisdictions();
+        }
+        let policies = self.policies.values().map(|file| &file.policy);
+        Ok(Leads::new(policies, served))
     }
 
     /// Refuses a decision by the person who entered the request or hold. A vault cannot check this,

@@ -81,8 +81,8 @@ pub struct Options<'a> {
     /// The jurisdictions that the clerk has chosen. If there are none, the lookups decide. A
     /// preservation is placed only in these.
     pub chosen: &'a [Jurisdiction],
-    /// The jurisdiction that answers an order without records. For the commands, it is the
-    /// profile's. For the console, it is the authority's own state if the desk serves that.
+    /// The order's [lead](bailiwick_policy::lead). Its accounts are requested there with or without
+    /// records, unless the clerk has chosen other jurisdictions.
     pub home: Option<Jurisdiction>,
 }
 
@@ -143,6 +143,8 @@ pub enum Warning {
     Unprotected(Jurisdiction, String),
     /// This jurisdiction allows no holds, and the accounts were not looked up.
     NoHolds(Jurisdiction),
+    /// This jurisdiction is the order's lead, but the clerk has not chosen it.
+    NoLead(Jurisdiction),
 }
 
 impl Plan {
@@ -168,13 +170,6 @@ pub fn plan(demand: &Demand, policies: &[Policy], lookups: &Lookups, options: Op
     } else {
         planner.requests()
     }
-}
-
-/// Returns the jurisdictions that have records. Adds `home` if there are none, or if its lookup failed.
-pub(crate) fn places_or_home(holdings: &Holdings, home: Option<Jurisdiction>) -> Vec<Jurisdiction> {
-    let mut places = holdings.found();
-    places.extend(home.filter(|home| places.is_empty() || holdings.unknown.contains_key(home)));
-    places
 }
 
 struct Planner<'a> {
@@ -230,7 +225,7 @@ impl Planner<'_> {
         if places.is_empty() {
             places.extend(&self.lookups.searchable);
         }
-        // If no jurisdiction allows the search, the policy of the home supplies the refusal.
+        // If no jurisdiction allows the search, the policy of the lead supplies the refusal.
         if places.is_empty() {
             places.extend(self.options.home);
         }
@@ -286,42 +281,24 @@ impl Planner<'_> {
         searched.filter(|place| self.has_people(*place)).collect()
     }
 
-    /// Returns the jurisdictions for the requests, if the clerk has chosen none.
-    fn likely_places(&self) -> Vec<Jurisdiction> {
-        let unchecked = Holdings::default();
-        let holdings = self.lookups.holdings.as_ref().unwrap_or(&unchecked);
-        let searched = &self.lookups.searches;
-        if searched.is_empty() {
-            return places_or_home(holdings, self.home(holdings));
-        }
-        let mut places = self.places_with_people();
-        places.extend(holdings.found());
-        places.extend(
-            holdings
-                .unknown
-                .keys()
-                .filter(|place| searched.contains_key(*place)),
-        );
-        // Accounts without any records need a request too, or the letter could not answer for them.
-        if places.is_empty() && !self.demand.accounts.is_empty() {
-            places.extend(searched.keys());
-        }
-        Vec::from_iter(places)
+    /// Returns the jurisdiction in which the order's accounts are always requested. An order without
+    /// accounts has only its search there.
+    fn lead(&self) -> Option<Jurisdiction> {
+        let has_accounts = !self.demand.accounts.is_empty();
+        self.options.home.filter(|_| has_accounts)
     }
 
-    /// Returns the home. An order without any records goes to its own state instead, if the home
-    /// would refuse it for its origin alone.
-    fn home(&self, holdings: &Holdings) -> Option<Jurisdiction> {
-        let home = self.options.home?;
-        let is_refused = |forum: &Jurisdiction| {
-            holdings.found().is_empty()
-                && !holdings.unknown.contains_key(&home)
-                && holdings.looked.contains_key(forum)
-                && self
-                    .policy(home)
-                    .is_some_and(|policy| !policy.reach().forums.contains(forum))
-        };
-        self.demand.forum.filter(is_refused).or(Some(home))
+    /// Returns the jurisdictions for the requests, if the clerk has chosen none. A lead without records
+    /// comes last, so that it cannot delay the others.
+    fn likely_places(&self) -> Vec<Jurisdiction> {
+        let mut places = self.places_with_people();
+        if let Some(holdings) = &self.lookups.holdings {
+            let is_searched = |place: &&Jurisdiction| self.lookups.searches.contains_key(*place);
+            places.extend(holdings.found());
+            places.extend(holdings.unknown.keys().filter(is_searched));
+        }
+        let lead = self.lead().filter(|lead| !places.contains(lead));
+        places.into_iter().chain(lead).collect()
     }
 
     /// Describes what the clerk would miss if the order were entered only in `places`.
@@ -354,6 +331,8 @@ impl Planner<'_> {
                 _ => warnings.push(Warning::LeftOut(part.jurisdiction)),
             }
         }
+        let lead = self.lead().filter(|lead| !places.contains(lead));
+        warnings.extend(lead.map(Warning::NoLead));
         warnings
     }
 

@@ -68,23 +68,37 @@ fn step(place: &str, action: Action, subjects: &[&str], uses_search: bool) -> St
 }
 
 #[test]
-fn accounts_are_requested_where_they_have_or_may_have_records() {
-    for (forum, records, failed, chosen, expected) in [
-        ("DE", "DE FR", "", "", "DE FR"),
-        ("DE", "FR", "", "", "FR"),
-        ("DE", "FR", "DE", "", "FR DE"),
-        ("DE", "DE", "FR", "", "DE"),
-        ("DE", "", "", "", "DE"),
-        ("DE", "FR", "", "DE DE", "DE"),
-        // The home would refuse a French order, so France answers it, unless its lookup failed.
-        ("FR", "", "", "", "FR"),
-        ("FR", "", "FR", "", "DE"),
-        ("FR", "DE", "", "", "DE"),
+fn accounts_are_requested_in_the_lead_and_where_they_have_records() {
+    for (records, failed, chosen, expected) in [
+        ("DE FR", "", "", "DE FR"),
+        ("DE", "", "", "DE"),
+        ("FR", "", "", "FR DE"),
+        ("FR", "DE", "", "FR DE"),
+        ("DE", "FR", "", "DE"),
+        ("", "", "", "DE"),
+        ("FR", "", "DE DE", "DE"),
+        ("FR", "", "FR", "FR"),
     ] {
-        let demand = disclosure(forum, &["ada"]);
+        let demand = disclosure("DE", &["ada"]);
         let plan = planned(&demand, &lookups(records, failed), chosen);
-        let case = format!("{forum}, {records}, {failed}, {chosen}");
+        let case = format!("{records}, {failed}, {chosen}");
         assert_eq!(plan.places(Action::Request), codes(expected), "{case}");
+        let is_warned = plan.warnings.contains(&Warning::NoLead(code("DE")));
+        assert_eq!(is_warned, chosen == "FR", "{case}");
+    }
+}
+
+#[test]
+fn the_leads_step_is_the_same_whatever_is_found_abroad() {
+    for records in ["", "FR"] {
+        for matched in [&[][..], &[NUMBER]] {
+            let mut lookups = lookups(records, "");
+            add_search(&mut lookups, "DE", &[], &[]);
+            add_search(&mut lookups, "FR", matched, &[]);
+            let mut steps = planned(&disclosure("DE", &["ada", NUMBER]), &lookups, "").steps;
+            steps.retain(|step| step.jurisdiction == code("DE"));
+            assert_eq!(steps, [step("DE", Action::Request, &["ada"], false)]);
+        }
     }
 }
 
@@ -110,11 +124,12 @@ fn a_number_is_searched_for_before_anything_is_requested() {
 fn an_order_is_entered_for_its_people_and_for_its_accounts() {
     for (matched, records, chosen, expected) in [
         (&[NUMBER][..], Some("DE"), "", "FR DE"),
-        (&[NUMBER], Some(""), "", "FR"),
+        (&[NUMBER], Some(""), "", "FR DE"),
         (&[NUMBER], Some(""), "DE FR", "FR DE"),
         (&[NUMBER], Some("DE"), "DE", "DE"),
         (&[], Some("DE"), "", "DE"),
-        (&[], Some(""), "", "FR"),
+        (&[], Some(""), "", "DE"),
+        (&[NUMBER], None, "", "FR"),
         (&[NUMBER], None, "DE FR", "FR"),
         (&[NUMBER], None, "DE", ""),
         (&[ADDRESS], None, "", ""),

@@ -12,6 +12,7 @@
 mod arrival;
 mod attachments;
 mod error;
+mod lead;
 mod restore;
 #[cfg(test)]
 mod tests;
@@ -47,6 +48,7 @@ use attachments::{SealedAttachments, missing_files_warning};
 pub use arrival::add_arrival;
 pub use attachments::small_files;
 pub use error::{ClosingStep, SubmissionError};
+pub use lead::adapt_lead;
 pub use warning::{MissingFilesCause, Warning};
 
 /// The caller's keys and choices for one call of [`submit`].

@@ -21,12 +21,11 @@ use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::found::FoundAccounts;
 use bailiwick_policy::{IntakeFindings, Order, Policy};
-use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::Identifier;
 use bailiwick_types::{Jurisdiction, Name};
 
 use super::submission::enter_once;
-use super::{EnterOptions, plan_with, prepare, print_warnings, request_from_options};
+use super::{EnterOptions, plan_with, prepare, print_warnings, request_from_options, served};
 use crate::caller::Caller;
 use crate::display::show;
 use crate::output::listed;
@@ -190,8 +189,7 @@ pub(crate) async fn missing_searches(
     let (profile, cluster) = (&caller.profile, &caller.cluster);
     let order = read_order(&options.file)?;
     let files = load_compared(profile, &options.found, &order)?;
-    let what = "could not list the cluster's jurisdictions";
-    let served = cluster.describe().await.or_fail(what)?.jurisdictions();
+    let served = served(caller).await?;
     let mut searchable = search_places(&order, &policies(profile));
     searchable.retain(|place| served.contains(place));
     let own_keys = custody::own_keys(profile);
@@ -349,7 +347,8 @@ pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(),
     {
         lookups.holdings = Some(look_up(caller, options, &demand.accounts, any).await?);
     }
-    let plan = plan_with(profile, named, &demand, &lookups);
+    let order = read_order(&options.file)?;
+    let plan = plan_with(caller, &order, named, &demand, &lookups).await?;
     print_warnings(&plan);
     if plan.steps.is_empty() {
         // If the order's port or period rules out the users, preparing its request says so.

@@ -18,15 +18,15 @@ use std::path::{Path, PathBuf};
 use bailiwick_api::desk::{EnterRequest, OrderPackage, OrderSummary};
 use bailiwick_api::moment::Moment;
 use bailiwick_casework::correspondence::found::not_entered;
-use bailiwick_casework::custody::{add_last_addresses_for, custodies_of_request};
+use bailiwick_casework::custody::{add_last_addresses_for, custodies_of_request, own_keys};
 use bailiwick_casework::entry::{
     Entered, Entry, accounts_without_search, read_package, sign_order, validate_order,
 };
 use bailiwick_casework::keys::{RecipientCard, draw};
-use bailiwick_casework::order_file::{attachment, read_text};
+use bailiwick_casework::order_file::{attachment, read_order, read_text};
 use bailiwick_casework::order_summary;
 use bailiwick_casework::plan::{Demand, Lookups, Options, Plan, Warning, plan};
-use bailiwick_casework::profile::{Profile, policies, pseudonym_key};
+use bailiwick_casework::profile::{Profile, policies_for, pseudonym_key};
 use bailiwick_casework::same_case::others_of_case;
 use bailiwick_casework::search::needs_search;
 use bailiwick_casework::submission::Duplicates;
@@ -39,7 +39,9 @@ use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::request::Recipient;
 use bailiwick_envelope::{SigningKey, sha256};
-use bailiwick_policy::OrderRefusal;
+use bailiwick_policy::lead::Leads;
+use bailiwick_policy::{Order, OrderRefusal};
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Category, Jurisdiction, Name, RequestState};
 use clap::{Args, Subcommand};
 use futures::future::LocalBoxFuture;
@@ -130,7 +132,7 @@ pub struct EnterOptions {
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
     /// The custody jurisdiction; may be repeated. By default the order is entered wherever its accounts
-    /// have records, and in the profile's jurisdiction when they have none. An order that concerns
+    /// have records, and always in its lead, which is normally the authority's own state. An order that concerns
     /// several jurisdictions becomes several linked requests, and each is decided separately.
     #[arg(long = "jurisdiction", value_name = "JURISDICTION")]
     pub jurisdictions: Vec<Jurisdiction>,
@@ -285,8 +287,8 @@ fn write(package: &OrderPackage, out: &Path, deed: &str, output: Output) -> Resu
     Ok(())
 }
 
-/// Enters an order in each given custody jurisdiction, or by default wherever its accounts have
-/// records. If the order was already entered in a jurisdiction, shows the existing request.
+/// Enters an order in each given custody jurisdiction, or by default in its lead and wherever its
+/// accounts have records. If the order was already entered in a jurisdiction, shows the existing request.
 ///
 /// Each request is decided separately. They are linked by the order's digest, which every ticket
 /// carries and `request show` prints.
@@ -331,7 +333,8 @@ pub fn enter<'a>(
             holdings: custodies.holdings.clone(),
             ..Lookups::default()
         };
-        let mut plan = plan_with(&caller.profile, named, &demand, &lookups);
+        let order = read_order(&options.file)?;
+        let mut plan = plan_with(caller, &order, named, &demand, &lookups).await?;
         // The output has a field for each failed lookup.
         plan.warnings
             .retain(|warning| !matches!(warning, Warning::Unchecked(..)));
@@ -363,20 +366,38 @@ async fn warn_of_others(caller: &Caller, view: &RequestView) {
     }
 }
 
-/// Plans an order with the profile's policies and jurisdiction. `chosen` is from `--jurisdiction`.
-pub(super) fn plan_with(
-    profile: &Profile,
+/// Plans an order with the profile's policies. `chosen` is from `--jurisdiction`.
+pub(super) async fn plan_with(
+    caller: &Caller,
+    order: &Order,
     chosen: &[Jurisdiction],
     demand: &Demand,
     lookups: &Lookups,
-) -> Plan {
-    let home = profile.jurisdiction;
-    plan(
-        demand,
-        &policies(profile),
-        lookups,
-        Options { chosen, home },
-    )
+) -> Result<Plan, Failure> {
+    let keyed: Vec<_> = own_keys(&caller.profile).into_keys().collect();
+    // With a choice, the lead only causes a warning, which is not worth a call.
+    let served = match chosen {
+        [] => served(caller).await?,
+        _ => keyed.clone(),
+    };
+    let policies = policies_for(&caller.profile, order.forum);
+    let home = Leads::new(&policies, served).of_order(order);
+    let mut plan = plan(demand, &policies, lookups, Options { chosen, home });
+    // A clerk who cannot act in the lead can still answer with the records that she can reach.
+    if let Some(lead) = home.filter(|lead| chosen.is_empty() && !keyed.contains(lead))
+        && plan.steps.len() > 1
+    {
+        plan.steps.retain(|step| step.jurisdiction != lead);
+        plan.warnings.push(Warning::NoLead(lead));
+    }
+    Ok(plan)
+}
+
+/// Lists the cluster's jurisdictions.
+pub(crate) async fn served(caller: &Caller) -> Result<Vec<Jurisdiction>, Failure> {
+    let what = "could not list the cluster's jurisdictions";
+    let description = caller.cluster.describe().await.or_fail(what)?;
+    Ok(description.jurisdictions())
 }
 
 fn print_warnings(plan: &Plan) {
@@ -393,6 +414,9 @@ fn print_warnings(plan: &Plan) {
                     "the order also concerns records in {place}, which --jurisdiction leaves out"
                 )
             }
+            Warning::NoLead(place) => format!(
+                "{place} leads this order: until it is entered there, the authority cannot be told that no data are held"
+            ),
             _ => continue,
         });
     }

@@ -4,15 +4,16 @@ use std::path::PathBuf;
 
 use bailiwick_casework::custody::own_keys;
 use bailiwick_casework::entry::Entered;
-use bailiwick_casework::profile::{policies, pseudonym_key};
+use bailiwick_casework::profile::{policies, policies_for, pseudonym_key};
 use bailiwick_casework::reading::wait_for_checks;
 use bailiwick_casework::submission::{
-    Duplicates, NamesakeCheck, Options, SubmissionError, Warning, submit,
+    Duplicates, NamesakeCheck, Options, SubmissionError, Warning, adapt_lead, submit,
 };
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
+use bailiwick_service::failure::OrFail;
 use bailiwick_types::RejectionCode;
 
 use crate::caller::Caller;
@@ -64,6 +65,10 @@ pub(crate) async fn submit_request(
         namesake_check,
     };
     let purpose = entered.request.purpose;
+    let known = policies_for(profile, entered.request.forum);
+    let entered = adapt_lead(&caller.cluster, entered, known.iter().collect())
+        .await
+        .or_fail("nothing was entered")?;
     let submission = submit(
         &caller.cluster,
         entered.with_reach(&policies(profile)),

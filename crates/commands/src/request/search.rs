@@ -12,7 +12,6 @@ use bailiwick_casework::profile::{Profile, policies};
 use bailiwick_casework::search::{DAYS, search_places};
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::case::RequestView;
-use bailiwick_service::failure::OrFail;
 use bailiwick_types::Jurisdiction;
 use clap::Args;
 
@@ -20,7 +19,7 @@ use crate::caller::Caller;
 use crate::display::details;
 use crate::order::found::repeat_options;
 use crate::order::submission::enter_once;
-use crate::order::{EnterOptions, plan_with, prepare_search};
+use crate::order::{EnterOptions, plan_with, prepare_search, served};
 use crate::output;
 
 /// `bailiwick request search`.
@@ -100,20 +99,12 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
     }
     let mut lookups = Lookups::default();
     if options.jurisdictions.is_empty() {
-        let what = "could not list the cluster's jurisdictions";
-        let served = caller
-            .cluster
-            .describe()
-            .await
-            .or_fail(what)?
-            .jurisdictions();
+        let served = served(caller).await?;
         lookups.searchable = search_places(&order, &policies(&caller.profile));
         lookups.searchable.retain(|place| served.contains(place));
-        if lookups.searchable.is_empty() {
-            caller.profile.jurisdiction_or(None)?;
-        }
     }
-    let codes = plan_with(&caller.profile, &options.jurisdictions, &demand, &lookups)
+    let codes = plan_with(caller, &order, &options.jurisdictions, &demand, &lookups)
+        .await?
         .places(Action::Search);
     // Prepare all requests first, so that an invalid one is refused before any is entered.
     let prepared: Vec<_> = codes

@@ -1104,7 +1104,8 @@ desk-nobody-found = The search has found nobody. This command writes the letter 
 desk-meant = Whom does the order mean?
 
 desk-place = In which jurisdictions
-desk-place-hint = A request is entered in each of them, and decided separately.
+desk-place-hint = A request is entered in each of them, and decided separately. One is always ticked, even without records, because it leads the order.
+desk-lead-missing = { $jurisdiction } leads this order. Until you enter it there, the authority cannot be told that no data are held.
 desk-recipient = Who receives the records
 desk-recipient-hint = Only this recipient's key opens them.
 

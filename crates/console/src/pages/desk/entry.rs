@@ -611,6 +611,7 @@ struct EntryReply {
 #[derive(serde::Deserialize)]
 struct EntryWarning {
     code: String,
+    jurisdiction: Option<Jurisdiction>,
 }
 
 /// The call that enters an order in one jurisdiction.
@@ -713,6 +714,11 @@ async fn enter_in(
     if has("replaces_request") {
         let text = visit.say(words::office::mail::REPLACES_REQUEST);
         result.lines.push(text.to_owned());
+    }
+    let lead = warnings.iter().find(|it| it.code == "lead_missing");
+    if let Some(lead) = lead.and_then(|it| it.jurisdiction) {
+        let text = desk::lead_missing(visit.language, lead.as_str());
+        result.lines.push(text);
     }
     if has("needs_time_of_issue") {
         let text = crate::texts::service_error::CODE_NEEDS_TIME_OF_ISSUE;

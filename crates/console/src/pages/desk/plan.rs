@@ -7,11 +7,13 @@ use bailiwick_casework::plan::{Action, Demand, Lookups, Options, SearchFinding, 
 use bailiwick_casework::tasks::{CaseTasks, Duty};
 use bailiwick_daemon::clock;
 use bailiwick_policy::Order;
+use bailiwick_policy::lead::Leads;
 use bailiwick_types::{Digest, Jurisdiction};
 
 use super::draft::{DraftStatus, OrderDraft};
 use super::entry::{EntryForm, entry_form};
 use super::found::{self, SearchResults};
+use super::lists;
 use super::lookup::Lookup;
 use super::preservation::{self, Preservation};
 use crate::page_error::PageError;
@@ -86,12 +88,15 @@ pub(super) async fn disclosure(
         searches: search_findings(people, None),
     };
     let served = &office.jurisdictions;
-    let own = served.iter().find(|place| **place == order.forum);
+    let mut policies = Vec::from_iter(draft.lists.policy.clone());
+    for place in served.iter().filter(|place| **place != order.forum) {
+        policies.extend(lists::policy(visit, *place).await?);
+    }
     let options = Options {
         chosen: &[],
-        home: own.or(served.first()).copied(),
+        home: Leads::new(&policies, served.clone()).of_order(order),
     };
-    let plan = plan(&demand, draft.lists.policy.as_slice(), &lookups, options);
+    let plan = plan(&demand, &policies, &lookups, options);
     let mut lines = lookup.lines(visit.language, &scope.subjects, !people.is_empty());
     if !lookup.places().unknown.is_empty() {
         lines.push(visit.say(crate::words::arrival::LOOK_AGAIN).to_owned());
