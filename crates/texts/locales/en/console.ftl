@@ -367,7 +367,7 @@ case-approved = approved
 case-earlier = Earlier requests
 
 # Values: $place
-case-first = { $place } has no other request on record about these accounts. Other jurisdictions are checked only for this same order.
+case-first = { $place } has no other request on record about these accounts.
 
 # Values: $places
 case-earlier-missing = Earlier requests in { $places } could not be checked, so there may be some.
@@ -1104,7 +1104,8 @@ desk-nobody-found = The search has found nobody. This command writes the letter 
 desk-meant = Whom does the order mean?
 
 desk-place = In which jurisdictions
-desk-place-hint = A request is entered in each of them, and decided separately. One is always ticked, even without records, because it leads the order.
+desk-place-hint = A request is entered in each of them, and decided separately.
+desk-leads = { $jurisdiction } leads this order, so it is entered there with or without records.
 desk-lead-missing = { $jurisdiction } leads this order. Until you enter it there, the authority cannot be told that no data are held.
 desk-recipient = Who receives the records
 desk-recipient-hint = Only this recipient's key opens them.

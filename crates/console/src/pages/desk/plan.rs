@@ -101,6 +101,13 @@ pub(super) async fn disclosure(
     if !lookup.places().unknown.is_empty() {
         lines.push(visit.say(crate::words::arrival::LOOK_AGAIN).to_owned());
     }
+    let (with_records, places) = (lookup.places().found, plan.places(Action::Request));
+    if let Some(lead) = options.home.filter(|lead| places.contains(lead))
+        && places.len() > 1
+        && !with_records.contains(&lead)
+    {
+        lines.push(crate::words::desk::leads(visit.language, lead.as_str()));
+    }
     if last_address.is_some() && !demand.accounts.is_empty() {
         lines.push(visit.say(crate::words::desk::ONLY_NEWEST).to_owned());
     }
@@ -109,7 +116,7 @@ pub(super) async fn disclosure(
     Ok(Preview {
         lines,
         entry: Some(entry),
-        with_records: lookup.places().found,
+        with_records,
         ..Preview::default()
     })
 }
