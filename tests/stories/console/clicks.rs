@@ -67,12 +67,20 @@ async fn routine_orders_take_few_clicks() -> anyhow::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_order_with_two_searches_takes_few_clicks() -> anyhow::Result<()> {
+async fn orders_in_two_jurisdictions_take_few_clicks() -> anyhow::Result<()> {
     let mut team = Team::start(&["--search-abroad"]).await?;
-    let mut order = Order::by_phone_number(2);
-    order.store_records(&team.cluster.layout).await?;
-    order.arrive(&team.cluster.layout).await?;
-    team.answer_within(&order, 71).await
+    let mut orders = [
+        (Order::for_user_abroad(), 37),
+        (Order::by_phone_number(2), 71),
+    ];
+    for (order, _) in &mut orders {
+        order.store_records(&team.cluster.layout).await?;
+    }
+    for (order, goal) in orders {
+        order.arrive(&team.cluster.layout).await?;
+        team.answer_within(&order, goal).await?;
+    }
+    Ok(())
 }
 
 /// The six people, who share one browser.
@@ -139,7 +147,7 @@ impl Team {
         }
         self.enter_and_approve(order, 1).await?;
         self.open_case(CLERK, order).await?;
-        if order.searches > 0 {
+        if order.searches > 0 || order.is_abroad() {
             self.leave_by(TAKE_ANSWER).await?;
             self.leave_by("form[action$='/mail'] button").await?;
         } else {
@@ -171,20 +179,31 @@ impl Team {
         self.click("#usual-findings").await
     }
 
-    /// Enters the `count` requests that the clerk's page offers, and has all six people sign each.
+    /// Enters the `count` requests that the clerk's page offers, and has all six people sign each. For
+    /// a user abroad, the page also offers the lead, which only the clerk and the caller sign.
     async fn enter_and_approve(&mut self, order: &Order, count: usize) -> anyhow::Result<()> {
         self.leave_by(ENTER_FILE).await?;
         let requests = self.browser.script(ADDRESSES, json!([ENTERED])).await?;
         let requests: Vec<String> = serde_json::from_value(requests)?;
-        ensure!(requests.len() == count, "entered: {requests:?}");
+        let entered = count + usize::from(order.is_abroad());
+        ensure!(requests.len() == entered, "entered: {requests:?}");
         self.wait_until(&requests, RequestState::Incomplete).await?;
         if self.count(DEVELOPMENT).await? == 0 {
             // On a busy machine, the page appears before the approvers have checked the request.
             self.browser.open(&requests[0]).await?;
         }
-        self.sign(count).await?;
+        self.sign(entered).await?;
         self.open_case(COLLEAGUE, order).await?;
-        self.sign(count).await?;
+        self.sign(1).await?;
+        for _ in 1..entered {
+            let note = self.browser.find("#earlier-call").await?.text().await?;
+            ensure!(note.contains("need not call again"), "{note}");
+            self.sign(1).await?;
+        }
+        let (lead, requests): (Vec<_>, Vec<_>) = requests
+            .into_iter()
+            .partition(|address| order.is_abroad() && address.contains("/requests/DE/"));
+        self.wait_until(&lead, RequestState::NoData).await?;
         self.wait_until(&requests, RequestState::InReview).await?;
         for reviewer in REVIEWERS {
             self.open_case(reviewer, order).await?;

@@ -44,6 +44,8 @@ pub(super) struct Order {
     /// The number of jurisdictions that search for the users. With none, the order names accounts.
     pub(super) searches: usize,
     users: Vec<User>,
+    /// The country in which the users live.
+    residence: &'static str,
     issued_at: Timestamp,
     /// The start and the end of the period, if the order has one.
     period: Option<[String; 2]>,
@@ -57,6 +59,7 @@ impl Order {
             asked: "number-last",
             searches: 0,
             users: vec![User::new(10)],
+            residence: "DE",
             issued_at: bailiwick_client::now(),
             period: None,
         }
@@ -72,6 +75,16 @@ impl Order {
             reference: "8 Gs 202/26".to_owned(),
             searches,
             users: vec![User::new(11)],
+            ..Self::for_last_address()
+        }
+    }
+
+    pub(super) fn for_user_abroad() -> Self {
+        Self {
+            name: "a user abroad",
+            reference: "6 Gs 404/26".to_owned(),
+            users: vec![User::new(12)],
+            residence: "FR",
             ..Self::for_last_address()
         }
     }
@@ -113,9 +126,15 @@ impl Order {
             asked: "number-period",
             searches: 0,
             users,
+            residence: "DE",
             issued_at: Timestamp::parse_rfc3339(&format!("{}:00Z", to.replace(' ', "T")))?,
             period: Some([from, to].map(|time| time.replace(' ', "T"))),
         })
+    }
+
+    /// Returns whether the users' records are outside the court's state.
+    pub(super) fn is_abroad(&self) -> bool {
+        self.residence != "DE"
     }
 
     fn targets(&self) -> String {
@@ -171,8 +190,9 @@ impl Order {
         let mut numbers = "account,residence,phone,confirmed_at\n".to_owned();
         let mut logins = "account,residence,address,port,seen_at\n".to_owned();
         for user in &self.users {
-            numbers += &format!("{},DE,{},{at}\n", user.account, user.number);
-            logins += &format!("{},DE,{},40001,{at}\n", user.account, user.address);
+            let owner = format!("{},{}", user.account, self.residence);
+            numbers += &format!("{owner},{},{at}\n", user.number);
+            logins += &format!("{owner},{},40001,{at}\n", user.address);
         }
         if self.searches > 1 {
             // A jurisdiction without any numbers has nothing to search.
