@@ -1,6 +1,7 @@
 //! Invents the orders that courts send about a world.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use crate::generator::{Rush, Story};
 use crate::orders::{Fit, LastAddress, Link, Order, Target, Use};
@@ -57,6 +58,37 @@ pub(crate) fn invent(story: &Story, changed_today: &[usize], random: &mut Random
     }
     orders.retain(|order| !order.targets.is_empty());
     orders
+}
+
+/// Returns two orders about some accounts: for all their numbers that are kept, and for the holders of those
+/// numbers, either now or in the past.
+pub(crate) fn invent_about(
+    story: &Story,
+    accounts: Range<usize>,
+    random: &mut Random,
+) -> [Order; 2] {
+    let mut court = Court { story, random };
+    let (accounts, to) = (&story.world.accounts[accounts], story.world.now + HOUR);
+    let from = to - 175 * DAY;
+    let names = accounts.iter().map(|account| account.name.clone());
+    let by_account = Order {
+        targets: names.map(Target::Account).collect(),
+        ..court.order(Window { from, to })
+    };
+    let (from, length) = match story.seed % 2 {
+        0 => (to - 10 * MINUTE, 10 * MINUTE),
+        _ => (story.moments[2], 3 * DAY),
+    };
+    let to = from + length;
+    let mut by_number = court.order(Window { from, to });
+    let holdings = accounts.iter().flat_map(|account| &account.holdings);
+    let numbers = holdings.map(|holding| Target::Number(holding.number.clone()));
+    court.fill(&mut by_number, numbers.collect(), 10);
+    [("accounts", by_account), ("numbers", by_number)].map(|(name, order)| Order {
+        reference: format!("{}/{name}/26", story.seed),
+        offset: german_offset(order.issued_at),
+        ..order
+    })
 }
 
 impl Court<'_> {

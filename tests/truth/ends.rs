@@ -115,7 +115,7 @@ pub(crate) fn ends_so(
         (End::Open | End::Unreported(_), StatedEnd::NotReported) => true,
         // Only the opened records show whether a number differs from the next, if one of them is concealed.
         (End::Between(ended, _), StatedEnd::AtLeast(at))
-            if world.conceals_numbers
+            if world.conceals(account)
                 && next.is_some_and(|next| {
                     (next.start(), next.place) == (ended, holding.place)
                         && !(holding.is_tagged && next.is_tagged)

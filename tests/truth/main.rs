@@ -29,6 +29,7 @@ mod random;
 mod record;
 mod records;
 mod results;
+mod rows;
 mod sentences;
 mod settings;
 mod tally;
@@ -146,6 +147,7 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
         for case in [
             Case::EarlierOwner,
             Case::ConcealedNumber,
+            Case::StatedNumber,
             Case::DateInTheEast,
             Case::DateInTheWest,
         ] {
@@ -197,6 +199,7 @@ impl Run {
             twins.hand_out(&mut story);
             concealment::upgrade_backend(&mut story, &twins);
         }
+        let mut service = rows::Service::new(&story);
         let mut backend = Backend {
             cluster: &cluster,
             story: &mut story,
@@ -209,6 +212,7 @@ impl Run {
             backend.deliver(Stage::History, Some(floods[0]))?;
             growth.join().map_err(|_| anyhow!("the growth panicked"))?
         })?;
+        service.begin(&backend)?;
         if conceals {
             concealment::turn_on(&cluster, &mut story.world)?;
         }
@@ -240,6 +244,7 @@ impl Run {
             backend.use_later_country();
         }
         backend.deliver(Stage::Present, Some(floods[1]))?;
+        service.repair(&backend, has_backlog)?;
         let mut bad_disk = self
             .has_damage
             .then(|| BadDisk::damage_while_stopped(&cluster, self.seed))
@@ -252,6 +257,8 @@ impl Run {
         backend.steal_and_declare()?;
         begin(Stage::Orders)?;
         let mut orders = court::invent(&story, &changed_today, &mut random);
+        let stated = service.finish(&mut story)?;
+        orders.extend(court::invent_about(&story, stated, &mut random));
         if self.is_installation {
             let first = settings::take_first_of_each_officer(&mut orders);
             tally.add(answer_orders(&cluster, &story, &first, 1, bad_disk)?);

@@ -406,7 +406,7 @@ impl Judge<'_> {
             // The vaults cannot tell whether a concealed number repeats the one under the earlier key.
             let has_earlier = holdings.iter().any(|holding| {
                 (holding.place == record.place && holding.start() < new_key)
-                    && (holding.number == *number || world.conceals_numbers)
+                    && (holding.number == *number || world.conceals(account))
             });
             self.check(has_earlier && new_key <= *from, Class::Start, names, text);
         }
@@ -435,8 +435,13 @@ impl Judge<'_> {
         if let Some(case) = stated.and_then(|holding| hard_case(account, holding, *end)) {
             self.meet(case, number);
         }
-        if world.conceals_numbers && stated.is_some_and(|holding| !holding.is_tagged) {
-            self.meet(Case::ConcealedNumber, number);
+        if world.conceals(account) && stated.is_some_and(|holding| !holding.is_tagged) {
+            let case = if account.sends_rows {
+                Case::StatedNumber
+            } else {
+                Case::ConcealedNumber
+            };
+            self.meet(case, number);
         }
         let is_ordered = self.is_in_force(account, number, record.place, Limit::NumberAfterMove);
         self.require(is_ordered, Class::Excess, names, text);

@@ -78,6 +78,8 @@ pub(crate) enum Case {
     RefusedSearch,
     /// A concealed number is disclosed.
     ConcealedNumber,
+    /// A number that came through `POST /v1/numbers` is disclosed.
+    StatedNumber,
 }
 
 #[derive(Debug, Default)]

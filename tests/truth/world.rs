@@ -141,6 +141,8 @@ pub(crate) struct Account {
     pub(crate) name: String,
     /// Whether the backend writes the id of the logins in the other letter case.
     pub(crate) has_two_spellings: bool,
+    /// Whether its numbers come through `POST /v1/numbers`, which always conceals them.
+    pub(crate) sends_rows: bool,
     /// In the order of time.
     pub(crate) holdings: Vec<Holding>,
     pub(crate) logins: Vec<Login>,
@@ -242,6 +244,11 @@ impl World {
         self.accounts.iter().find(|account| {
             account.name == name || is_uuid && account.name.eq_ignore_ascii_case(name)
         })
+    }
+
+    /// Returns whether some of an account's numbers can be concealed.
+    pub(crate) fn conceals(&self, account: &Account) -> bool {
+        self.conceals_numbers || account.sends_rows
     }
 
     pub(crate) fn during(&self, stage: Stage) -> Window {
