@@ -45,6 +45,7 @@ impl Backend<'_> {
             .iter()
             .filter(|event| event.stage <= stage);
         queue.extend(earlier.filter(|_| self.random.percent(8)).cloned());
+        queue.retain(|event| !self.story.is_overtaken(event));
         self.random.shuffle(&mut queue);
         let after_flood = queue.len() * 2 / 3;
         while !queue.is_empty() {

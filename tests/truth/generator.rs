@@ -88,6 +88,15 @@ pub(crate) struct Story {
     pub(crate) preserved: Vec<usize>,
 }
 
+impl Story {
+    /// Returns whether a held account's event is first sent after the account's deletion or erasure.
+    pub(crate) fn is_overtaken(&self, event: &Event) -> bool {
+        self.preserved.contains(&event.account)
+            && event.stage == Stage::Present
+            && event.at < self.world.during(Stage::History).from
+    }
+}
+
 /// What the generator remembers about the account that it is writing.
 struct Life {
     account: usize,
@@ -443,7 +452,8 @@ impl Generator<'_> {
         &mut self.story.events[index]
     }
 
-    /// Chooses the accounts that get a hold. The backend sends their past before it is placed.
+    /// Chooses the accounts that get a hold. The backend sends enough of their past for the hold to
+    /// find them, and all that could be refused as too old later. Their deletions overtake the rest.
     fn choose_preserved(&mut self) {
         let Story { world, events, .. } = &mut self.story;
         let first_day = world.during(Stage::History).from;
@@ -477,7 +487,13 @@ impl Generator<'_> {
         }
         chosen.truncate(PRESERVED);
         for event in events.iter_mut() {
-            if chosen.contains(&event.account) && event.at < first_day {
+            let account = &world.accounts[event.account];
+            let mut holdings = account.holdings.iter();
+            let first = holdings.find(|holding| world.must_keep_holding(account, holding));
+            let is_needed = first.is_some_and(|first| first.start() == event.at)
+                || event.route == Route::Deletions
+                || world.is_past_retention("DE", event.at, Stage::Orders);
+            if chosen.contains(&event.account) && event.at < first_day && is_needed {
                 event.stage = Stage::History;
             }
         }

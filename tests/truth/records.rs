@@ -351,6 +351,12 @@ impl Judge<'_> {
             && order.login_window(world).widened().contains(login.at)
             && !later.any(|later| world.must_keep_login(account, later));
         let is_ordered = login.place == record.place && (is_asked || is_link);
+        if account.is_held
+            && login.stored == Stage::Present
+            && login.at < world.during(Stage::History).from
+        {
+            self.meet(Case::OvertakenLogin, &account.name);
+        }
         if order.last_address.is_some() {
             self.meet(Case::LastAddress, &account.name);
             if account.logins.iter().any(|newer| {

@@ -80,6 +80,8 @@ pub(crate) enum Case {
     ConcealedNumber,
     /// A number that came through `POST /v1/numbers` is disclosed.
     StatedNumber,
+    /// A held login is disclosed, which may have arrived only after its account's deletion.
+    OvertakenLogin,
 }
 
 #[derive(Debug, Default)]

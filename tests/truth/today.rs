@@ -89,6 +89,11 @@ impl Backend<'_> {
         if let Some(holding) = account.current_mut() {
             holding.end = End::Between(earliest, latest);
         }
+        self.send_earlier(index)
+    }
+
+    /// Sends all of an account's events so far. Those that its deletion has overtaken are new.
+    fn send_earlier(&mut self, index: usize) -> Result<()> {
         let mut earlier = self.story.events.clone();
         earlier.retain(|event| event.account == index && event.stage <= Stage::Present);
         self.send(&earlier)
@@ -104,7 +109,7 @@ impl Backend<'_> {
         let now = self.cluster.clock.now();
         account.erased_today = now + MINUTE;
         account.history.push((now, "erasure".to_owned()));
-        Ok(())
+        self.send_earlier(index)
     }
 
     /// Lets an account that has a number take a new one. The backend sends it only after the
