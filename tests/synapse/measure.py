@@ -51,7 +51,6 @@ def measure_backfill(folder: Path, edge: MockEdge, database: Json, rows: int) ->
     with closing(driver.connect(**database["args"])) as connection:
         cursor = connection.cursor()
         cursor.execute("CREATE TABLE bailiwick_numbers (user_id text, address text, confirmed_at bigint)")
-        cursor.execute("CREATE TABLE bailiwick_number_ids (user_id text, confirmed_at bigint, record_id text)")
         cursor.execute("CREATE TABLE devices (user_id text, device_id text, ip text, last_seen bigint)")
         cursor.execute("CREATE TABLE access_tokens (user_id text, device_id text, token text)")
         cursor.execute(f"""
@@ -65,7 +64,7 @@ def measure_backfill(folder: Path, edge: MockEdge, database: Json, rows: int) ->
         (folder / "homeserver.yaml").write_text(json.dumps({"database": database, "modules": modules}))
         child = subprocess.Popen([Path(sys.executable).with_name("bailiwick-synapse-backfill"), folder])
         _, status, usage = os.wait4(child.pid, 0)
-        for table in ("user_ips", "devices", "access_tokens", "bailiwick_numbers", "bailiwick_number_ids"):
+        for table in ("user_ips", "devices", "access_tokens", "bailiwick_numbers"):
             cursor.execute(f"DROP TABLE {table}")
         connection.commit()
     assert status == 0

@@ -15,6 +15,8 @@ Json = dict[str, Any]
 def store_all(path: str, body: Json) -> tuple[int, Json]:
     if path == "/v1/deletions":
         return 200, {"jurisdictions": [{"jurisdiction": "DE", "status": "accepted"}]}
+    if path == "/v1/numbers":
+        return 200, {"results": [{"status": "accepted"} for _ in body["numbers"]]}
     return 200, {"results": [{"status": "stored"} for _ in body["records"]]}
 
 
@@ -62,7 +64,7 @@ class MockEdge(ThreadingHTTPServer):
         threading.Thread(target=self.serve_forever, args=(0.01,), daemon=True).start()
 
     def records(self) -> list[Json]:
-        return [record for path, body in self.calls if "check" not in path for record in body.get("records", [])]
+        return [record for _, body in self.calls for record in body.get("records", body.get("numbers", []))]
 
     def stop(self) -> None:
         self.shutdown()

@@ -84,7 +84,7 @@ class Delivery(Case):
         self.assertEqual(
             address["ip"], {"address": ADDRESS, "event": "login", "seen_at": "2023-11-14T22:13:20.001+00:00"}
         )
-        self.assertEqual((number["residence"], number["phone"]["number"]), ("DE", "+" + DIGITS))
+        self.assertEqual((number["residence"], number["number"]), ("DE", "+" + DIGITS))
         self.assertNotRegex(b"".join(map(Path.read_bytes, self.file.parent.iterdir())), b"203.0.113|49151|@a:x")
 
     def test_a_full_queue_drops_only_addresses(self) -> None:
@@ -92,7 +92,7 @@ class Delivery(Case):
         with self.assertLogs(level="ERROR"):
             self.queue.put([login() for _ in range(5)])
         for _ in range(4):
-            self.queue.put([number_confirmed("@a:x", DIGITS, 1), number_ended("@a:x", None, 2)])
+            self.queue.put([number_confirmed("@a:x", DIGITS, 1), number_ended("@a:x", 2)])
             self.queue.put([account_deleted("@a:x", 3)])
         self.assertEqual([self.queue.length(kind) for kind in Kind], [3, 4, 4, 4])
         self.assertEqual(metric("dropped_total") - dropped, 2)
@@ -142,24 +142,30 @@ class Delivery(Case):
                 self.send()
             self.assertEqual([body.get("account") for _, body in self.edge.calls], ["@b:x", None, "@a:x"])
 
-    def test_an_ending_that_was_queued_with_digits_outlasts_the_concealment_of_numbers(self) -> None:
-        def answer(_: str, body: Json) -> tuple[int, Json]:
-            refused, other = result("refused", "concealed"), result(next(statuses), "frozen")
-            return 200, {"results": [refused if "number" in record else other for record in body["records"]]}
-
-        statuses = iter(["unknown", "unknown", "stored", "stored"])
-        self.edge.answer = answer
-        self.queue.put([Event(Kind.ENDING, "@a:x", {"number": "+" + DIGITS, "ended_at": "2026-12-01T09:30:00Z"})])
+    def test_the_events_that_earlier_modules_have_queued_are_delivered(self) -> None:
+        at, record_id = "2026-12-01T09:30:00Z", str(uuid4())
+        phone = {"number": "+" + DIGITS, "confirmed_at": at}
+        self.queue.put(Event(Kind.NUMBER, "@a:x", {"phone": phone} | more) for more in ({"id": record_id}, {}))
+        names = [{"number": "+" + DIGITS}, {"id": record_id}, {}]
+        self.queue.put(Event(Kind.ENDING, "@a:x", {"ended_at": at} | name) for name in names)
+        self.edge.answer = lambda path, body: (
+            (200, {"results": [result("unknown", "frozen")]}) if path == "/v1/records" else store_all(path, body)
+        )
         with self.assertLogs():
             self.send()
-        self.assertEqual(self.queue.length(Kind.ENDING), 1)
+        account = {"account": "@a:x", "residence": "DE"}
+        expected = [
+            ("/v1/numbers", {"numbers": [account | {"number": "+" + DIGITS, "since": at}]}),
+            ("/v1/records", {"records": [account | {"phone": phone, "id": record_id}]}),
+            ("/v1/numbers", {"numbers": [account | {"number": None, "since": at}] * 3}),
+        ]
+        self.assertEqual(self.edge.calls, expected)
         with later(6):
-            self.send()
-        ending = {"account": "@a:x", "residence": "DE", "ended_at": "2026-12-01T09:30:00Z"}
-        self.assertEqual((self.edge.records()[-1], self.queue.length(Kind.ENDING)), (ending, 0))
+            [waiting] = self.queue.due(Kind.NUMBER, 9).values()
+        self.assertEqual(waiting.fields["id"], record_id)
 
     def test_only_a_final_reply_finishes_an_event(self) -> None:
-        ending, deletion = number_ended("@a:x", None, 1), account_deleted("@a:x", 1)
+        ending, deletion = number_ended("@a:x", 1), account_deleted("@a:x", 1)
         for event, status, reply, outcome in [
             (login(), 200, {"results": [{"status": "duplicate"}]}, Accepted()),
             (login(), 200, {"results": [{"status": "unknown", "error": None}]}, Postponed("unknown", 5)),
@@ -167,7 +173,7 @@ class Delivery(Case):
             (login(), 200, {"results": [result("refused", "future")]}, Refused("future")),
             (login(), 200, {"results": [result("unknown", "clock")]}, Postponed("clock", 5)),
             (ending, 200, {"results": [result("refused", "future")]}, Postponed("future", 600)),
-            (ending, 200, {"results": [result("refused", "over_budget")]}, Postponed("over_budget", 600)),
+            (ending, 200, {"results": [result("unknown", "over_budget")]}, Postponed("over_budget", 5)),
             (deletion, 400, result("", "too_long"), Refused("too_long")),
             (deletion, 409, {}, Postponed("unserved", 600)),
             (deletion, 503, result("", "not_reached"), Postponed("not_reached", 5)),
@@ -188,25 +194,13 @@ class Delivery(Case):
 
 
 class Numbers(Case):
-    def setUp(self) -> None:
-        super().setUp()
-        self.confirmed: dict[str | None, str] = {None: "any"}
-
-    def changes(self) -> list[tuple[str, str, str]]:
-        """Returns the events since the last call. Each starts with `+` for a confirmation, or `-` for an ending.
-        An ending has the number of the confirmation that it names, if any."""
+    def changes(self) -> list[tuple[str, str | None]]:
+        """Returns the account and the digits of each row since the last call, with the endings first."""
         self.edge.calls.clear()
         self.send(Kind.ENDING, Kind.NUMBER)
-        for record in self.edge.records():
-            self.assertNotIn("number", record)
-            if "phone" in record:
-                self.assertNotIn(record["id"], self.confirmed)
-                self.confirmed[record["id"]] = record["phone"]["number"][1:]
-        self.times = [record.get("ended_at") or record["phone"]["confirmed_at"] for record in self.edge.records()]
-        return [
-            ("+" if "phone" in record else "-", record["account"], self.confirmed[record.get("id")])
-            for record in self.edge.records()
-        ]
+        self.assertLessEqual({path for path, _ in self.edge.calls}, {"/v1/numbers"})
+        self.times = [row["since"] for row in self.edge.records()]
+        return [(row["account"], row["number"] and row["number"][1:]) for row in self.edge.records()]
 
     def test_a_number_that_is_given_away_ends_and_the_other_one_returns(self) -> None:
         self.bind("@a:x", OTHER_DIGITS, 1)
@@ -214,7 +208,7 @@ class Numbers(Case):
         numbers.create_table(self.txn)
         self.bind("@b:x", DIGITS, 3)
         numbers.report_change(self.txn, self.queue, "@b:x", DIGITS)
-        self.assertEqual(self.changes(), [("-", "@a:x", "any"), ("+", "@a:x", OTHER_DIGITS), ("+", "@b:x", DIGITS)])
+        self.assertEqual(self.changes(), [("@a:x", None), ("@a:x", OTHER_DIGITS), ("@b:x", DIGITS)])
         self.assertEqual(len(set(self.times)), 1)
 
     def test_removing_a_strangers_number_reports_nothing(self) -> None:
@@ -230,13 +224,12 @@ class Numbers(Case):
             numbers.report_change(self.txn, self.queue, "@a:x", DIGITS)
             self.txn.execute("DELETE FROM user_threepids")
             numbers.report_change(self.txn, self.queue, "@a:x", DIGITS)
-        self.assertEqual(self.changes(), [("-", "@a:x", DIGITS), ("+", "@a:x", DIGITS)])
+        self.assertEqual(self.changes(), [("@a:x", None), ("@a:x", DIGITS)])
         self.assertGreater(*self.times)
         self.assertEqual(self.txn.execute("SELECT * FROM bailiwick_numbers").fetchall(), [])
-        self.assertEqual(self.txn.execute("SELECT * FROM bailiwick_number_ids").fetchall(), [])
 
-    def test_only_the_number_on_record_is_ended_and_only_by_its_latest_id(self) -> None:
-        def change(statement: str) -> list[tuple[str, str, str]]:
+    def test_only_the_number_on_record_is_ended(self) -> None:
+        def change(statement: str) -> list[tuple[str, str | None]]:
             self.txn.execute(statement)
             numbers.report_change(self.txn, self.queue, "@a:x", DIGITS)
             return self.changes()
@@ -244,10 +237,8 @@ class Numbers(Case):
         self.bind("@a:x", OTHER_DIGITS, 1)
         self.bind("@a:x", DIGITS, 2)
         numbers.create_table(self.txn)
-        self.assertEqual(change("DELETE FROM user_threepids WHERE added_at = 1"), [("+", "@a:x", DIGITS)])
-        # A worker with an earlier module confirms the number again, so the saved id is no longer the latest.
-        self.txn.execute("UPDATE bailiwick_numbers SET confirmed_at = confirmed_at + 1")
-        self.assertEqual(change("DELETE FROM user_threepids"), [("-", "@a:x", "any")])
+        self.assertEqual(change("DELETE FROM user_threepids WHERE added_at = 1"), [("@a:x", DIGITS)])
+        self.assertEqual(change("DELETE FROM user_threepids"), [("@a:x", None)])
 
     def test_a_change_without_a_callback_is_reported_once(self) -> None:
         self.bind("@a:x", DIGITS, 1)
@@ -257,7 +248,7 @@ class Numbers(Case):
             for _ in range(2):
                 numbers.create_table(self.txn)
                 numbers.report_missed_changes(self.txn, self.queue)
-        self.assertEqual(self.changes(), [("-", "@a:x", "any"), ("+", "@b:x", DIGITS)])
+        self.assertEqual(self.changes(), [("@a:x", None), ("@b:x", DIGITS)])
 
 
 class Addresses(Case):
@@ -355,24 +346,18 @@ class Backfill(Case):
             self.assertEqual(
                 self.run_backfill(), (0, "numbers: 1 accepted\naddresses: 501 accepted\ndevices: 0 accepted\n")
             )
-        calls = [call for call in self.edge.calls if call[0] != "/v1/records/check"]
+        calls = self.edge.calls
         self.assertEqual(calls[:3], calls[3:])
-        self.assertEqual({path for path, _ in calls}, {"/v1/records"})
+        self.assertEqual([path for path, _ in calls[:3]], ["/v1/numbers", "/v1/records", "/v1/records"])
 
-    def test_a_concealed_number_keeps_an_id_that_does_not_depend_on_its_digits(self) -> None:
-        self.bind("@a:x", DIGITS, 1)
+    def test_a_number_that_the_module_has_sent_is_repeated_as_the_same_row(self) -> None:
         numbers.create_table(self.txn)
         self.bind("@b:x", OTHER_DIGITS, 2)
         numbers.report_change(self.txn, self.queue, "@b:x", OTHER_DIGITS)
         self.send()
         self.run_backfill()
-        self.edge.answer = lambda path, body: (200, store_all(path, body)[1] | {"conceals_numbers": True})
-        self.run_backfill()
-        self.txn.execute("UPDATE bailiwick_numbers SET address = '4930123456' WHERE user_id = '@a:x'")
-        self.run_backfill()
-        old, new = ([one.get("id") for one in self.edge.records() if one["account"] == who] for who in ("@a:x", "@b:x"))
-        self.assertEqual((old[0], len(old[1]), old[2]), (None, 36, old[1]))
-        self.assertEqual(new, [new[0]] * 4)
+        first, second = self.edge.records()
+        self.assertEqual(first, second)
 
     def test_a_devices_last_use_has_one_id_before_and_after_it_is_pruned(self) -> None:
         numbers.create_table(self.txn)

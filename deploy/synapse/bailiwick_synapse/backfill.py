@@ -1,7 +1,6 @@
 """Sends the numbers and addresses that Synapse already has. It sends no deletion, and is safe to repeat."""
 
 import argparse
-import hmac
 import sqlite3
 import sys
 import time
@@ -11,7 +10,6 @@ from contextlib import closing
 from itertools import islice
 from pathlib import Path
 from typing import Any
-from uuid import UUID
 
 import yaml
 
@@ -82,22 +80,13 @@ def read_sources(config: Config, database: dict[str, Any]) -> dict[str, Iterator
     # Synapse has no tokens if it delegates logins. Another secret must then keep an id from revealing its account.
     secret = Path(config.key).read_bytes().hex()
     return {
-        "numbers": read_numbers(config, database, secret),
+        "numbers": ((number_confirmed(*row), True) for row in read_rows(database, SELECT_CONFIRMATIONS)),
         "addresses": ((session_event(*row), has_device) for *row, has_device in read_rows(database, SELECT_SESSIONS)),
         "devices": (
             (session_event(user_id, token or secret + device_id, address, last_seen), True)
             for user_id, device_id, address, last_seen, token in read_rows(database, SELECT_DEVICES)
         ),
     }
-
-
-def read_numbers(config: Config, database: dict[str, Any], secret: str) -> Iterator[tuple[Event, bool]]:
-    """A number without a saved id gets one only if the edge cannot recognise it by its content, as before."""
-    is_concealed = Edge(config).conceals_numbers()
-    for user_id, digits, at, record_id in read_rows(database, SELECT_CONFIRMATIONS):
-        if is_concealed and not record_id:
-            record_id = str(UUID(bytes=hmac.digest(secret.encode(), f"number {at} {user_id}".encode(), "sha256")[:16]))
-        yield number_confirmed(user_id, digits, at, record_id), True
 
 
 def read_rows(database: dict[str, Any], query: str) -> Iterator[Any]:

@@ -3,7 +3,7 @@
 import json
 from collections.abc import Sequence
 from contextlib import closing
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from http.client import HTTPException, HTTPSConnection
 from typing import Any
 from urllib.parse import urlsplit
@@ -17,8 +17,8 @@ TIMEOUT_SECONDS = 60
 SHORT_WAIT_SECONDS = 5
 LONG_WAIT_SECONDS = 600
 
-# These refusals are not the event's fault. They end with a new day, or when an operator has corrected something.
-TEMPORARY_REFUSALS = {"over_budget", "shard_refused", "stolen", "unserved"}
+# These refusals are not the event's fault. They end when an operator has corrected something.
+TEMPORARY_REFUSALS = {"shard_refused", "stolen", "unserved"}
 
 
 @dataclass(frozen=True)
@@ -58,32 +58,22 @@ class Edge:
         kind = events[0].kind
         if kind is Kind.DELETION:
             return [self._send_deletion(event) for event in events]
-        records = [{"account": event.account, "residence": self._config.residence, **event.fields} for event in events]
-        status, reply = self._post("/v1/endings" if kind is Kind.ENDING else "/v1/records", {"records": records})
+        rows = [event for event in events if _is_row(event)]
+        records = [event for event in events if not _is_row(event)]
+        of_rows = iter(self._send_list("numbers", rows))
+        of_records = iter(self._send_list("records", records))
+        return [next(of_rows if _is_row(event) else of_records) for event in events]
+
+    def _send_list(self, route: str, events: list[Event]) -> list[Outcome]:
+        if not events:
+            return []
+        entries = [
+            {"account": event.account, "residence": self._config.residence, **_fields(event)} for event in events
+        ]
+        status, reply = self._post(f"/v1/{route}", {route: entries})
         if status != 200 or len(reply.get("results", [])) != len(events):
             raise EdgeError(f"the edge answered {status} ({_error_code(reply)})")
-        outcomes = [_outcome(kind, result) for result in reply["results"]]
-        # An earlier module has queued these endings with digits. It has also confirmed again any number that the
-        # account kept, so they end the right one without.
-        unusable = [
-            index
-            for index, event in enumerate(events)
-            if outcomes[index] == Refused("concealed") and "number" in event.fields
-        ]
-        if unusable:
-            unnamed = [
-                replace(events[index], fields={"ended_at": events[index].fields["ended_at"]}) for index in unusable
-            ]
-            for index, outcome in zip(unusable, self.send(unnamed), strict=True):
-                outcomes[index] = outcome
-        return outcomes
-
-    def conceals_numbers(self) -> bool:
-        """Asks whether the edge recognises a repeated number only by its id. A dry run needs a record."""
-        status, reply = self._post("/v1/records/check", {"records": [{"account": ""}]})
-        if status != 200:
-            raise EdgeError(f"the edge answered {status} ({_error_code(reply)})")
-        return bool(reply.get("conceals_numbers"))
+        return [_outcome(events[0].kind, result) for result in reply["results"]]
 
     def _send_deletion(self, event: Event) -> Outcome:
         status, reply = self._post("/v1/deletions", {"account": event.account, **event.fields})
@@ -110,8 +100,23 @@ class Edge:
             raise EdgeError(f"the call to the edge failed: {error}") from error
 
 
+def _is_row(event: Event) -> bool:
+    """A number that an earlier module has queued keeps its id, by which another worker may still end it."""
+    return event.kind is Kind.ENDING or (event.kind is Kind.NUMBER and "id" not in event.fields)
+
+
+def _fields(event: Event) -> dict[str, Any]:
+    if not _is_row(event):
+        return event.fields
+    # An earlier module's ending may name a number or an id. That module has also confirmed again any number that the
+    # account kept, so the ending ends the right one without.
+    if event.kind is Kind.ENDING:
+        return {"number": None, "since": event.fields["ended_at"]}
+    return {"number": event.fields["phone"]["number"], "since": event.fields["phone"]["confirmed_at"]}
+
+
 def _outcome(kind: Kind, result: dict[str, Any]) -> Outcome:
-    if result["status"] in ("stored", "duplicate"):
+    if result["status"] in ("accepted", "stored", "duplicate"):
         return Accepted()
     if result["status"] == "refused":
         return _refusal(kind, _error_code(result))

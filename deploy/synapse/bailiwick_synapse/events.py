@@ -24,7 +24,7 @@ class Event:
     kind: Kind
     account: str
     fields: dict[str, Any] = field(repr=False)
-    """The JSON fields for the edge, apart from the account and the residence."""
+    """The JSON fields that the queue keeps. Every release of the module writes and reads the same ones."""
 
 
 def address_used(account: str, address: str, at: int, use: Literal["login", "session"], record_id: UUID) -> Event:
@@ -34,15 +34,14 @@ def address_used(account: str, address: str, at: int, use: Literal["login", "ses
     return Event(Kind.ADDRESS, account, {"id": str(record_id), "ip": ip})
 
 
-def number_confirmed(account: str, digits: str, at: int, record_id: str | None = None) -> Event:
-    """The number replaces the account's previous one. The vaults see `record_id`, so it must not depend on it."""
-    phone = {"number": _format_number(digits), "confirmed_at": _format_time(at)}
-    return Event(Kind.NUMBER, account, {"phone": phone} | ({"id": record_id} if record_id else {}))
+def number_confirmed(account: str, digits: str, at: int) -> Event:
+    """The number replaces the account's previous one."""
+    return Event(Kind.NUMBER, account, {"phone": {"number": _format_number(digits), "confirmed_at": _format_time(at)}})
 
 
-def number_ended(account: str, record_id: str | None, at: int) -> Event:
-    """Without the id of its latest confirmation, the ending ends whichever number is on record."""
-    return Event(Kind.ENDING, account, {"ended_at": _format_time(at)} | ({"id": record_id} if record_id else {}))
+def number_ended(account: str, at: int) -> Event:
+    """Ends whichever number is on record."""
+    return Event(Kind.ENDING, account, {"ended_at": _format_time(at)})
 
 
 def account_deleted(account: str, at: int) -> Event:

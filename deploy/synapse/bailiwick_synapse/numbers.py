@@ -5,13 +5,9 @@ had, and nothing is announced for an account whose number an administrator gives
 `bailiwick_numbers` therefore has the numbers as they were last reported, and the events are its differences from
 Synapse's `user_threepids`. It is in Synapse's database, so that all workers share it, and it has only numbers that
 Synapse has too.
-
-An ending names the id of its number's latest confirmation, because an edge that conceals numbers cannot use digits.
-The ids have a table of their own, so that a worker with an earlier module can still write the first.
 """
 
 import logging
-from uuid import uuid4
 
 from synapse.module_api import LoggingTransaction
 
@@ -22,9 +18,7 @@ logger = logging.getLogger(__name__)
 
 BOUND = "SELECT user_id, address, added_at FROM user_threepids WHERE medium = 'msisdn'"
 REPORTED = "SELECT user_id, address, added_at FROM bailiwick_numbers"
-# A number has no id if it was bound before the module was on, or if an earlier module has reported it.
-WITH_IDS = "bailiwick_numbers LEFT JOIN bailiwick_number_ids USING (user_id, confirmed_at)"
-SELECT_CONFIRMATIONS = f"SELECT user_id, address, confirmed_at, record_id FROM {WITH_IDS}"
+SELECT_CONFIRMATIONS = "SELECT user_id, address, confirmed_at FROM bailiwick_numbers"
 
 
 def create_table(txn: LoggingTransaction) -> None:
@@ -35,11 +29,6 @@ def create_table(txn: LoggingTransaction) -> None:
     """)
     txn.execute("CREATE UNIQUE INDEX IF NOT EXISTS bailiwick_numbers_user ON bailiwick_numbers (user_id, address)")
     txn.execute("CREATE INDEX IF NOT EXISTS bailiwick_numbers_address ON bailiwick_numbers (address)")
-    txn.execute("""
-        CREATE TABLE IF NOT EXISTS bailiwick_number_ids (
-            user_id TEXT, confirmed_at BIGINT, record_id TEXT, PRIMARY KEY (user_id, confirmed_at)
-        )
-    """)
 
 
 def report_change(txn: LoggingTransaction, queue: Queue, user_id: str, digits: str) -> None:
@@ -67,22 +56,22 @@ def report_missed_changes(txn: LoggingTransaction, queue: Queue) -> None:
 def _report_account(txn: LoggingTransaction, queue: Queue, account: str, at: int) -> None:
     txn.execute(f"{BOUND} AND user_id = ?", (account,))
     bound = {digits: added_at for _, digits, added_at in txn}
-    txn.execute(f"SELECT address, added_at, confirmed_at, record_id FROM {WITH_IDS} WHERE user_id = ?", (account,))
+    txn.execute("SELECT address, added_at, confirmed_at FROM bailiwick_numbers WHERE user_id = ?", (account,))
     rows = txn.fetchall()
-    reported = {digits: added_at for digits, added_at, _, _ in rows}
+    reported = {digits: added_at for digits, added_at, _ in rows}
     if bound == reported:
         return
 
     # Bailiwick orders events by their times, and two changes can fall into one millisecond.
-    latest = max((confirmed_at for _, _, confirmed_at, _ in rows), default=0)
+    latest = max((confirmed_at for _, _, confirmed_at in rows), default=0)
     at = max(at, latest + 1)
     events = []
-    for digits, _, confirmed_at, record_id in rows:
+    for digits, _, confirmed_at in rows:
         if digits not in bound:
             txn.execute("DELETE FROM bailiwick_numbers WHERE user_id = ? AND address = ?", (account, digits))
             # An older number has already ended with the confirmation that followed it.
             if confirmed_at == latest:
-                events.append(number_ended(account, record_id, at))
+                events.append(number_ended(account, at))
 
     # An account has one number on record at a time, so the one that was bound last is confirmed last.
     oldest_first = sorted(bound, key=lambda digits: (bound[digits], digits))
@@ -95,22 +84,7 @@ def _report_account(txn: LoggingTransaction, queue: Queue, account: str, at: int
             """,
             (account, digits, bound[digits], confirmed_at),
         )
-        record_id = str(uuid4())
-        txn.execute(
-            """
-            INSERT INTO bailiwick_number_ids VALUES (?, ?, ?) ON CONFLICT (user_id, confirmed_at)
-            DO UPDATE SET record_id = excluded.record_id
-            """,
-            (account, confirmed_at, record_id),
-        )
-        events.append(number_confirmed(account, digits, confirmed_at, record_id))
-    txn.execute(
-        """
-        DELETE FROM bailiwick_number_ids
-        WHERE user_id = ? AND confirmed_at NOT IN (SELECT confirmed_at FROM bailiwick_numbers WHERE user_id = ?)
-        """,
-        (account, account),
-    )
+        events.append(number_confirmed(account, digits, confirmed_at))
 
     # The events are on disk before the transaction ends. A crash can then repeat a change, but cannot lose it.
     queue.put(events)
