@@ -92,8 +92,10 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
         .map(|number| {
             let record = login(&format!("shipped-{number}"), ["FR", "US"][number % 2], &at);
             // The shipper must give the other half their ids, or its retries store them again.
-            match number % 4 {
-                0 | 1 => with_id(&record, &format!("5419bed0-0000-4000-8000-{number:012}")),
+            match number % 12 {
+                0..6 => with_id(&record, &format!("5419bed0-0000-4000-8000-{number:012}")),
+                6 | 7 => with_id(&record, ""),
+                8 | 9 => record.replacen('{', r#"{"id": null,"#, 1),
                 _ => record,
             }
         })
@@ -182,7 +184,7 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
 
     // The backend's own ids have been kept, and the vaults have no more records than were written.
     let mut with_ids = records.clone();
-    with_ids.retain(|record| record.contains(r#""id":"#));
+    with_ids.retain(|record| record.contains("5419bed0-"));
     for part in with_ids.chunks(20_000) {
         let (status, answer) = ingest(cluster, &part.join("\n")).await?;
         ensure!(
