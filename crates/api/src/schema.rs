@@ -255,7 +255,14 @@ macro_rules! integers {
         }
     )+};
 }
-integers!(u8, u16, u32);
+integers!(u8, u16);
+
+impl Described for u32 {
+    // Without a format, client generators choose a signed type of 32 bits, which the maximum overflows.
+    fn schema(_: &mut Schemas) -> Value {
+        json!({ "type": "integer", "format": "int64", "minimum": 0, "maximum": Self::MAX })
+    }
+}
 
 impl<T: Described> Described for Option<T> {
     const OPTIONAL: bool = true;
