@@ -25,6 +25,7 @@ use std::collections::VecDeque;
 
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_envelope::retraction::RetractionMarker;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_tlog::{
     Checkpoint, Hash, NoteSignature, SignError, SignedCheckpoint, cosign, empty_root, leaf_hash,
@@ -94,6 +95,9 @@ pub struct LogFollower {
     /// Persisted separately: see [`LogFollower::with_theft_markers`].
     #[serde(skip)]
     theft_markers: Vec<Digest>,
+    /// Persisted separately: see [`LogFollower::with_retraction_markers`].
+    #[serde(skip)]
+    retraction_markers: Vec<(u64, RetractionMarker)>,
     /// Whether this member has followed the log that this one continues, and has yet to fold the
     /// continuation. It is not persisted, but derived from the old log's follower at each start.
     #[serde(skip)]
@@ -227,6 +231,7 @@ impl LogFollower {
             second_looks: SecondLooks::default(),
             ended: EndedRequests::default(),
             theft_markers: Vec::new(),
+            retraction_markers: Vec::new(),
             leaves_old_log: false,
         }
     }
@@ -341,6 +346,18 @@ impl LogFollower {
     pub fn has_hidden_theft(&self, shown: &[DeclaredTheft]) -> bool {
         let is_shown = |marker: &Digest| shown.iter().any(|theft| theft.marker() == *marker);
         !self.theft_markers.iter().all(is_shown)
+    }
+
+    /// Restores the logged steps of retractions after loading.
+    #[must_use]
+    pub fn with_retraction_markers(mut self, markers: Vec<(u64, RetractionMarker)>) -> Self {
+        self.retraction_markers = markers;
+        self
+    }
+
+    /// Returns the logged steps of retractions, with the indices of their leaves.
+    pub fn retraction_markers(&self) -> &[(u64, RetractionMarker)] {
+        &self.retraction_markers
     }
 
     /// Sets the member's identity key, by which the follower recognises the member's own erasure
@@ -531,6 +548,8 @@ impl LogFollower {
         }
         self.indexes.fold_leaf(index, leaf);
         self.theft_markers.extend(content.theft_marker());
+        self.retraction_markers
+            .extend(content.retraction_marker().map(|marker| (index, marker)));
         Ok(())
     }
 

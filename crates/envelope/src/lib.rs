@@ -55,7 +55,7 @@ pub use requests::{
     approval, assessment, case, evidence, found, letter_case, notice, order, panel, refusal,
     release, request, second_look, selection, statement, ticket,
 };
-pub use retention::{closing, consent, erasure, hold, index, preservation, proposal};
+pub use retention::{closing, consent, erasure, hold, index, preservation, proposal, retraction};
 pub use tags::{HashTag, HpkeTag, MacTag, SignatureTag, hash, hash_each, mac, sha256, sha256_each};
 
 /// The number of the only cipher suite so far: HMAC-SHA256, AES-256-GCM, HPKE with X-Wing, and

@@ -38,7 +38,7 @@ use crate::retention::{self, partitioned, subject_erasure};
 use crate::state::idempotency::{KeyStatus, command_digest, recall, remember};
 use crate::state::rows::{ShardState, read, write};
 use crate::state::tables::STATE;
-use crate::{continuation, ended_cases, holds, losses, padding, period_end};
+use crate::{continuation, ended_cases, holds, losses, padding, period_end, retractions};
 
 /// Applies one encoded [`Command`] at the log time `stamp`, and returns the encoded [`Outcome`].
 ///
@@ -339,6 +339,7 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
             at,
         } => subject_erasure::delete_account(machine, shard, backend.as_ref(), subject, at),
         Job::PurgeErased => retention::purge::step(machine),
+        Job::Retraction(step) => retractions::apply(machine, step),
         Job::Forget => ended_cases::forget(machine),
 
         Job::SetPartitions { count } => partitions::set_count(machine, count),

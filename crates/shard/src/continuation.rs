@@ -26,6 +26,7 @@ use crate::machine::{Machine, Stop, check_text};
 use crate::outcome::Outcome;
 use crate::records::{indexes, stored_blocks};
 use crate::rejection::{ContinuationRejection, TextField};
+use crate::retractions;
 use crate::state::rows::{CertificateRow, ShardState, parse, read, read_numbered, write};
 use crate::state::tables::{
     AWAITING, CASE_LEAVES, CASES, CERTIFICATES, CONTINUATION, DOCUMENTS, DRAFT_OF, DRAFTS, FILES,
@@ -224,6 +225,7 @@ fn begin(machine: &mut Machine<'_>, signed: SignedContinuation) -> Result<(), St
     }
     partitions::growth::log_all(machine)?;
     enrolment::log_all(machine)?;
+    retractions::log_all(machine)?;
     if let Some((reason, by)) = machine.state.frozen.clone() {
         machine.log(LeafContent::Freeze { reason, by })?;
     }

@@ -1,7 +1,7 @@
 //! The larger values that a shard's commands carry. They are stored in the Raft log, and some also
 //! in rows, so their encoding must not change.
 
-use bailiwick_envelope::hold::HoldOrder;
+use bailiwick_envelope::hold::{HoldOrder, SignedHoldDecision};
 use bailiwick_envelope::keys::{SignatureError, SigningKey, sign};
 use bailiwick_envelope::layout::LayoutHistory;
 use bailiwick_envelope::order::{SealedDocument, SealedFile};
@@ -9,6 +9,7 @@ use bailiwick_envelope::partition::PartitionRoot;
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::residency::Residency;
+use bailiwick_envelope::retraction::{RetractedCount, Retraction, RetractionState};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_envelope::ticket::OrderTicket;
@@ -180,6 +181,19 @@ pub struct ListedBlock<B = bytes::Bytes> {
     pub numbers: B,
     /// The 15 bytes of each record's rank, or none at all. Zeros mean that a record has no rank.
     pub ranks: B,
+}
+
+/// A command about a retraction. New variants need a new command.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub enum RetractionStep {
+    /// A clerk enters a retraction, whose records the leader has counted.
+    Enter(Box<Retraction>, RetractedCount),
+    /// A reviewer agrees to a retraction, refuses it, or undoes it.
+    Decide(Box<SignedHoldDecision>),
+    /// A further partition learns the home group's state of a retraction.
+    Copy(Box<RetractionState>),
+    /// The leader deletes the next records of a retraction whose seven days are over.
+    Delete,
 }
 
 /// A command about a group's rules. New variants need a new command.

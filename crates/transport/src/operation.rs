@@ -523,6 +523,18 @@ operations! {
     ReadResidencyEvents = 0x0773, "read-residency-events", &[Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
     /// Tell a partition that its jurisdiction has grown.
     CopyLayout = 0x0752, "copy-layout", VAULTS => Vault;
+    /// Enter a retraction of wrong records, and learn how many it covers.
+    EnterRetraction = 0x0790, "enter-retraction", &[Intake] => Vault;
+    /// Submit a reviewer's signed decision about a retraction.
+    DecideRetraction = 0x0791, "decide-retraction", &[ApproverWorkflow, ApproverLegalReview, Reviewer] => Vault;
+    /// Read a page of the retractions, with their signatures.
+    ReadRetractions = 0x0792, "read-retractions", &[Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
+    /// Read the signed manifests of indexed records, which say when those were stored.
+    ReadRecordBlocks = 0x0793, "read-record-blocks", APPROVERS => Vault;
+    /// Count the records of a retraction in a further partition.
+    CountRetracted = 0x0794, "count-retracted", VAULTS => Vault;
+    /// Tell a partition of a retraction that has taken effect.
+    CopyRetraction = 0x0795, "copy-retraction", VAULTS => Vault;
     /// Look up a subject in one of its several partitions. The caller asks the others too.
     LookUpPart = 0x0753, "look-up-part", &[Intake, Auditor] => Vault;
     /// Look up an order's accounts in one of their several partitions. The caller asks the others too.

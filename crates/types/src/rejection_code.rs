@@ -235,6 +235,8 @@ impl RejectionCode {
     pub const ENDINGS_FULL: &'static str = "endings-full";
     /// The caller lacks a successor of the pseudonym key, so it would miss records.
     pub const PSEUDONYM_KEY_MISSING: &'static str = "pseudonym-key-missing";
+    /// A retraction of records, or a decision about one, is not possible.
+    pub const RETRACTION_REFUSED: &'static str = "retraction-refused";
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_client::calls::{Call, SignedCall};
 use bailiwick_consensus::{GroupReport, ReplicaComparison};
 use bailiwick_envelope::residency::Residency;
+use bailiwick_envelope::retraction::{RetractedCount, Retraction, RetractionState};
 use bailiwick_shard::directory::DirectoryCommandBody;
 use bailiwick_shard::{CopiedLayout, ResidencyRow, ResidencyStatus};
 use bailiwick_transport::Procedure;
@@ -21,6 +22,12 @@ pub const READ_REPLICAS: Call<(), Vec<ReplicaComparison>> = Call::new(Procedure:
 /// The call of [`Procedure::CopyLayout`].
 pub(crate) const COPY_LAYOUT: Call<(ShardId, CopiedLayout), Accepted> =
     Call::new(Procedure::CopyLayout);
+/// The call of [`Procedure::CountRetracted`].
+pub(crate) const COUNT_RETRACTED: Call<(ShardId, Retraction), RetractedCount> =
+    Call::new(Procedure::CountRetracted);
+/// The call of [`Procedure::CopyRetraction`].
+pub(crate) const COPY_RETRACTION: Call<(ShardId, RetractionState), Accepted> =
+    Call::new(Procedure::CopyRetraction);
 /// The call of [`Procedure::ChangeResidency`].
 pub const CHANGE_RESIDENCY: SignedCall<(ShardId, Residency), ResidencyRow> =
     SignedCall::new(Procedure::ChangeResidency);

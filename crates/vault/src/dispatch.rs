@@ -30,8 +30,8 @@ use tokio::time::Instant;
 use super::Vault;
 use super::access::root::COPY_SIGNERS;
 use super::calls::{
-    CHANGE_DIRECTORY, CHANGE_RESIDENCY, COPY_LAYOUT, FOLLOW_RESIDENCY, READ_REPLICAS,
-    READ_RESIDENCY, REPORT_GROUPS,
+    CHANGE_DIRECTORY, CHANGE_RESIDENCY, COPY_LAYOUT, COPY_RETRACTION, COUNT_RETRACTED,
+    FOLLOW_RESIDENCY, READ_REPLICAS, READ_RESIDENCY, REPORT_GROUPS,
 };
 use super::cluster::services::check_report_size;
 use super::confirmation::REPEAT_READING;
@@ -150,6 +150,10 @@ impl Vault {
             answer(calls::READ_THEFT_DECLARATIONS, |m| self.read_theft_declarations(m));
             answer(calls::REPORT_BACKENDS, |m| ready(self.report_backends(m)));
             answer(calls::PREVIEW_THEFT, |m| self.preview_theft(m));
+            answer(calls::ENTER_RETRACTION, |m| self.enter_retraction(call, m));
+            answer(calls::DECIDE_RETRACTION, |m| self.decide_retraction(call, m));
+            answer(calls::READ_RETRACTIONS, |m| self.read_retractions(peer, m));
+            answer(calls::READ_RECORD_BLOCKS, |m| self.read_record_blocks(peer, m));
             answer(calls::PUBLISH_EXTENDED_SIGNERS, |m| self.publish_extended_signers(peer, m));
             answer(calls::READ_LOSSES, |m| self.query(m, |store| bailiwick_shard::query::losses(store)));
             answer_signed(calls::CONSENT_TO_DELETION, |m, p| self.consent_to_deletion(call, m, p));
@@ -317,6 +321,8 @@ impl Vault {
             answer_signed(calls::GROW, |m, p| self.grow(call, m, p));
             answer(calls::READ_LAYOUT, |m| self.read_layout(m));
             answer(COPY_LAYOUT, |m| self.copy_layout(peer, m));
+            answer(COPY_RETRACTION, |m| self.copy_retraction(peer, m));
+            answer(COUNT_RETRACTED, |m| self.count_retracted(peer, m));
             answer(calls::MIRROR_HOME, |m| self.mirror_home(peer, m));
             answer(calls::CHECK_RELEASE, |m| self.check_release(peer, m));
             answer(calls::CHECK_NOTIFIED, |m| self.check_notified(peer, m));

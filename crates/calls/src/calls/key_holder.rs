@@ -8,14 +8,16 @@ use bailiwick_api::{
 };
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::coverage::BlockProof;
-use bailiwick_envelope::evidence::ProvenLeaf;
+use bailiwick_envelope::evidence::{Evidence, ProvenLeaf};
 use bailiwick_envelope::extensions::{ExtendedRoster, RequestExtensions};
+use bailiwick_envelope::index::IndexedRecord;
 use bailiwick_envelope::layout::LayoutHistory;
 use bailiwick_envelope::pseudonym_keys::ScheduledKey;
 use bailiwick_envelope::reserve::{KeyReserve, ReserveSummary};
+use bailiwick_envelope::retraction::RetractionState;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_transport::Procedure;
-use bailiwick_types::{RequestId, ShardId};
+use bailiwick_types::{Digest, RequestId, ShardId};
 use bytes::Bytes;
 
 use super::Call;
@@ -31,6 +33,8 @@ calls! {
     PUBLISH_SIGNERS = PublishSigners: Call<root::PublishSigners, Accepted>;
     READ_PSEUDONYM_KEYS = ReadPseudonymKeys: Call<ShardId, Vec<ScheduledKey>>;
     READ_THEFTS = ReadThefts: Call<ShardId, Vec<DeclaredTheft>>;
+    READ_RETRACTIONS = ReadRetractions: Call<(ShardId, Option<Digest>), Vec<RetractionState>>;
+    READ_RECORD_BLOCKS = ReadRecordBlocks: Call<(ShardId, Vec<IndexedRecord>), Evidence>;
     PUBLISH_EXTENDED_SIGNERS = PublishExtendedSigners: Call<(ShardId, ExtendedRoster), Accepted>;
     READ_LAYOUT = ReadLayout: Call<ShardId, LayoutHistory>;
 

@@ -354,6 +354,10 @@ fn event_lines(leaves: &[(u64, OpenedLeaf)], events: &HashedEvents) -> Vec<LeafL
                 }
                 LoggedEvent::Residency(Some(event)) => event.to_string(),
                 LoggedEvent::Residency(None) => "regions, replicas or retirement".to_owned(),
+                LoggedEvent::Retraction(marker) => {
+                    let id = hex::encode(&marker.id[..4]);
+                    format!("retraction {id} is {}", marker.phase.as_str())
+                }
                 LoggedEvent::TheftMarker => "a declared theft is in effect".to_owned(),
                 _ => describe(&leaf.content),
             },

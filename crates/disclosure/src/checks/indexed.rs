@@ -6,25 +6,27 @@
 //!
 //! ```text
 //! indexes checked    those logged before the selection was frozen, with no record due yet
-//! may be missing     records outside the scope, and records whose erasure is logged
+//! may be missing     records outside the scope, retracted ones, and those whose erasure is logged
 //! ```
 //! Indexes do not cover current periods, other partitions than the home group, records that arrived
 //! more than a day late, or the sessions that a search selects. For those, the vaults' lists decide
 //! ([`super::ConfirmedSelection`]).
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_envelope::index::{
     IndexError, IndexedRecord, IndexedSubject, PeriodIndex, ShownRecord, ShownSubject,
 };
 use bailiwick_envelope::partition::partition_of;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
+use bailiwick_envelope::retraction::Retraction;
 use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_types::{KeyId, Minute, RequestId, SelectionId, SubjectPseudonym, Timestamp};
 
 use crate::checks::checkpoint::{CheckpointReference, FoldedCheckpoint};
 use crate::checks::labels::VerifiedLabels;
 use crate::checks::request::LoggedRequest;
+use crate::evidence::EvidencePage;
 use crate::follower::LogFollower;
 use crate::trust::{JurisdictionTrust, PolicyCopies};
 
@@ -93,6 +95,10 @@ pub struct IndexVerifier {
     checked_pairs: usize,
     /// The records in the home group's part of the selection.
     listed: BTreeSet<RecordPosition>,
+    /// The retractions that were in effect when the selection was fixed.
+    retractions: Vec<Retraction>,
+    /// The missing records that one of those covers, unless they were stored at another time.
+    unproven: Vec<(PeriodIndex, SubjectPseudonym, IndexedRecord)>,
 }
 
 impl IndexVerifier {
@@ -149,6 +155,8 @@ impl IndexVerifier {
             subjects: subjects.into_iter().collect(),
             checked_pairs: 0,
             listed: records.filter(|position| position.partition == 0).collect(),
+            retractions: labels.retractions().in_effect_at(follower, frozen),
+            unproven: Vec::new(),
         })
     }
 
@@ -204,7 +212,7 @@ impl IndexVerifier {
     }
 
     fn compare(
-        &self,
+        &mut self,
         index: &PeriodIndex,
         subject: SubjectPseudonym,
         shown_subject: &ShownSubject,
@@ -229,7 +237,14 @@ impl IndexVerifier {
                     if self.is_missing_from_selection(index, subject, record) =>
                 {
                     let minute = record.minute;
-                    return Err(IndexRefusal::Omitted { kid, minute });
+                    let may_cover = |retraction: &Retraction| {
+                        retraction.filter.has_label(index.category, minute)
+                            && retraction.names(&subject)
+                    };
+                    if !self.retractions.iter().any(may_cover) {
+                        return Err(IndexRefusal::Omitted { kid, minute });
+                    }
+                    self.unproven.push((*index, subject, *record));
                 }
                 ShownRecord::Erased(_) | ShownRecord::Kept(_) => {}
             }
@@ -255,11 +270,67 @@ impl IndexVerifier {
             && !self.listed.contains(&position)
     }
 
+    /// Returns the next missing records for which the vault must prove when they were stored.
+    pub fn next_retracted(&self) -> Vec<IndexedRecord> {
+        let next = self.unproven.iter().take(PAGE);
+        next.map(|(.., record)| *record).collect()
+    }
+
+    /// Excuses the missing records whose blocks, by their edges' signatures, were stored in a
+    /// retraction's time. The page must excuse at least one.
+    ///
+    /// # Errors
+    /// [`IndexRefusal::Omitted`] if it does not.
+    pub fn verify_retracted(
+        &mut self,
+        page: &EvidencePage,
+        trust: &JurisdictionTrust,
+    ) -> Result<(), IndexRefusal> {
+        // A session's id is the hash of its header, so the vault cannot name another edge.
+        let edges: BTreeMap<_, _> = page
+            .sessions
+            .iter()
+            .filter_map(|header| Some((header.id(), trust.edge(&header.body.edge)?)))
+            .collect();
+        let times: BTreeMap<_, _> = page
+            .blocks
+            .iter()
+            .filter_map(|block| {
+                let manifest = &block.manifest;
+                let edge = edges.get(&manifest.sid)?;
+                manifest.verify(edge, &block.signature).ok()?;
+                Some(((manifest.sid, manifest.block), manifest.edge_time))
+            })
+            .collect();
+        let before = self.unproven.len();
+        let retractions = &self.retractions;
+        self.unproven.retain(|(index, subject, record)| {
+            times.get(&(record.sid, record.block)).is_none_or(|at| {
+                !retractions
+                    .iter()
+                    .any(|known| known.covers(subject, index.category, record.minute, *at))
+            })
+        });
+        if self.unproven.len() < before {
+            return Ok(());
+        }
+        self.check_all_proven()
+    }
+
+    fn check_all_proven(&self) -> Result<(), IndexRefusal> {
+        self.unproven.first().map_or(Ok(()), |(index, _, record)| {
+            let (kid, minute) = (index.kid, record.minute);
+            Err(IndexRefusal::Omitted { kid, minute })
+        })
+    }
+
     /// Returns the proof that the selection is complete.
     ///
     /// # Errors
-    /// Returns [`IndexRefusal::NotShown`] if a subject has not been checked yet.
+    /// Returns [`IndexRefusal::NotShown`] if a subject has not been checked yet, and
+    /// [`IndexRefusal::Omitted`] if a missing record is not proven to be retracted.
     pub fn finish(self) -> Result<IndexedSelection, IndexRefusal> {
+        self.check_all_proven()?;
         let open = self.open().next();
         match open {
             Some((_, index, _)) => Err(IndexRefusal::NotShown(index.kid)),

@@ -30,6 +30,7 @@ use crate::checks::doubtful::DoubtfulRecords;
 use crate::checks::partitions::TouchedPartitions;
 use crate::checks::quorum::QuorumCertificate;
 use crate::checks::request::LoggedRequest;
+use crate::checks::retractions::SignedRetractions;
 use crate::evidence::{EvidenceBlock, EvidencePage, EvidenceRecord, PAGE_RECORDS, ProvenLeaf};
 use crate::key_lifecycle::KeptPeriods;
 use crate::trust::{JurisdictionTrust, Seat};
@@ -63,9 +64,21 @@ pub struct VerifiedLabels {
     sessions: BTreeMap<SessionId, SessionEvidence>,
     parts: Vec<(u16, SelectionId)>,
     carried: Vec<ScopeLine>,
+    retractions: SignedRetractions,
 }
 
 impl VerifiedLabels {
+    /// Lets the list lack the records of those of these retractions that were in effect when it was fixed.
+    #[must_use]
+    pub fn with_retractions(mut self, retractions: SignedRetractions) -> Self {
+        self.retractions = retractions;
+        self
+    }
+
+    pub(crate) fn retractions(&self) -> &SignedRetractions {
+        &self.retractions
+    }
+
     /// Returns the request's id.
     pub fn request(&self) -> RequestId {
         self.request
@@ -509,6 +522,7 @@ impl<'a> LabelVerifier<'a> {
             records: self.records,
             sessions: used,
             carried: self.carried.lines(),
+            retractions: SignedRetractions::default(),
         })
     }
 

@@ -18,6 +18,7 @@ mod partitions;
 pub(crate) mod policy;
 mod quorum;
 mod request;
+mod retractions;
 mod selection;
 
 pub use checkpoint::{
@@ -39,6 +40,7 @@ pub use partitions::{PartitionRefusal, TouchedPartitions};
 pub use policy::{PolicyPassed, PolicyRefusal};
 pub use quorum::{CountedDecision, QuorumCertificate, QuorumRefusal};
 pub use request::{LoggedRequest, RequestRefusal};
+pub use retractions::SignedRetractions;
 pub use selection::{SelectionRefusal, VerifiedSelection};
 
 pub(crate) use labels::{SessionEvidence, VerifiedRecord};

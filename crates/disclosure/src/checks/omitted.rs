@@ -13,6 +13,7 @@
 //! ```text
 //! it came later       it was sealed just before the list was frozen, or afterwards
 //! it came twice       the list has a record with the same id, perhaps from the previous key period
+//! it is retracted     reviewers of both committees had agreed to that
 //! it was due          it is older than the approver's policy allows, or its period is closed
 //! ```
 //! In these cases the majority of the vaults decides ([`super::ConfirmedSelection`]). The majority
@@ -33,6 +34,7 @@ use bailiwick_envelope::label::Label;
 use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
+use bailiwick_envelope::retraction::Retraction;
 use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_types::limits::SELECTION_RECORDS;
 use bailiwick_types::{KeyId, RecordId, RequestId, SessionId, Timestamp};
@@ -101,6 +103,7 @@ pub struct ListedRecords {
     ids: BTreeSet<RecordId>,
     /// See [`VerifiedLabels::carried`].
     carried: Vec<ScopeLine>,
+    retractions: Vec<Retraction>,
     /// The number of records that the other vault has shown so far.
     shown_records: u32,
 }
@@ -136,6 +139,7 @@ impl ListedRecords {
             positions: records.clone().map(|record| record.position).collect(),
             ids: records.map(|record| record.record).collect(),
             carried: labels.carried().to_vec(),
+            retractions: labels.retractions().in_effect_at(follower, frozen.index),
             shown_records: 0,
         })
     }
@@ -246,6 +250,14 @@ impl ListedRecords {
             .retention
             .is_some_and(|terms| due(terms) <= self.frozen_at);
         let is_closed = self.lifecycle.closing(kid).is_some() || self.lifecycle.has_attested(kid);
-        came_later || came_twice || was_due || is_closed
+        let is_retracted = self.retractions.iter().any(|retraction| {
+            retraction.covers(
+                &label.subject,
+                label.category,
+                label.minute,
+                manifest.edge_time,
+            )
+        });
+        came_later || came_twice || was_due || is_closed || is_retracted
     }
 }

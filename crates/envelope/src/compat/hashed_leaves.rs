@@ -1,9 +1,10 @@
-//! The leaves of a declared theft, of accepted endings and of residency. Released approvers stop cosigning at a kind
+//! The leaves of thefts, retractions, accepted endings and residency. Released approvers stop cosigning at a kind
 //! of leaf that they do not know, and released auditors could never read that log again. The log
 //! therefore has only the hash of such an event, in the form of an enrolment.
 //!
 //! When a theft takes effect, one more such leaf follows: its *marker*. Its digest begins with a fixed
-//! prefix, so a reader of the log knows that there is a theft without asking a vault.
+//! prefix, so a reader of the log knows that there is a theft without asking a vault. Each step of
+//! a retraction is such a marker too.
 
 use bailiwick_types::Digest;
 
@@ -12,6 +13,7 @@ use crate::ending::EndingAcceptance;
 use crate::leaf::LeafContent;
 #[cfg(any(feature = "full", not(keyholder_build)))]
 use crate::residency::ResidencyEvent;
+use crate::retraction::{RetractionMarker, RetractionPhase};
 use crate::tags::{HashTag, hash};
 use crate::theft::DeclaredTheft;
 #[cfg(any(feature = "full", not(keyholder_build)))]
@@ -22,6 +24,18 @@ const MARKER_PREFIX: &[u8; 12] = b"theft notice";
 /// The first bytes of the digest of a [`ResidencyEvent`], by which a reader knows that there was one.
 #[cfg(any(feature = "full", not(keyholder_build)))]
 const RESIDENCY_PREFIX: &[u8; 9] = b"residency";
+
+/// The first bytes of the digest that logs a step of a retraction. Its phase and the start of its id follow.
+const RETRACTION_PREFIX: &[u8; 10] = b"retraction";
+
+impl RetractionPhase {
+    /// Returns the content of the leaf that logs a step after which the retraction `id` is in this phase.
+    pub fn leaf(self, id: Digest) -> LeafContent {
+        let bytes = [&RETRACTION_PREFIX[..], &[self as u8], &id.0].concat();
+        let digest = Digest(std::array::from_fn(|index| bytes[index]));
+        LeafContent::Enrolment { digest }
+    }
+}
 
 impl DeclaredTheft {
     /// Returns the digest of this theft's marker.
@@ -58,6 +72,19 @@ impl LeafContent {
     #[cfg(any(feature = "full", not(keyholder_build)))]
     pub(crate) fn is_about_residency(&self) -> bool {
         matches!(self, Self::Enrolment { digest } if digest.0.starts_with(RESIDENCY_PREFIX))
+    }
+
+    /// Returns the step of a retraction that this leaf logs, if it does.
+    pub fn retraction_marker(&self) -> Option<RetractionMarker> {
+        let Self::Enrolment { digest } = self else {
+            return None;
+        };
+        let (number, id) = digest.0.strip_prefix(RETRACTION_PREFIX)?.split_first()?;
+        let mut phases = RetractionPhase::LOGGED.into_iter();
+        Some(RetractionMarker {
+            phase: phases.find(|phase| *phase as u8 == *number)?,
+            id: id.try_into().ok()?,
+        })
     }
 
     /// Returns the result of [`DeclaredTheft::marker`], if this leaf announces a theft.

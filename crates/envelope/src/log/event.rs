@@ -3,6 +3,7 @@
 use crate::ending::EndingAcceptance;
 use crate::leaf::LeafContent;
 use crate::residency::ResidencyEvent;
+use crate::retraction::RetractionMarker;
 use crate::theft::TheftDeclaration;
 
 /// The start of the case of a look-up that stands for the download of a snapshot. The group follows it.
@@ -22,6 +23,8 @@ pub enum LoggedEvent<'a> {
     TheftMarker,
     /// A group's regions, replicas or retirement had an event, which is given if a vault still has it.
     Residency(Option<&'a ResidencyEvent>),
+    /// A retraction of records was entered, decided on, or became final.
+    Retraction(RetractionMarker),
 }
 
 impl<'a> LoggedEvent<'a> {
@@ -30,6 +33,9 @@ impl<'a> LoggedEvent<'a> {
     pub fn of(content: &'a LeafContent, declarations: &'a [TheftDeclaration]) -> Self {
         if content.theft_marker().is_some() {
             return Self::TheftMarker;
+        }
+        if let Some(marker) = content.retraction_marker() {
+            return Self::Retraction(marker);
         }
         declarations
             .iter()
@@ -66,6 +72,7 @@ impl<'a> LoggedEvent<'a> {
             Self::Plain(content) => content.kind().as_str(),
             Self::EndingsAccepted(_) => "endings-accepted",
             Self::Residency(_) => "residency",
+            Self::Retraction(_) => "retraction",
             Self::Theft(_) | Self::TheftMarker => "theft",
         }
     }

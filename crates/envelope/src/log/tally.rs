@@ -50,6 +50,17 @@ pub struct CaseClass {
 }
 
 impl CaseClass {
+    /// Returns the class in which a jurisdiction counts its retractions of wrong records. No order has it,
+    /// because an order with an instrument also has a priority.
+    pub fn of_retractions(jurisdiction: Jurisdiction) -> Self {
+        Self {
+            forum: jurisdiction,
+            instrument: "retraction".parse().ok(),
+            category: None,
+            priority: None,
+        }
+    }
+
     /// Returns whether the cases in this class are drills, which use invented accounts and affect
     /// no real user.
     pub fn is_drill(&self) -> bool {
@@ -59,11 +70,12 @@ impl CaseClass {
     }
 
     /// Returns whether an authority asked for the cases in this class. That is not so for drills,
-    /// or for users' requests for their own data.
+    /// for users' requests for their own data, or for retractions.
     pub fn is_of_authority(&self) -> bool {
         self.instrument
             .as_ref()
             .is_none_or(|name| ![DRILL, SUBJECT_ACCESS].contains(&name.as_str()))
+            && *self != Self::of_retractions(self.forum)
     }
 }
 

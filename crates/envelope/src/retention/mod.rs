@@ -9,3 +9,4 @@ mod hold_signature;
 pub mod index;
 pub mod preservation;
 pub mod proposal;
+pub mod retraction;

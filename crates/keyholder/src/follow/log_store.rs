@@ -9,6 +9,7 @@
 //!                                  once there are any of those
 //!                                  "bailiwick log 4\n" | growths, one of the above; once partitions were added
 //!                                  "bailiwick log 5\n" | markers of thefts, one of the above; once the log has any
+//!                                  "bailiwick log 6\n" | markers of retractions, one of the above; likewise
 //! <data>/<jurisdiction>/log.steps  step ..
 //! step = complement of the length u32 | length u32 | (signed note, opened leaves, agreed) | first 8 bytes of its SHA-256
 //! agreed = the tree that both committees had cosigned last
@@ -59,6 +60,8 @@ const FORM_WITH_ENDED: &[u8] = b"bailiwick log 3\n";
 const FORM_WITH_GROWTHS: &[u8] = b"bailiwick log 4\n";
 /// The prefix of the saved state of a log that has announced a theft, which earlier builds refuse.
 const FORM_WITH_THEFTS: &[u8] = b"bailiwick log 5\n";
+/// The prefix of the saved state of a log that has a retraction, which earlier builds refuse.
+const FORM_WITH_RETRACTIONS: &[u8] = b"bailiwick log 6\n";
 /// The size that the file of appended checkpoints and leaves may reach before the follower's
 /// complete state is saved again. If that state is larger, its size is the limit instead.
 const STEPS_BYTES: u64 = 1 << 20;
@@ -255,6 +258,18 @@ type State = (
 );
 
 fn encode(follower: &LogFollower) -> Result<Vec<u8>, codec::CodecError> {
+    let state = encode_without_retractions(follower)?;
+    match follower.retraction_markers() {
+        [] => Ok(state),
+        markers => Ok([
+            FORM_WITH_RETRACTIONS,
+            &codec::encode_file(&(markers, state))?,
+        ]
+        .concat()),
+    }
+}
+
+fn encode_without_retractions(follower: &LogFollower) -> Result<Vec<u8>, codec::CodecError> {
     let state = encode_without_thefts(follower)?;
     match follower.theft_markers() {
         [] => Ok(state),
@@ -300,6 +315,14 @@ fn encode_without_growths(follower: &LogFollower) -> Result<Vec<u8>, codec::Code
 /// Decodes a follower's saved state. Returns `None` if the bytes match no format that any build has
 /// written.
 fn decode(bytes: &[u8]) -> Option<LogFollower> {
+    let Some(bytes) = bytes.strip_prefix(FORM_WITH_RETRACTIONS) else {
+        return decode_without_retractions(bytes);
+    };
+    let (markers, state): (_, Vec<u8>) = codec::decode_file(bytes).ok()?;
+    Some(decode_without_retractions(&state)?.with_retraction_markers(markers))
+}
+
+fn decode_without_retractions(bytes: &[u8]) -> Option<LogFollower> {
     let Some(bytes) = bytes.strip_prefix(FORM_WITH_THEFTS) else {
         return decode_without_thefts(bytes);
     };

@@ -8,12 +8,15 @@ use bailiwick_api::evidence::{IndexPage, ReadPeriodIndex};
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
 use bailiwick_disclosure::checks::{
-    FoldedCheckpoint, IndexRefusal, IndexVerifier, IndexedSelection, LoggedRequest, VerifiedLabels,
+    FoldedCheckpoint, IndexRefusal, IndexVerifier, IndexedSelection, LoggedRequest,
+    SignedRetractions, VerifiedLabels,
 };
+use bailiwick_envelope::retraction::RetractionState;
 use bailiwick_types::RequestId;
 use tokio::time::Instant;
 
 use super::checks::{StepError, refusal_error};
+use super::evidence::evidence_page;
 use super::releases::{ReleaseToCheck, Releases};
 use crate::follow::connections::LinkError;
 use crate::follow::leader_connection::LeaderConnection;
@@ -41,7 +44,7 @@ impl Releases {
         loop {
             let subjects = verifier.next_subjects();
             let Some(first) = subjects.first().copied() else {
-                return self.or_alarm(request, verifier.finish());
+                break;
             };
             let read = ReadPeriodIndex {
                 shard: self.member.shard,
@@ -65,6 +68,38 @@ impl Releases {
             };
             self.or_alarm(request, compared)?;
         }
+        loop {
+            let read = (self.member.shard, verifier.next_retracted());
+            if read.1.is_empty() {
+                return self.or_alarm(request, verifier.finish());
+            }
+            let page = connection
+                .link
+                .call(calls::READ_RECORD_BLOCKS, &read)
+                .await?;
+            let proven = verifier.verify_retracted(&evidence_page(page), &self.member.trust);
+            self.or_alarm(request, proven)?;
+        }
+    }
+
+    /// Fetches the retractions that the log has announced. A leader that withholds one only makes
+    /// selections look incomplete.
+    pub(super) async fn read_retractions(
+        &self,
+        connection: &LeaderConnection<'_>,
+    ) -> Result<SignedRetractions, StepError> {
+        let mut shown: Vec<RetractionState> = Vec::new();
+        // Each retraction has at least one marker, so a leader cannot keep this loop going.
+        while shown.len() < connection.log().retraction_markers().len() {
+            let after = shown.last().map(|last| last.retraction.id());
+            let read = (self.member.shard, after);
+            let page = connection.link.call(calls::READ_RETRACTIONS, &read).await?;
+            if page.is_empty() {
+                break;
+            }
+            shown.extend(page);
+        }
+        Ok(SignedRetractions::verify(shown, &self.member.trust))
     }
 
     /// Raises an alarm if the comparison failed, because a record that is indexed but not selected

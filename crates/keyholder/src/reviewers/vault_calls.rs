@@ -8,16 +8,18 @@ use bailiwick_api::hold::{DecideHoldByPasskey, ReadHolds, WhichHolds};
 use bailiwick_api::order::ReadFilePart;
 use bailiwick_api::request::{Decide, FindRequests, LookAgain};
 use bailiwick_calls::proxy::{self, ProxiedCall, ProxiedReply};
+use bailiwick_envelope::hold::SignedHoldDecision;
 use bailiwick_transport::Procedure;
-use bailiwick_types::{Jurisdiction, Name, codec};
+use bailiwick_types::{Jurisdiction, Name, ShardId, codec};
 
 use super::ReviewService;
 use super::protocol::Fault;
 
 /// The calls that a reviewer may make in their own jurisdictions. Each request begins with its shard.
-const IN_OWN_JURISDICTION: [Procedure; 16] = [
+const IN_OWN_JURISDICTION: [Procedure; 18] = [
     Procedure::Decide,
     Procedure::DecideHoldByPasskey,
+    Procedure::DecideRetraction,
     Procedure::FindRequests,
     Procedure::HasEarlierOwner,
     Procedure::ListRequests,
@@ -30,6 +32,7 @@ const IN_OWN_JURISDICTION: [Procedure; 16] = [
     Procedure::ReadLosses,
     Procedure::ReadOpenHolds,
     Procedure::ReadRequest,
+    Procedure::ReadRetractions,
     Procedure::ReviewQueue,
     Procedure::SearchCases,
 ];
@@ -99,6 +102,13 @@ fn access_entry(call: &ProxiedCall) -> Result<Option<(&'static str, String)>, co
                 format!("{place}/{}", decision.statement.hold),
             )
         }
+        Procedure::DecideRetraction => {
+            let (_, decision): (ShardId, SignedHoldDecision) = codec::decode(&call.payload)?;
+            (
+                "decide-retraction",
+                format!("{place}/{}", decision.statement.hold),
+            )
+        }
         Procedure::ReadHolds => match codec::decode::<ReadHolds>(&call.payload)?.which {
             WhichHolds::One(hold) => ("read-hold", format!("{place}/{hold}")),
             WhichHolds::After(_) => ("list-holds", place.to_string()),
@@ -111,7 +121,7 @@ fn access_entry(call: &ProxiedCall) -> Result<Option<(&'static str, String)>, co
 #[cfg(test)]
 mod tests {
     use bailiwick_api::order::ReadOrder;
-    use bailiwick_types::{Digest, HoldId, RequestId, ShardId, SubjectPseudonym};
+    use bailiwick_types::{Digest, HoldId, RequestId, SubjectPseudonym};
     use serde::Serialize;
 
     use super::*;

@@ -312,6 +312,8 @@ features! {
     SweepQueues = 21,
     /// A desk can enter a request or a hold for a caseworker who is also enrolled for intake.
     EnrolledClerks = 21,
+    /// A reviewer of each committee can retract wrong records.
+    Retractions = 21,
     /// An authority's hold goes to the reviewers, and can stand, whether or not it has records.
     EmptyHolds = 21,
     /// A record that arrives after its subject's erasure is stored if the purge would keep it.

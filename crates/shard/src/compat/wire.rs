@@ -46,7 +46,7 @@ use serde::{Deserialize, Serialize};
 use crate::command_version::CommandVersion;
 use crate::payloads::{
     CertificatePlan, CopiedLayout, Entry, HomeState, ListedBlock, MemberRefusal, OrderWithFiles,
-    ResidencyStep, Unused,
+    ResidencyStep, RetractionStep, Unused,
 };
 use crate::signatures::{HomeProof, Proof};
 
@@ -659,6 +659,8 @@ pub enum CommandBody {
     AppendBlocks(Vec<ListedBlock>),
     /// A step in adopting or changing the group's regions, number of replicas or retirement.
     Residency(ResidencyStep),
+    /// A step in retracting wrong records.
+    Retraction(RetractionStep),
 }
 
 impl CommandBody {

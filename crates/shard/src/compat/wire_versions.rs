@@ -181,6 +181,7 @@ impl CommandBody {
             }
             Self::RecordLoss { .. } => Feature::Losses,
             Self::Residency(_) => Feature::Residency,
+            Self::Retraction(_) => Feature::Retractions,
             Self::KeepObjection { .. } => Feature::SealedObjections,
         }
     }

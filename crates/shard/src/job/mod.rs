@@ -42,7 +42,8 @@ use crate::administration::enrolment::Kind;
 use crate::command_version::CommandVersion;
 use crate::compat::StatementRules;
 use crate::payloads::{
-    CertificatePlan, CopiedLayout, HomeState, MemberRefusal, ResidencyStep, SubmittedOrder,
+    CertificatePlan, CopiedLayout, HomeState, MemberRefusal, ResidencyStep, RetractionStep,
+    SubmittedOrder,
 };
 use crate::period_end::Groups;
 use crate::retention::subject_erasure::DeletedAt;
@@ -186,6 +187,7 @@ pub(crate) enum Job {
         at: DeletedAt,
     },
     PurgeErased,
+    Retraction(RetractionStep),
     Forget,
 
     // Partitions
@@ -253,6 +255,7 @@ impl Job {
                 | Self::EraseSubject(..)
                 | Self::DeleteAccount { .. }
                 | Self::PurgeErased
+                | Self::Retraction(_)
                 | Self::Forget
                 | Self::SetPartitions { .. }
                 | Self::CopyLayout(_)

@@ -1,16 +1,19 @@
-//! Proves in which minutes accounts confirmed phone numbers, for the look-up of an order.
+//! Proves in which minutes accounts confirmed phone numbers, and when records were stored.
 
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::ending::NumberTrace;
 use bailiwick_envelope::evidence::Evidence;
+use bailiwick_envelope::index::IndexedRecord;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Minute, ShardId, SubjectPseudonym};
 
 use crate::records::numbers::{number_periods, number_records, traces};
 use crate::records::origins::choose_confirmation;
+use crate::records::sessions::locate_session;
 use crate::requests::evidence::page;
 use crate::state::PAGE;
+use crate::state::tables::{Position, records};
 
 /// Returns a page with the most reliable phone record of each subject and minute, in that order, starting
 /// behind `after`. Each record has its edge's signed manifest and its inclusion proof, and no ciphertext.
@@ -26,9 +29,9 @@ pub fn confirmations(
     let periods = number_periods(store)?;
     let mut places = Vec::new();
     for subject in BTreeSet::from_iter(subjects) {
-        let mut records = number_records(store, &periods, subject)?;
-        records.retain(|record| after < Some((*subject, record.minute)));
-        for minute in records.chunk_by(|a, b| a.minute == b.minute) {
+        let mut phones = number_records(store, &periods, subject)?;
+        phones.retain(|record| after < Some((*subject, record.minute)));
+        for minute in phones.chunk_by(|a, b| a.minute == b.minute) {
             let all = minute.iter().map(|record| (record.period, record.position));
             let proven = minute[choose_confirmation(store, all)?];
             places.push((proven.period, proven.position));
@@ -40,6 +43,35 @@ pub fn confirmations(
     let mut evidence = page(store, shard, (0..).zip(places).take(PAGE))?;
     // The signed manifests are proof enough, and the headers are many times their size.
     evidence.sessions.clear();
+    Ok(evidence)
+}
+
+/// Returns the session headers and signed manifests of as many of these records as fit in a page, and
+/// nothing about the records themselves. They prove to an approver when the records were stored.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn record_blocks(
+    store: &dyn ReadStore,
+    shard: ShardId,
+    asked: &[IndexedRecord],
+) -> Result<Evidence, StoreError> {
+    let mut places = Vec::new();
+    for record in asked.iter().take(PAGE) {
+        let Some((period, session)) = locate_session(store, &record.sid)? else {
+            continue;
+        };
+        let position = Position {
+            session,
+            block: record.block,
+            index: record.index,
+        };
+        if store.get(records(period), &position.key())?.is_some() {
+            places.push((period, position));
+        }
+    }
+    let mut evidence = page(store, shard, (0..).zip(places))?;
+    evidence.records.clear();
     Ok(evidence)
 }
 

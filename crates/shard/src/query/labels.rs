@@ -11,6 +11,7 @@ use bailiwick_types::store::{ReadStore, Row, StoreError};
 use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
 
 use crate::records::numbers::with_carried;
+use crate::records::retracted::Retracted;
 use crate::report::tally::has_record;
 use crate::state::PAGE;
 use crate::state::rows::{corrupt, statistics};
@@ -174,13 +175,18 @@ impl<'a> Search<'a> {
         day: Minute,
         end: Minute,
     ) -> Result<Vec<(Category, Minute, RecordId)>, StoreError> {
+        let retracted = Retracted::read(self.store)?;
         let mut found = Vec::new();
         for period in periods_in_range(&self.periods, day, end) {
             let table = subjects(period);
             let left = MAX_DAY_RECORDS - found.len();
             for (key, _) in self.rows(period, day, end, left)? {
-                let (_, category) = subject_key_parts(&key).ok_or_else(|| corrupt(table))?;
+                let (minute, category) = subject_key_parts(&key).ok_or_else(|| corrupt(table))?;
                 let position = Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?;
+                let place = (period, position);
+                if retracted.has_record(self.store, &self.subject, category, minute, place)? {
+                    continue;
+                }
                 let row = self
                     .store
                     .get(records(period), &position.key())?

@@ -81,6 +81,7 @@ pub use crate::records::numbers::unconfirmed::{
     acceptances as ending_acceptances, has_room as has_room_for_endings,
     is_due as must_confirm_endings, summary as unconfirmed_endings,
 };
+pub use crate::records::retracted::ids_in_effect as retractions_in_effect;
 pub use crate::records::sessions::view as session;
 pub use crate::records::stored_blocks::is_counted as counts_blocks;
 pub use crate::report::tally::quarter as report_period;
@@ -91,10 +92,12 @@ pub use crate::requests::triage_row::awaiting_assessment;
 pub use crate::retention::account_deletions::{account_deletions, subject_deletions};
 pub use crate::retention::partitioned::may_delete_until;
 pub use crate::retention::purge::is_due as must_purge;
+pub use crate::retention::retracted::{count as count_retracted, next_due as due_retraction};
 pub use crate::retention::subject_records::kept_by_policy;
 pub use crate::retention::view as retention;
+pub use crate::retractions::{load as retraction, page as retractions};
 pub use cases::{CasePage, CaseQuery, search_cases};
-pub use confirmations::{confirmations, number_traces};
+pub use confirmations::{confirmations, number_traces, record_blocks};
 pub use holds::{held_evidence, holds, kept_by_holds, urgent_holds};
 pub use labels::{labels, lines_with_records};
 pub use numbers::{

@@ -6,6 +6,8 @@
 //! lookup per record. A lasting period ignores the ids of ordinary ones, so that a phone number can be
 //! saved from their keys' destruction by importing it again.
 //!
+//! The id of a retracted record is free, so that the true record can have it.
+//!
 //! A record with a known id is a duplicate only if its content is the same. The vault compares the
 //! keyed tags that edges send with
 //! [`CommandBody::AppendRecords`](crate::CommandBody::AppendRecords). For records without a tag, it
@@ -18,6 +20,7 @@ use bailiwick_types::Minute;
 use bailiwick_types::store::{ReadStore, StoreError};
 
 use super::blocks::MINUTE_LEAD;
+use super::retracted::Retracted;
 use crate::keys::certificates::period as period_row;
 use crate::machine::Stop;
 use crate::rejection::BlockRejection;
@@ -47,6 +50,8 @@ pub(crate) struct Lookups {
     stored: BTreeMap<u16, (u32, Vec<u8>)>,
     /// The records whose id another record of the block has too.
     repeated: BTreeSet<u16>,
+    /// The retractions in effect. They are read only once an id has been found.
+    retracted: Retracted,
 }
 
 /// The value stored under a record's id: its position, followed by its tag if it has one.
@@ -158,8 +163,14 @@ impl<'a> KnownIds<'a> {
                 .iter()
                 .map(|index| &record(*index).record.0[..])
                 .collect();
-            for (index, place) in asked.iter().zip(store.get_many(record_ids(period), &keys)?) {
-                if let Some(place) = place {
+            let places = store.get_many(record_ids(period), &keys)?;
+            if places.iter().any(Option::is_some) {
+                lookups.retracted = Retracted::read(store)?;
+            }
+            for (index, place) in asked.iter().zip(places) {
+                if let Some(place) = place
+                    && !lookups.retracted.has_id(store, period, &place)?
+                {
                     lookups.stored.insert(*index, (period, place));
                 }
             }
@@ -179,6 +190,7 @@ impl<'a> KnownIds<'a> {
         let mut stored = lookups.stored.remove(&index);
         if lookups.repeated.contains(&index)
             && let Some(place) = store.get(record_ids(self.period), &record.record.0)?
+            && !lookups.retracted.has_id(store, self.period, &place)?
         {
             stored = Some((self.period, place));
         }

@@ -12,6 +12,7 @@ use bailiwick_types::{Category, Digest, ShardId};
 
 use super::numbers::with_preserved;
 use super::reader::RecordReader;
+use super::retracted::Retracted;
 use crate::state::rows::{SessionRow, corrupt, read_required, rows_between};
 use crate::state::tables::{
     Position, SELECTIONS, sessions, subject_bound, subject_key_parts, subjects,
@@ -118,7 +119,7 @@ pub(crate) fn positions_in_period(
             present.push(line.clone());
         }
     }
-    let mut search = Search::new(store, shard);
+    let mut search = Search::new(store, shard)?;
     for line in &with_preserved(store, &present)? {
         search.select_line(period, line)?;
     }
@@ -131,18 +132,20 @@ pub(crate) struct Search<'a> {
     sids: BTreeMap<(u32, u32), bailiwick_types::SessionId>,
     /// The key periods and positions of the records to leave out.
     pub(crate) withheld: BTreeSet<(u32, Position)>,
+    retracted: Retracted,
     pub(crate) positions: Positions,
 }
 
 impl<'a> Search<'a> {
-    pub(crate) fn new(store: &'a dyn ReadStore, shard: ShardId) -> Self {
-        Self {
+    pub(crate) fn new(store: &'a dyn ReadStore, shard: ShardId) -> Result<Self, StoreError> {
+        Ok(Self {
             store,
             shard,
             sids: BTreeMap::new(),
             withheld: BTreeSet::new(),
+            retracted: Retracted::read(store)?,
             positions: Positions::new(),
-        }
+        })
     }
 
     /// Returns whether more records were found than any request may select.
@@ -170,12 +173,17 @@ impl<'a> Search<'a> {
         key: &[u8],
     ) -> Result<(), StoreError> {
         let table = subjects(period);
-        let (_, category) = subject_key_parts(key).ok_or_else(|| corrupt(table))?;
+        let (minute, category) = subject_key_parts(key).ok_or_else(|| corrupt(table))?;
         if !line.categories.contains(&category) {
             return Ok(());
         }
         let position = Position::from_key_tail(key).ok_or_else(|| corrupt(table))?;
-        if self.withheld.contains(&(period, position)) {
+        let at = (period, position);
+        if self.withheld.contains(&at)
+            || self
+                .retracted
+                .has_record(self.store, &line.subject, category, minute, at)?
+        {
             return Ok(());
         }
         let session = (period, position.session);

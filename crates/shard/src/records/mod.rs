@@ -16,6 +16,7 @@ pub(crate) mod origins;
 pub(crate) mod purge_queue;
 pub(crate) mod reader;
 pub(crate) mod removal_budget;
+pub(crate) mod retracted;
 pub(crate) mod sessions;
 pub(crate) mod stored_blocks;
 pub(crate) mod sweep_queue;

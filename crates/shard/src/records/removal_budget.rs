@@ -23,6 +23,9 @@ pub const ERASURES_A_DAY: u32 = 1_000;
 /// hidden from orders about later times, so a faulty or compromised backend must not be able to end
 /// all numbers at once.
 pub const ENDINGS_A_DAY: u32 = 1_000;
+/// The number of retracted records that may be deleted per day in a small group. A larger one may delete
+/// 1% of its records.
+const RETRACTED_A_DAY: u32 = 10_000;
 /// A larger group allows one removal per day for this many phone records. This stands for about 1%
 /// of its accounts.
 const NUMBERS_PER_REMOVAL: u64 = 100;
@@ -42,6 +45,8 @@ pub(crate) enum Removal {
     Ending,
     /// The retention sweep deletes phone numbers that a backend has replaced or ended.
     FormerNumber,
+    /// Retracted records are deleted. This budget counts records, and not accounts.
+    Retraction,
 }
 
 /// The numbers of records in a group.
@@ -76,6 +81,7 @@ impl Removal {
             Self::Deletion => (ERASED_TODAY, b"edge"),
             Self::Ending => (ENDINGS, b""),
             Self::FormerNumber => (ERASED_TODAY, b"replaced"),
+            Self::Retraction => (ERASED_TODAY, b"retracted"),
         }
     }
 
@@ -108,6 +114,7 @@ impl Removal {
                 ERASURES_A_DAY,
             ),
             Self::Ending | Self::FormerNumber => (by_numbers, ENDINGS_A_DAY),
+            Self::Retraction => (size.records / 100, RETRACTED_A_DAY),
         };
         u32::try_from(share).unwrap_or(u32::MAX).max(least)
     }

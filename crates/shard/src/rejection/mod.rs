@@ -37,6 +37,7 @@ mod continuation;
 mod erasure;
 mod hold;
 mod partition;
+mod retraction;
 mod signer;
 
 use bailiwick_types::{
@@ -52,6 +53,7 @@ pub use erasure::ErasureRejection;
 pub(crate) use erasure::UNNAMED_HOLDS;
 pub use hold::{HoldRejection, RetentionRejection};
 pub use partition::PartitionRejection;
+pub use retraction::RetractionRejection;
 pub use signer::SignerRejection;
 
 use crate::payloads::Unused;
@@ -159,6 +161,9 @@ pub enum Rejection {
         /// The number of the key.
         number: u16,
     },
+    /// A retraction, or a decision about one, was rejected.
+    #[error(transparent)]
+    Retraction(#[from] RetractionRejection),
 }
 
 impl Rejection {
@@ -190,6 +195,7 @@ impl Rejection {
             Self::ErasuresSpent => Code::ERASURES_SPENT.into(),
             Self::PseudonymKeyMissing { .. } => Code::PSEUDONYM_KEY_MISSING.into(),
             Self::Signer(rejection) => rejection.code(),
+            Self::Retraction(_) => Code::RETRACTION_REFUSED.into(),
         }
     }
 }

@@ -35,9 +35,10 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::partitioning;
 use crate::records::numbers::with_carried_under;
+use crate::records::retracted::Retracted;
 use crate::state::rows::{RequestRow, corrupt, parse, read, rows_between, write};
 use crate::state::tables::{
-    OPEN_CASES, REPORT_PERIOD, TALLIES, subject_bound, subject_key_parts, subjects,
+    OPEN_CASES, Position, REPORT_PERIOD, TALLIES, subject_bound, subject_key_parts, subjects,
 };
 use crate::view::RequestState;
 
@@ -329,12 +330,44 @@ pub(crate) fn has_record(
     let [from, end] =
         [line.from, line.to].map(|minute| subject_bound(&line.subject, minute).to_vec());
     for row in rows_between(store, table, from, Some(end), PAGE) {
-        let (_, category) = subject_key_parts(&row?.0).ok_or_else(|| corrupt(table))?;
-        if line.categories.contains(&category) {
+        let (key, _) = row?;
+        let (minute, kind) = subject_key_parts(&key).ok_or_else(|| corrupt(table))?;
+        let place = (
+            period,
+            Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?,
+        );
+        if line.categories.contains(&kind)
+            && !Retracted::read(store)?.has_record(store, &line.subject, kind, minute, place)?
+        {
             return Ok(true);
         }
     }
     Ok(false)
+}
+
+/// Counts that a retraction which was entered at `entered_at` has taken effect, or has been undone. It is
+/// never counted as received, so that no reader takes it for an order.
+pub(crate) fn count_retraction(
+    machine: &mut Machine<'_>,
+    event: CaseEvent,
+    entered_at: Timestamp,
+) -> Result<(), StoreError> {
+    let period = period(machine)?;
+    let case = CountedCase {
+        case: machine.state.leaves,
+        class: CaseClass::of_retractions(machine.state.shard.jurisdiction),
+        received_at: entered_at,
+        happened: CaseEvents::default(),
+        narrowed: false,
+        users: Vec::new(),
+    };
+    let minutes = machine.stamp.since(entered_at).as_secs() / 60;
+    let step = Step {
+        events: CaseEvents::of(&[event]),
+        minutes: u32::try_from(minutes).unwrap_or(u32::MAX),
+        ..Step::default()
+    };
+    log(machine, &period, &case, &step)
 }
 
 /// Counts a request's events that have not been counted yet. This runs whenever the request's row

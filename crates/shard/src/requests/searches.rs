@@ -40,6 +40,7 @@ use crate::machine::{Machine, Stop};
 use crate::records::in_scope::SelectionEntry;
 use crate::records::origins::choose_match;
 use crate::records::reader::RecordReader;
+use crate::records::retracted::Retracted;
 use crate::records::sessions::load_header;
 use crate::records::tokens;
 use crate::retention::backdated;
@@ -406,7 +407,7 @@ impl Event {
 /// Returns the records that have these search tokens, which the recipient has derived from the
 /// released shares for a phone number or IP address. Each token is looked up only in the session
 /// for which it was made. Numbers that are past their retention at the log time `stamp` are left out,
-/// and so are the first `skip` matches.
+/// and so are retracted records and the first `skip` matches.
 pub(crate) fn records_of_tokens(
     store: &dyn ReadStore,
     shard: ShardId,
@@ -422,6 +423,7 @@ pub(crate) fn records_of_tokens(
     // The matches, grouped by the searched number or address, by the subject found, and by their event.
     let mut people = BTreeMap::<_, BTreeMap<Event, Vec<Match>>>::new();
     let mut withheld = BTreeMap::new();
+    let retracted = Retracted::read(store)?;
     let mut room = MAX_TOKEN_RECORDS_READ;
     for (index, token) in wanted {
         let Some(row) = store.get(SELECTIONS, &selection_key(&rd, *index))? else {
@@ -437,6 +439,10 @@ pub(crate) fn records_of_tokens(
         for searched in label_entries(store, shard, &request.scope, &[(*index, entry)])? {
             for position in &positions {
                 let (record, _) = reader.read(entry.period, *position)?;
+                let (kind, place) = (record.category, (entry.period, *position));
+                if retracted.has_record(store, &record.subject, kind, record.minute, place)? {
+                    continue;
+                }
                 if record.category == Category::Phone {
                     let places = match withheld.entry(record.subject) {
                         Entry::Occupied(known) => known.into_mut(),
@@ -446,7 +452,7 @@ pub(crate) fn records_of_tokens(
                             stamp,
                         )?),
                     };
-                    if places.contains(&(entry.period, *position)) {
+                    if places.contains(&place) {
                         continue;
                     }
                 }

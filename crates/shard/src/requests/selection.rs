@@ -104,7 +104,7 @@ fn find_positions(
     spent: &SpentPeriods,
     stamp: Timestamp,
 ) -> Result<Positions, StoreError> {
-    let mut search = Search::new(store, shard);
+    let mut search = Search::new(store, shard)?;
     for line in &request.scope {
         // An end that was stored after the order must not hide a number by its date either.
         if line.categories.contains(&Category::Phone) && rules.cutoff(&line.subject).is_none() {

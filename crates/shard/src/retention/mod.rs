@@ -26,6 +26,7 @@ pub(crate) mod late;
 pub(crate) mod numbers;
 pub(crate) mod partitioned;
 pub(crate) mod purge;
+pub(crate) mod retracted;
 pub(crate) mod subject_erasure;
 pub(crate) mod subject_records;
 
@@ -46,6 +47,7 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::records::numbers::{checks, endings};
 use crate::records::reader::RecordReader;
+use crate::records::retracted::reused_ids;
 use crate::records::{indexes, late_records, sweep_queue, tokens};
 use crate::state::rows::{
     PeriodStatistics, PlacedRecord, corrupt, read, read_numbered, statistics, write,
@@ -371,8 +373,12 @@ fn erase(machine: &mut Machine<'_>, period: u32, gone: &[PlacedRecord]) -> Resul
     let same =
         |(a, _): &PlacedRecord, (b, _): &PlacedRecord| (a.session, a.block) == (b.session, b.block);
     let late = late_records::unmark(machine, period, gone)?;
+    let reused = reused_ids(machine.reader(), period, gone)?;
     for block in gone.chunk_by(same) {
         erase_in_block(machine, period, block, &late)?;
+    }
+    for (id, row) in reused {
+        machine.store.put(record_ids(period), &id.0, &row)?;
     }
     tokens::erase(machine, period, gone)?;
     crate::records::numbers::erase(machine, period, gone)?;

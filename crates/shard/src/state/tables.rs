@@ -115,6 +115,7 @@
 //! 111   -    PURGES            due u64 | subject 16                         PassRow
 //! 112   -    ERASED_TODAY      "edge", "intake" or "replaced"               SpentRow
 //!                              one of these, then " by cohort"              CohortRow
+//!                              "retracted" or "retractions"                 SpentRow
 //! 113   -    DAILY_SIZES       day u64                                      SizeRow
 //! 114   -    THEFTS            "declared" or "proposed"                     a list of DeclaredTheft or Proposal
 //!                              "by" | hash of theft and operator 32         TheftDeclaration
@@ -124,6 +125,10 @@
 //!                              (empty)                                      the late records deleted, u64
 //! 192   p    LATE_MARKS        position 8                                   (empty)
 //!                              (empty)                                      LateCount
+//! 200   -    RETRACTIONS       retraction 32                                RetractionState
+//! 201   -    RETRACTED         (empty)                                      a list of InEffect
+//!                              retraction 32 | hash of subject 16           (empty)
+//! 202   -    RETRACTION_PASSES retraction 32                                PassRow
 //! 116   -    LOSSES            "open" or "closed"                           its start, or a list of Loss
 //! 122   -    UNCONFIRMED_REPORTS  as in NUMBER_REPORTS                      Report
 //! 123   -    UNCONFIRMED_QUEUE    arrival u64 | the key in table 122        the subject
@@ -251,6 +256,9 @@ pub(crate) const DAILY_SIZES: Table = Table::new(113);
 pub(crate) const THEFTS: Table = Table::new(114);
 pub(crate) const DELETION_SOURCES: Table = Table::new(115);
 pub(crate) const AWAITED_NUMBERS: Table = Table::new(191);
+pub(crate) const RETRACTIONS: Table = Table::new(200);
+pub(crate) const RETRACTED: Table = Table::new(201);
+pub(crate) const RETRACTION_PASSES: Table = Table::new(202);
 pub(crate) const LOSSES: Table = Table::new(116);
 pub(crate) const SIGNER_ROSTERS: Table = Table::new(130);
 pub(crate) const ROSTER_EXTENSIONS: Table = Table::new(141);

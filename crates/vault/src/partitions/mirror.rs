@@ -13,7 +13,7 @@ use bailiwick_envelope::certificate::KeyCertificate;
 use bailiwick_envelope::partition::PartitionRoot;
 use bailiwick_envelope::signers::Root;
 use bailiwick_shard::{CommandBody, HomeState, query};
-use bailiwick_types::{CertificateId, GroupId, Identity, RejectionCode, ShardId};
+use bailiwick_types::{CertificateId, Digest, GroupId, Identity, RejectionCode, ShardId};
 use tokio::time::Instant;
 
 use crate::Vault;
@@ -26,6 +26,9 @@ const MIRROR_PERIOD: Duration = Duration::from_millis(200);
 /// The longest delay between two checks while the home group's log does not change.
 const IDLE_PERIOD: Duration = Duration::from_secs(5);
 
+/// The home group's settings, number of certificates, root, retractions in effect and number of partitions.
+type MirroredState = (HomeState, usize, Option<Root>, Vec<Digest>, u16);
+
 /// The home group's state that has been mirrored to the partitions so far.
 #[derive(Default)]
 struct MirrorProgress {
@@ -33,7 +36,7 @@ struct MirrorProgress {
     leaves: u64,
     /// The state last mirrored to each partition, with its log size set to 0 so that only real
     /// changes differ.
-    states: BTreeMap<u16, (HomeState, usize, Option<Root>, u16)>,
+    states: BTreeMap<u16, MirroredState>,
     rooted_at: Option<Instant>,
 }
 
@@ -93,7 +96,7 @@ impl Vault {
         if leaves == progress.leaves && !due {
             return Ok(());
         }
-        let (state, certificates, sizes, signers) = self
+        let (state, certificates, sizes, signers, retractions) = self
             .query(shard, |store| {
                 let sizes = query::partition_sizes(store)?;
                 let certificates = query::certificates(store)?.len();
@@ -102,6 +105,7 @@ impl Vault {
                     certificates,
                     sizes,
                     query::root(store)?,
+                    query::retractions_in_effect(store)?,
                 ))
             })
             .await?;
@@ -110,7 +114,7 @@ impl Vault {
             ..state.ok_or(Refusal::Unavailable)?
         };
         let count = self.partitions(shard).await?;
-        let state = (state, certificates, signers, count);
+        let state = (state, certificates, signers, retractions, count);
         let behind: Vec<u16> = (1..count)
             .filter(|partition| due || progress.states.get(partition) != Some(&state))
             .collect();
@@ -228,6 +232,7 @@ impl Vault {
         self.mirror_roster_updates(shard, &mirrored.certificates)
             .await?;
         self.mirror_signers(shard).await?;
+        self.mirror_retractions(shard).await?;
         Ok(mirrored.root)
     }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_daemon::clock;
-use bailiwick_shard::{CommandBody, CommandVersion, Outcome, query};
+use bailiwick_shard::{CommandBody, CommandVersion, Outcome, RetractionStep, query};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{GroupId, Quarter, ShardId, Timestamp};
 use futures::future::join_all;
@@ -96,13 +96,15 @@ impl Vault {
             state.asks_after = Instant::now() + ERASURE_RETRY;
         }
         let has_new_keep_list = due.may_delete_until != state.allowed_before;
-        let may_delete =
-            (due.sweep || due.purge) && self.knows_all_holds(shard, has_new_keep_list).await;
+        let may_delete = (due.sweep || due.purge || due.retracted)
+            && self.knows_all_holds(shard, has_new_keep_list).await;
         let steps = [
             (due.index && indexes).then_some(CommandBody::IndexPeriods),
             due.forget.then_some(CommandBody::Forget),
             due.confirm_endings.then_some(CommandBody::ConfirmEndings),
             (due.purge && may_delete).then_some(CommandBody::PurgeErased),
+            (due.retracted && may_delete)
+                .then_some(CommandBody::Retraction(RetractionStep::Delete)),
         ];
         let mut more = false;
         for step in steps.into_iter().flatten() {
@@ -265,6 +267,8 @@ struct DueWork {
     sweep: bool,
     /// Whether records of erased subjects wait for deletion.
     purge: bool,
+    /// Whether retracted records wait for deletion.
+    retracted: bool,
     /// Whether endings that were over the daily budget can be confirmed.
     confirm_endings: bool,
     /// Whether a quarter of the report must be opened or closed.
@@ -301,6 +305,7 @@ impl DueWork {
             settle: query::must_settle(store, now)?,
             sweep: query::retention(store, now)?.due_since.is_some(),
             purge: query::must_purge(store, now)?,
+            retracted: query::due_retraction(store, now)?.is_some(),
             confirm_endings: query::must_confirm_endings(store, now)?,
             count: is_home && behind && !query::certificates(store)?.is_empty(),
             activations: activations(store, shard)?,

@@ -6,4 +6,5 @@ pub(crate) mod earlier_owners;
 mod holds;
 mod maintenance;
 mod pace;
+mod retractions;
 mod subjects;

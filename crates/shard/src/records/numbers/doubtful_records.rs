@@ -21,6 +21,7 @@ use super::history::{Confirmation, History};
 use super::reports::{self, Report};
 use crate::administration::thefts;
 use crate::compat::{Feature, has_feature};
+use crate::records::retracted::{Retracted, ids_in_effect};
 use crate::state::rows::{ManifestRow, Place, read_required};
 use crate::state::tables::{block_key, manifests};
 
@@ -73,6 +74,22 @@ impl<'a> SortedRecords<'a> {
         sorted.reports = reports::read(store, subject, last)?;
         sorted.reports.retain(|report| !is_late(report.stored_at));
         Ok(sorted)
+    }
+
+    /// Adds the retracted records as doubtful ones, because a hold must keep them too.
+    pub(super) fn add_retracted(
+        &mut self,
+        periods: &[NumberPeriod],
+        subject: &SubjectPseudonym,
+        last: Minute,
+    ) -> Result<(), StoreError> {
+        if !ids_in_effect(self.store)?.is_empty() {
+            let none = Retracted::default();
+            let mut others = History::read_except(self.store, periods, subject, last, &none)?;
+            others.retain(|record| self.sound.iter().all(|own| own.place() != record.place()));
+            self.doubtful = others;
+        }
+        Ok(())
     }
 
     /// Reads a subject's records and endings for a search. See [`History::trust_tokens`].

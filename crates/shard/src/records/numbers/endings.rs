@@ -22,6 +22,7 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::partitioning::layout;
 use crate::records::removal_budget::Removal;
+use crate::records::retracted::Retracted;
 use crate::records::tombstones;
 use crate::rejection::{BlockRejection, HoldRejection, Rejection, RetentionRejection};
 use crate::state::rows::{PlacedRecord, read, write};
@@ -34,15 +35,20 @@ const ENDINGS_PER_COMMAND: usize = 1_000;
 /// its first instant.
 pub(crate) type DeletedMinutes = BTreeMap<SubjectPseudonym, BTreeMap<Minute, bool>>;
 
-/// Adds the phone records among `gone` to `deleted`. They must not have been erased yet.
+/// Adds the phone records among `gone` to `deleted`. They must not have been erased yet. A retracted record
+/// has replaced no number, and is left out.
 pub(crate) fn note_deleted(
     store: &dyn ReadStore,
     deleted: &mut DeletedMinutes,
     period: u32,
     gone: &[PlacedRecord],
 ) -> Result<(), StoreError> {
+    let retracted = Retracted::read(store)?;
     for (position, record) in gone {
-        if record.category == Category::Phone {
+        let (kind, place) = (record.category, (period, *position));
+        if kind == Category::Phone
+            && !retracted.has_record(store, &record.subject, kind, record.minute, place)?
+        {
             let key = subject_key(&record.subject, record.minute, Category::Phone, *position);
             let rank = Rank::from_bytes(&store.get(subjects(period), &key)?.unwrap_or_default());
             let minutes = deleted.entry(record.subject).or_default();

@@ -19,6 +19,7 @@ use super::examined::ExaminedSessions;
 use super::reports::{self, Cause, Report};
 use super::{NumberPeriod, NumberRow, RowEnd};
 use crate::compat::{Feature, has_feature};
+use crate::records::retracted::Retracted;
 use crate::state::rows::{Place, corrupt, parse, read, rows_between};
 use crate::state::tables::{
     Position, numbers, records, subject_bound, subject_key_parts, subjects,
@@ -192,12 +193,24 @@ impl History {
         Ok(history)
     }
 
-    /// Reads a subject's phone records up to and including the minute `last`, oldest first.
+    /// Reads a subject's phone records up to and including the minute `last`, oldest first. Retracted
+    /// records are left out.
     pub(super) fn read_records(
         store: &dyn ReadStore,
         periods: &[NumberPeriod],
         subject: &SubjectPseudonym,
         last: Minute,
+    ) -> Result<Vec<Confirmation>, StoreError> {
+        Self::read_except(store, periods, subject, last, &Retracted::read(store)?)
+    }
+
+    /// Works like [`Self::read_records`], but leaves out only the records of these retractions.
+    pub(super) fn read_except(
+        store: &dyn ReadStore,
+        periods: &[NumberPeriod],
+        subject: &SubjectPseudonym,
+        last: Minute,
+        retracted: &Retracted,
     ) -> Result<Vec<Confirmation>, StoreError> {
         let end = subject_bound(subject, Minute(last.0.saturating_add(1)));
         let mut confirmations = Vec::new();
@@ -211,7 +224,11 @@ impl History {
             for row in rows_between(store, table, first, end, PAGE) {
                 let (key, value) = row?;
                 let (minute, category) = subject_key_parts(&key).ok_or_else(|| corrupt(table))?;
-                if category != Category::Phone {
+                let position = Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?;
+                let place = (period.number, position);
+                if category != Category::Phone
+                    || retracted.has_record(store, subject, category, minute, place)?
+                {
                     continue;
                 }
                 let rank = if period.is_complete {
@@ -233,7 +250,7 @@ impl History {
                     is_examined: false,
                     minute,
                     period: period.number,
-                    position: Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?,
+                    position,
                     stored: if period.is_complete {
                         Some(parse(table, &value)?)
                     } else {

@@ -28,6 +28,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use super::retracted::Retracted;
 use super::tombstones;
 use crate::compat::{Feature, has_feature};
 use crate::machine::Machine;
@@ -183,6 +184,7 @@ pub(crate) fn erase(
     gone: &[PlacedRecord],
 ) -> Result<(), StoreError> {
     endings::pass_on(machine, period, gone)?;
+    let retracted = Retracted::read(machine.reader())?;
     let mut removed = 0;
     for (position, record) in gone
         .iter()
@@ -190,13 +192,11 @@ pub(crate) fn erase(
     {
         let key = subject_key(&record.subject, record.minute, Category::Phone, *position);
         if let Some(row) = read::<NumberRow>(machine.reader(), numbers(period), &key)? {
-            reports::keep_tag(
-                machine,
-                &record.subject,
-                record.record,
-                record.minute,
-                row.tag,
-            )?;
+            let (subject, minute, place) = (&record.subject, record.minute, (period, *position));
+            // The true record may have the same id, and another number.
+            if !retracted.has_record(machine.reader(), subject, Category::Phone, minute, place)? {
+                reports::keep_tag(machine, subject, record.record, minute, row.tag)?;
+            }
             machine.store.delete(numbers(period), &key)?;
             removed += 1;
         }
@@ -286,7 +286,7 @@ pub(crate) fn with_carried_under(
     scope: &[ScopeLine],
     rules: &CarryRules,
 ) -> Result<Vec<ScopeLine>, StoreError> {
-    add_numbers_in_force(store, scope, rules, History::carried)
+    add_numbers_in_force(store, scope, rules, History::carried, false)
 }
 
 /// Like [`with_carried`], extends a scope to the phone numbers in use at the start of its windows,
@@ -298,7 +298,7 @@ pub(crate) fn with_preserved(
     scope: &[ScopeLine],
 ) -> Result<Vec<ScopeLine>, StoreError> {
     let rules = CarryRules::default();
-    add_numbers_in_force(store, scope, &rules, History::carried_despite_endings)
+    add_numbers_in_force(store, scope, &rules, History::carried_despite_endings, true)
 }
 
 fn add_numbers_in_force(
@@ -306,6 +306,7 @@ fn add_numbers_in_force(
     scope: &[ScopeLine],
     rules: &CarryRules,
     rule: CarryRule,
+    keeps_retracted: bool,
 ) -> Result<Vec<ScopeLine>, StoreError> {
     let mut lines = scope.to_vec();
     let asking = scope
@@ -321,7 +322,10 @@ fn add_numbers_in_force(
     let periods = periods_until(store, last)?;
     for line in asking {
         let cutoff = rules.cutoff(&line.subject);
-        let records = SortedRecords::read(store, &periods, &line.subject, line.from, cutoff)?;
+        let mut records = SortedRecords::read(store, &periods, &line.subject, line.from, cutoff)?;
+        if keeps_retracted {
+            records.add_retracted(&periods, &line.subject, line.from)?;
+        }
         let carried = records.carried(rule, line.from)?;
         lines.extend(carried.map(|confirmed| line.carried_from(confirmed)));
     }

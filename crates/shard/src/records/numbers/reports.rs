@@ -22,7 +22,7 @@ use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_envelope::{HashTag, hash};
 use bailiwick_types::limits::{SESSION_GRACE, SESSION_LIFETIME_CEILING};
 use bailiwick_types::store::{ReadStore, StoreError, Table};
-use bailiwick_types::{Minute, Name, RecordId, ShardId, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Minute, Name, RecordId, ShardId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::history::History;
@@ -37,10 +37,11 @@ use crate::daily_budget::spend_budget;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::records::removal_budget::{ENDINGS_A_DAY, Removal};
+use crate::records::retracted::Retracted;
 use crate::records::{late_records, tombstones};
 use crate::state::PAGE;
 use crate::state::rows::{Place, SessionRow, parse, read_required, rows_between, write};
-use crate::state::tables::{ENDINGS, NUMBER_REPORTS, sessions};
+use crate::state::tables::{ENDINGS, NUMBER_REPORTS, UNCONFIRMED_REPORTS, sessions};
 
 /// The most endings that are kept for one subject and instant. Only the first is charged, so without
 /// a limit a backend could fill the store for free. An account has only one number to end.
@@ -170,6 +171,23 @@ impl Report {
         !is_derived && !self.is_copy
     }
 
+    /// Returns whether a retraction of phone numbers covers this ending. None covers the deletion of an
+    /// account, or a row whose time of arrival is not that of its event.
+    pub(super) fn is_retracted(
+        &self,
+        store: &dyn ReadStore,
+        subject: &SubjectPseudonym,
+    ) -> Result<bool, StoreError> {
+        if matches!(
+            self.cause,
+            Cause::Deletion | Cause::DeletedRecord | Cause::Overflow
+        ) {
+            return Ok(false);
+        }
+        let minute = self.at.minute;
+        Retracted::read(store)?.has_event(store, subject, Category::Phone, minute, self.stored_at)
+    }
+
     /// Returns whether an edge may have made this row from the vaults' reply about another pseudonym.
     /// It then names that edge, and not the sender of the event.
     fn may_be_second_hand(&self, relays_ids: bool) -> bool {
@@ -270,23 +288,33 @@ pub(super) fn read_all(
     read_table(store, NUMBER_REPORTS, subject, last)
 }
 
-/// Reads a subject's rows up to and including the minute `last` from a table of endings.
+/// Reads a subject's rows up to and including the minute `last` from a table of endings, without the
+/// retracted ones.
 pub(super) fn read_table(
     store: &dyn ReadStore,
     table: Table,
     subject: &SubjectPseudonym,
     last: Minute,
 ) -> Result<Vec<Report>, StoreError> {
-    let mut reports = read_rows(store, table, subject, last)?;
+    let unretracted = |table| {
+        let mut reports = Vec::new();
+        for report in read_rows(store, table, subject, last)? {
+            if !report.is_retracted(store, subject)? {
+                reports.push(report);
+            }
+        }
+        Ok::<_, StoreError>(reports)
+    };
+    let mut reports = unretracted(table)?;
     let lacks_tag = |report: &Report| matches!(report.cause, Cause::Record(_, None));
     if reports.iter().any(lacks_tag) {
-        let notes = without_void(store, read_rows(store, NUMBER_REPORTS, subject, last)?)?;
+        let notes = without_void(store, unretracted(NUMBER_REPORTS)?)?;
         earlier_records::add_tags(&mut reports, &notes);
     }
     Ok(reports)
 }
 
-/// Works like [`read_table`], but takes no tags from notes.
+/// Works like [`read_table`], but includes retracted rows, and takes no tags from notes.
 pub(super) fn read_rows(
     store: &dyn ReadStore,
     table: Table,
@@ -712,8 +740,8 @@ pub(crate) fn forget(
     subject: &SubjectPseudonym,
 ) -> Result<(), StoreError> {
     let erased = tombstones::read(machine.reader(), subject)?;
-    let mut reports = read_all(machine.reader(), subject, LAST_MINUTE)?;
-    let mut waiting = unconfirmed::read_all(machine.reader(), subject, LAST_MINUTE)?;
+    let mut reports = read_rows(machine.reader(), NUMBER_REPORTS, subject, LAST_MINUTE)?;
+    let mut waiting = read_rows(machine.reader(), UNCONFIRMED_REPORTS, subject, LAST_MINUTE)?;
     reports.retain(|report| tombstones::covers(erased, report.at));
     waiting.retain(|report| tombstones::covers(erased, report.at));
     let minutes = reports

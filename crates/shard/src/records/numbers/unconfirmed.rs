@@ -103,7 +103,9 @@ pub(super) fn add(
 ) -> Result<(), StoreError> {
     let key = report.key(subject);
     if let Some(known) = rows::read::<Report>(machine.reader(), UNCONFIRMED_REPORTS, &key)? {
-        if !Thieves::read(machine.reader())?.may_have_sent(&known) {
+        if !Thieves::read(machine.reader())?.may_have_sent(&known)
+            && !known.is_retracted(machine.reader(), subject)?
+        {
             return Ok(());
         }
         remove(machine, subject, &known)?;

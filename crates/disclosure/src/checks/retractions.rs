@@ -1,0 +1,45 @@
+//! Part of step 6 of a release: decides which records a selection may lack because they were retracted
+//! (docs/explanation/cryptography.md section 21).
+//!
+//! Nothing here is a vault's word. The approver's own trust file names the reviewers, its own copy of the
+//! log says when a retraction was in effect, and the edge has signed when a record was stored.
+
+use bailiwick_envelope::retraction::{Retraction, RetractionAction, RetractionState};
+
+use crate::follower::LogFollower;
+use crate::trust::JurisdictionTrust;
+
+/// The retractions to which a reviewer of each committee has agreed. By default there are none.
+#[derive(Clone, Debug, Default)]
+pub struct SignedRetractions(Vec<Retraction>);
+
+impl SignedRetractions {
+    /// Keeps those of the retractions that a vault has shown whose signatures verify.
+    pub fn verify(shown: Vec<RetractionState>, trust: &JurisdictionTrust) -> Self {
+        let is_signed = |state: &RetractionState| {
+            let signers = state.decisions.iter().filter_map(|(decision, _)| {
+                let roster = trust.roster();
+                let person = roster.reviewer(decision.role, decision.slot, &decision.reviewer)?;
+                Some((decision, person.clone()))
+            });
+            let retraction = &state.retraction;
+            retraction.jurisdiction == trust.jurisdiction()
+                && retraction.is_signed(RetractionAction::Agree, trust.origin(), signers)
+        };
+        let signed = shown.into_iter().filter(is_signed);
+        Self(signed.map(|state| state.retraction).collect())
+    }
+
+    /// Returns those that the log had put into effect, and not undone, before the leaf `index`.
+    pub(crate) fn in_effect_at(&self, follower: &LogFollower, index: u64) -> Vec<Retraction> {
+        let is_in_effect = |retraction: &&Retraction| {
+            let id = retraction.id();
+            follower
+                .retraction_markers()
+                .iter()
+                .rfind(|(at, marker)| *at < index && marker.is_of(id))
+                .is_some_and(|(_, marker)| marker.phase.hides_records())
+        };
+        self.0.iter().filter(is_in_effect).cloned().collect()
+    }
+}

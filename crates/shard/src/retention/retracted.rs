@@ -1,0 +1,235 @@
+//! Counts the records of a retraction, and deletes them once it can no longer be undone.
+//!
+//! Unlike an erasure, this leaves no tombstone, and ends no earlier phone number. Records that a hold, an
+//! open request or the policy's minimum keeps are looked at again each day.
+
+use std::collections::BTreeMap;
+
+use bailiwick_envelope::block::SealedRecord;
+use bailiwick_envelope::leaf::LeafContent;
+use bailiwick_envelope::retraction::{
+    RETRACTION_DELAY, RetractedCount, Retraction, RetractionState,
+};
+use bailiwick_envelope::schedule::DAY;
+use bailiwick_types::limits::HEADER_CLOCK_SKEW;
+use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{Digest, SubjectPseudonym, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use super::guard::Guard;
+use super::subject_erasure::note_open_requests;
+use super::subject_records::known_terms;
+use super::{RECHECK_HELD, RECORDS_PER_STEP, count_deleted, erase};
+use crate::clock_jump::deletion_time;
+use crate::keys::certificates;
+use crate::keys::erasures::is_dropped;
+use crate::machine::{Machine, Stop};
+use crate::records::indexes;
+use crate::records::removal_budget::Removal;
+use crate::records::retracted::Retracted;
+use crate::state::PAGE;
+use crate::state::rows::{
+    PlacedRecord, SessionRow, corrupt, decode_rows_by_id, parse, read_required, rows_between,
+    statistics, write,
+};
+use crate::state::tables::{Position, RETRACTION_PASSES, records, sessions};
+
+/// The most batches that a count reads in one partition, so that it answers in time.
+const COUNTED_BATCHES: usize = 128;
+
+/// A key period, and the key of the last record that was examined in it.
+type Cursor = (u32, Vec<u8>);
+
+/// The progress of a pass over a retraction's records.
+#[derive(Default, Serialize, Deserialize)]
+struct PassRow {
+    due: Timestamp,
+    after: Cursor,
+    has_kept: bool,
+}
+
+/// Examines up to [`RECORDS_PER_STEP`] records of the next key period that has any from the retraction's
+/// time. Returns those that it covers, and the cursor behind them, or `None` at the end.
+fn next_batch(
+    store: &dyn ReadStore,
+    retraction: &Retraction,
+    after: &Cursor,
+) -> Result<Option<(Vec<PlacedRecord>, Cursor)>, StoreError> {
+    let filter = &retraction.filter;
+    let times = Retracted::default();
+    for (period, _) in statistics(store)? {
+        if period < after.0 || is_dropped(store, period)? {
+            continue;
+        }
+        let table = records(period);
+        let mut last = if period == after.0 {
+            after.1.clone()
+        } else {
+            Vec::new()
+        };
+        let (mut covered, mut room) = (Vec::new(), RECORDS_PER_STEP);
+        // This key is shorter than a session's, so the scan starts just before the cursor's session.
+        let first_session = last.get(..3).unwrap_or_default().to_vec();
+        for row in rows_between(store, sessions(period), first_session, None, PAGE) {
+            let (number, row) = row?;
+            let session: SessionRow = parse(sessions(period), &row)?;
+            let end = [&number[..], &[u8::MAX; 5]].concat();
+            if end <= last || session.expires_at.plus(HEADER_CLOCK_SKEW) < filter.stored_from {
+                continue;
+            }
+            // Sessions are numbered by log time, from which a header's and a block's time may differ.
+            if filter.stored_until.plus(HEADER_CLOCK_SKEW * 3) < session.opened_at || room == 0 {
+                break;
+            }
+            let from = number.max(last.clone());
+            for row in rows_between(store, table, from, Some(end), PAGE).take(room) {
+                let (key, row) = row?;
+                let record = SealedRecord::from_row(&row).map_err(|_| corrupt(table))?;
+                let position = Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?;
+                if let Some(at) = times.stored_at(store, (period, position))?
+                    && retraction.covers(&record.subject, record.category, record.minute, at)
+                {
+                    covered.push((position, record));
+                }
+                (last, room) = (key, room - 1);
+            }
+        }
+        if room < RECORDS_PER_STEP {
+            return Ok(Some((covered, (period, last))));
+        }
+    }
+    Ok(None)
+}
+
+/// Counts the records of this partition that a retraction covers.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn count(store: &dyn ReadStore, retraction: &Retraction) -> Result<RetractedCount, StoreError> {
+    let mut count = RetractedCount::default();
+    let mut after = Cursor::default();
+    for _ in 0..COUNTED_BATCHES {
+        let Some((covered, next)) = next_batch(store, retraction, &after)? else {
+            return Ok(count);
+        };
+        count.records += covered.len() as u64;
+        after = next;
+    }
+    count.has_more = true;
+    Ok(count)
+}
+
+/// Schedules the deletion of a retraction's records for seven days after it took effect in this group.
+pub(crate) fn schedule(
+    machine: &mut Machine<'_>,
+    state: &RetractionState,
+) -> Result<(), StoreError> {
+    let effective_at = state.effective_at.unwrap_or(machine.stamp);
+    let pass = PassRow {
+        due: effective_at.plus(RETRACTION_DELAY),
+        ..PassRow::default()
+    };
+    write(
+        machine.store,
+        RETRACTION_PASSES,
+        &state.retraction.id().0,
+        &pass,
+    )
+}
+
+pub(crate) fn cancel(machine: &mut Machine<'_>, state: &RetractionState) -> Result<(), StoreError> {
+    machine
+        .store
+        .delete(RETRACTION_PASSES, &state.retraction.id().0)
+}
+
+/// Returns a retraction whose records wait for deletion at `now`.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn next_due(store: &dyn ReadStore, now: Timestamp) -> Result<Option<Digest>, StoreError> {
+    let rows = store.scan_prefix(RETRACTION_PASSES, &[], usize::MAX)?;
+    if rows.is_empty() || known_terms(store, now)?.is_err() {
+        return Ok(None);
+    }
+    let now = deletion_time(store, now)?;
+    let passes: Vec<(Digest, PassRow)> = decode_rows_by_id(RETRACTION_PASSES, &rows, Digest)?;
+    let mut due = passes.into_iter().filter(|(_, pass)| pass.due <= now);
+    Ok(due.next().map(|(id, _)| id))
+}
+
+/// Continues the pass over a retraction's records, and returns how many it deleted.
+pub(crate) fn step(machine: &mut Machine<'_>, retraction: &Retraction) -> Result<u32, Stop> {
+    let terms = known_terms(machine.reader(), machine.stamp)??;
+    note_open_requests(machine)?;
+    let id = retraction.id();
+    let now = machine.deletion_time();
+    let mut pass: PassRow = read_required(machine.reader(), RETRACTION_PASSES, &id.0)?;
+    let Some((covered, next)) = next_batch(machine.reader(), retraction, &pass.after)? else {
+        if pass.has_kept {
+            let again = PassRow {
+                due: now.plus(RECHECK_HELD),
+                ..PassRow::default()
+            };
+            write(machine.store, RETRACTION_PASSES, &id.0, &again)?;
+        } else {
+            machine.store.delete(RETRACTION_PASSES, &id.0)?;
+        }
+        return Ok(0);
+    };
+    let mut guard = Guard::new(machine.reader(), now);
+    let mut gone = Vec::new();
+    for (position, record) in covered {
+        let days = terms.map_or(0, |terms| terms.of(record.category).min);
+        if now < record.minute.start().plus(DAY * days) || guard.keeps(&record)? {
+            pass.has_kept = true;
+        } else {
+            gone.push((position, record));
+        }
+    }
+    let period = next.0;
+    let room = Removal::Retraction.remaining(machine)? as usize;
+    if gone.len() > room {
+        gone.truncate(room);
+        pass.due = now.plus(DAY);
+    } else {
+        pass.after = next;
+    }
+    // The count is at most `RECORDS_PER_STEP`, so it fits.
+    let deleted = gone.len() as u32;
+    if deleted > 0 {
+        Removal::Retraction.charge(machine, deleted)?;
+        delete(machine, period, &gone)?;
+    }
+    write(machine.store, RETRACTION_PASSES, &id.0, &pass)?;
+    Ok(deleted)
+}
+
+/// Deletes records of one period. Its index stays valid, because the log names the entries that are gone.
+fn delete(machine: &mut Machine<'_>, period: u32, gone: &[PlacedRecord]) -> Result<(), StoreError> {
+    let mut by_subject = BTreeMap::<SubjectPseudonym, Vec<PlacedRecord>>::new();
+    for placed in gone {
+        by_subject
+            .entry(placed.1.subject)
+            .or_default()
+            .push(placed.clone());
+    }
+    let mut indexed = Vec::new();
+    for (subject, own) in &by_subject {
+        indexed.push(indexes::capture_entries(
+            machine.reader(),
+            subject,
+            period,
+            own,
+        )?);
+    }
+    erase(machine, period, gone)?;
+    let records = gone.len() as u64;
+    count_deleted(machine, records)?;
+    let kid = certificates::period(machine.reader(), period)?.kid;
+    machine.log(LeafContent::Swept { kid, records })?;
+    for (subject, entries) in by_subject.keys().zip(indexed) {
+        indexes::log_tombstones(machine, subject, entries)?;
+    }
+    Ok(())
+}
