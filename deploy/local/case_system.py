@@ -51,6 +51,9 @@ def enter() -> str:
     def enter_in(place: str) -> None:
         reply = call(f"requests/{place}?arrival={arrival}&clerk={os.environ['CLERK']}", body)
         print(place, reply["id"], *reply.get("warnings", []), flush=True)
+        for warning in reply.get("warnings", []):
+            if warning["code"] == "lead_missing":
+                enter_in(warning["jurisdiction"])
 
     entered = kept.get("entered_order")
     if not entered and not (FOLDER / "entered").exists():
@@ -96,7 +99,7 @@ def wait_and_open(arrival: str) -> None:
         time.sleep(1)
 
 
-def write_answer(outline: str, parts: Any, answer: Path) -> None:
+def write_answer(arrival: str, outline: str, parts: Any, answer: Path) -> None:
     if not parts or any(part["status"] == "open" for part in parts):
         sys.exit("the order is withdrawn or unfinished")
     opened = [part["request"] for part in parts if part["status"] == "opened"]
@@ -108,9 +111,8 @@ def write_answer(outline: str, parts: Any, answer: Path) -> None:
         disclose("package", *first, *others, "--outline", file, "--out", answer)
         return
     answer.mkdir()
-    for part in parts:
-        letter = call(f"letters/{part['jurisdiction']}/{part['request']}", {"kind": "letter"})
-        (answer / f"{part['jurisdiction']}.txt").write_text(letter["text"], encoding="utf-8")
+    for letter in call(f"arrivals/{arrival}/statement", {"kind": "letter"})["files"]:
+        (answer / letter["name"]).write_text(letter["text"], encoding="utf-8")
 
 
 def send(arrival: str) -> None:
@@ -119,7 +121,7 @@ def send(arrival: str) -> None:
     markers = [FOLDER / f"sent-{request['id']}" for request in due]
     if not all(marker.exists() for marker in markers):
         with tempfile.TemporaryDirectory(dir=FOLDER) as scratch:
-            write_answer(case["outline"], parts, Path(scratch, "answer"))
+            write_answer(arrival, case["outline"], parts, Path(scratch, "answer"))
             subprocess.run([*sys.argv[2:], Path(scratch, "answer")], check=True)
     for marker in markers:
         marker.touch()

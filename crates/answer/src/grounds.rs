@@ -54,6 +54,8 @@ pub struct Grounds {
     pub is_for_identity: bool,
     /// Whether the request lapsed because it was not completed in time.
     pub is_unfinished: bool,
+    /// Whether no other reply is due, although the letter speaks only of a part of the order.
+    pub is_only_reply: bool,
 }
 
 impl Grounds {

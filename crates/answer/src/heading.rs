@@ -62,7 +62,7 @@ impl Heading {
             body,
             signatory: &self.signatory,
         };
-        letter.write(language)
+        letter.text(language)
     }
 }
 
@@ -87,7 +87,12 @@ pub struct PlainLetter<'a> {
 
 impl PlainLetter<'_> {
     /// Formats the letter as plain text, with the marks that [`crate::pdf::print_letter`] lays out.
+    #[deprecated(note = "only `bailiwick_casework::gate` writes to an authority")]
     pub fn write(&self, language: Language) -> String {
+        self.text(language)
+    }
+
+    fn text(&self, language: Language) -> String {
         let head = [
             underline(&self.sender.join("\n"), '-'),
             self.addressee.to_owned(),

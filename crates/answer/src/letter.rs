@@ -46,11 +46,14 @@ pub enum Letter {
 
 impl Letter {
     /// Renders the letter as plain text in `language`.
+    #[deprecated(note = "only `bailiwick_casework::gate` writes to an authority")]
+    #[allow(deprecated, reason = "one writer builds on another")]
     pub fn write(&self, heading: &Heading, language: Language) -> String {
         self.write_with(heading, &Grounds::default(), language)
     }
 
     /// Renders the letter as plain text in `language`. A refusal states these grounds.
+    #[deprecated(note = "only `bailiwick_casework::gate` writes to an authority")]
     pub fn write_with(&self, heading: &Heading, grounds: &Grounds, language: Language) -> String {
         heading.letter(
             language,
@@ -93,7 +96,7 @@ impl Letter {
                 let disclosed = text::REFUSAL;
                 refusal(*code, false, language.of(disclosed))
             }
-            Self::RefusalOfPart(code) => refusal(*code, true, only_for_part(language)),
+            Self::RefusalOfPart(code) => refusal(*code, true, &grounds.about_part(language)),
             Self::Questions(questions) => {
                 let asked = text::QUESTIONS_BEFORE_CAN_CARRY;
                 let kept = text::QUESTIONS_UNTIL_ANSWER_WILL;
@@ -104,7 +107,9 @@ impl Letter {
                 vec![say(asked), listed.join("\n"), say(kept)]
             }
             Self::NoData => vec![text::no_data(language, &search)],
-            Self::NoDataForPart => vec![text::no_data_for_part(language, &search)],
+            Self::NoDataForPart => {
+                vec![grounds.with_promise(&text::no_data_for_part(language, &search), language)]
+            }
             Self::NobodyFound => {
                 let searched = text::nobody_found(language, &search);
                 let covers = language.of(text::COVERED);
@@ -132,7 +137,22 @@ impl Letter {
     }
 }
 
-/// Returns the sentences which say that a letter or form concerns only part of an order.
+impl Grounds {
+    /// Returns the sentences which say that a letter or form concerns only part of an order.
+    pub fn about_part(&self, language: Language) -> String {
+        self.with_promise(language.of(text::ONLY_PART), language)
+    }
+
+    /// Adds the promise to answer the rest of the order, unless no other reply is due.
+    fn with_promise(&self, sentence: &str, language: Language) -> String {
+        if self.is_only_reply {
+            return sentence.to_owned();
+        }
+        format!("{sentence} {}", language.of(text::REST_SEPARATELY))
+    }
+}
+
+/// Works like [`Grounds::about_part`], if a further reply is due.
 pub fn only_for_part(language: Language) -> &'static str {
     language.of(text::CONCERNS_ONLY_PART_ORDER)
 }

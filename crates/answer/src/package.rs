@@ -122,6 +122,7 @@ pub struct Package {
 ///
 /// # Errors
 /// Returns [`PackageError`] if a file cannot be serialised.
+#[deprecated(note = "only `bailiwick_casework::gate` writes to an authority")]
 pub fn package(
     heading: &Heading,
     cover: &Cover,

@@ -1,5 +1,6 @@
 //! Tests the documents that an authority receives: refusal letters in every language, the European
 //! form, and the answer package.
+#![allow(deprecated, reason = "these tests check the writers behind the gate")]
 #![allow(clippy::unwrap_used, reason = "a failed unwrap is a failed test")]
 
 use bailiwick_answer::authenticity::CertificateText;

@@ -168,6 +168,27 @@ shapes! {
         pub outline: String,
     }
 
+    /// All that an authority is sent about an order without opened records.
+    #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[non_exhaustive]
+    pub struct OrderStatement {
+        /// The subject line of the message.
+        pub subject: String,
+        /// The letters. Send them all under these names, because other names or another number of files
+        /// can show where the records are.
+        pub files: Vec<StatementFile>,
+    }
+
+    /// One letter of a statement.
+    #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+    #[non_exhaustive]
+    pub struct StatementFile {
+        /// The file's name.
+        pub name: String,
+        /// The whole letter.
+        pub text: String,
+    }
+
     /// The result of one of an order's searches.
     #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(deny_unknown_fields)]
@@ -264,6 +285,13 @@ impl OrderPart {
     /// Links a request to the arrival with its order.
     pub fn new(request: RequestId, arrival: Digest) -> Self {
         Self { request, arrival }
+    }
+}
+
+impl StatementFile {
+    /// Creates a file from its name and its text.
+    pub fn new(name: String, text: String) -> Self {
+        Self { name, text }
     }
 }
 

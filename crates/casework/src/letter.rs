@@ -1,11 +1,12 @@
 //! The letter that refuses an order or asks questions about it, and the form of Annex III of Regulation (EU) 2023/1543.
 //!
-//! [`Draft`] writes the text for both the intake desk and the command line. [`write()`] first decides what to say, from
+//! A [`Content`] says what to write, and [the gate](crate::gate) writes it. For the command line, [`content`] derives it from
 //! the state of the request and from what a clerk has stated.
 
 mod draft;
 #[cfg(test)]
 mod tests;
+mod writer;
 
 use bailiwick_answer::attribution::{nobody_named, none_fits};
 use bailiwick_answer::impossibility::Certificate;
@@ -22,9 +23,11 @@ use bailiwick_types::{Name, RequestState, Timestamp};
 
 use crate::correspondence::OrderSaid;
 use crate::correspondence::coverage::Coverage;
+use crate::holds::coverage::Preserved;
 use crate::profile::Profile;
 
-pub use draft::Draft;
+pub use draft::{Content, Draft};
+pub use writer::Form;
 
 /// The clerk's options for a letter. Everything else is derived from the order and the request.
 #[derive(Clone, Debug, Default)]
@@ -60,10 +63,11 @@ pub struct Letter {
     pub warnings: Vec<&'static str>,
 }
 
-/// Writes the letter or the form that a clerk asks for.
+/// Writes the letter or the form that a clerk asks for, without the gate's checks.
 ///
 /// # Errors
-/// [`Failure`] when the order and the request do not belong together, or there is nothing to tell the authority.
+/// As [`content`].
+#[deprecated(note = "use `gate::say`")]
 pub fn write(
     profile: &Profile,
     request: &LetterRequest,
@@ -71,6 +75,30 @@ pub fn write(
     view: Option<&RequestView>,
     coverage: &Coverage,
 ) -> Result<Letter, Failure> {
+    let policies: Vec<Policy> = view
+        .into_iter()
+        .flat_map(|view| [view.request.forum, view.request.jurisdiction])
+        .filter_map(|jurisdiction| profile.policy(jurisdiction, None).ok())
+        .collect();
+    let policies: Vec<&Policy> = policies.iter().collect();
+    let (content, warnings) = content(profile, request, order, view, coverage, &policies)?;
+    let text = content.write(true).text;
+    Ok(Letter { text, warnings })
+}
+
+/// Describes the letter or the form that a clerk asks for. Also returns the warnings that the clerk
+/// should read before sending it.
+///
+/// # Errors
+/// [`Failure`] when the order and the request do not belong together, or there is nothing to tell the authority.
+pub fn content<'a>(
+    profile: &Profile,
+    request: &'a LetterRequest,
+    order: &'a OrderSaid,
+    view: Option<&'a RequestView>,
+    coverage: &'a Coverage,
+    policies: &'a [&'a Policy],
+) -> Result<(Content<'a>, Vec<&'static str>), Failure> {
     if let Some(view) = view {
         order.check_is_of(view)?;
     }
@@ -80,12 +108,6 @@ pub fn write(
     if let Some(received) = request.received {
         heading.received_at = received;
     }
-    let policies: Vec<Policy> = view
-        .into_iter()
-        .flat_map(|view| [view.request.forum, view.request.jurisdiction])
-        .filter_map(|jurisdiction| profile.policy(jurisdiction, None).ok())
-        .collect();
-    let policies: Vec<&Policy> = policies.iter().collect();
     let draft = Draft {
         heading,
         language,
@@ -94,7 +116,7 @@ pub fn write(
         view,
         coverage,
         gaps: &request.gaps,
-        policies: &policies,
+        policies,
     };
     let entered = view
         .and_then(|view| view.case.as_ref())
@@ -106,30 +128,33 @@ pub fn write(
         warnings.push("the request has not been refused yet: do not send the letter before it is");
     }
     let later_users = request.later_users.iter();
-    let other_users: Vec<String> = request
+    let mut sentences: Vec<String> = request
         .other_users
         .iter()
         .map(|(address, accounts)| nobody_named(language, *address, *accounts))
         .chain(later_users.map(|(address, accounts)| none_fits(language, *address, *accounts)))
         .collect();
-    let written = if request.annex_iii {
-        let explanation = request.explanation.iter().chain(&other_users);
-        let explanation = explanation
-            .cloned()
-            .reduce(|all, next| format!("{all} {next}"));
-        let certificate = certificate?.unwrap_or(Certificate::Production);
-        draft.form(certificate, explanation.as_deref(), request.preserved)
-    } else {
-        if matches!(certificate, Ok(Some(_))) {
-            warnings
-                .push("a European order is answered with the form of Annex III: add --annex-iii");
+    let mut form = None;
+    if request.annex_iii {
+        if let Some(explanation) = &request.explanation {
+            sentences.insert(0, explanation.clone());
         }
-        draft.letter_with(&other_users)
-    };
-    Ok(Letter {
-        text: written.text,
+        form = Some(Form {
+            certificate: certificate?.unwrap_or(Certificate::Production),
+            is_preserved: request.preserved,
+            holds: Preserved::Unclear,
+        });
+    } else if matches!(certificate, Ok(Some(_))) {
+        warnings.push("a European order is answered with the form of Annex III: add --annex-iii");
+    }
+    Ok((
+        Content {
+            draft,
+            sentences,
+            form,
+        },
         warnings,
-    })
+    ))
 }
 
 /// Returns the type of European order for an instrument, or `None` if the instrument is unknown.

@@ -20,6 +20,8 @@
 //! letter_case     records under a UUID in another letter case
 //! review          requests under review, as reviewers and clerks see them
 //! standing        what may be said: the missing requests, a final answer, a denial
+//! gate            the one way in which anything is written for an authority
+//! sources         gathering the facts for that gate
 //! tasks           what remains to be done in a case, by whom and by when
 //! holds           preserving records from deletion
 //! erasure         erasing a user's records at their request
@@ -60,6 +62,7 @@ pub mod erasure;
 pub mod files;
 pub mod form_times;
 pub mod found;
+pub mod gate;
 pub mod holds;
 pub mod intake_notes;
 pub mod keys;
@@ -82,6 +85,7 @@ pub mod report;
 pub mod review;
 pub mod same_case;
 pub mod search;
+pub mod sources;
 pub mod standing;
 pub mod submission;
 mod summary;

@@ -2,7 +2,7 @@
 //! exceeds. Approvers report only the number of a failed rule.
 
 use bailiwick_answer::limits::Limits;
-use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::case::CaseView;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_policy::Policy;
 use bailiwick_policy::vocabulary::DataCategory;
@@ -35,8 +35,7 @@ impl<'a> RequestPolicies<'a> {
     }
 
     /// Returns the stricter limits of the two policies, as the rules apply them.
-    pub(crate) fn limits(&self, view: &RequestView) -> Limits {
-        let request = &view.request;
+    pub(crate) fn limits(&self, request: &DisclosureRequest, case: Option<&CaseView>) -> Limits {
         let both = [self.forum, self.custody];
         // A search is judged by the category of its order, which the request does not show.
         if request.purpose == Purpose::Search {
@@ -55,9 +54,7 @@ impl<'a> RequestPolicies<'a> {
                 ..Limits::default()
             };
         }
-        let instrument = view
-            .case
-            .as_ref()
+        let instrument = case
             .zip(self.forum.law())
             .and_then(|(case, law)| law.instruments.get(&case.ticket.instrument));
         let terms = instrument.and_then(|instrument| instrument.terms(self.category(request)));

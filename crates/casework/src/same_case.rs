@@ -1,13 +1,17 @@
 //! Finds the requests that share an authority and a file number, without telling that number to a
 //! jurisdiction that may not have it.
 
+use std::time::Duration;
+
 use bailiwick_api::request::{FindNamed, ListRequests, RequestList, RequestSummary};
-use bailiwick_client::intake::list_requests;
+use bailiwick_client::intake::{list_requests, read_request};
 use bailiwick_client::{Cluster, SendError, calls};
+use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_policy::{Policy, is_same_reference};
-use bailiwick_types::{Jurisdiction, ShardId};
+use bailiwick_types::{Jurisdiction, RequestState, ShardId};
 use futures::future::join_all;
+use tokio::time::timeout;
 
 use crate::last_address::Origin;
 use crate::losses::READ_TIMEOUT;
@@ -16,6 +20,8 @@ use crate::losses::READ_TIMEOUT;
 const PAGE: u32 = 1000;
 /// The number of pages after which the list counts as incomplete, so that a vault cannot keep the caller busy.
 const PAGES: usize = 1000;
+/// How long an entry waits for a jurisdiction that can only add a warning.
+const WARNING_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Returns the requests in `place` that have the authority and the file number of `view`, except
 /// `view` itself. Another jurisdiction than its own lists all its requests, and they are compared here.
@@ -69,6 +75,46 @@ pub fn may_share_order(first: &RequestView, second: &RequestView) -> bool {
     signed(first) == signed(second)
 }
 
+/// Returns whether the rights panel has refused a request, instead of passing it on.
+pub fn is_refused_by_panel(view: &RequestView) -> bool {
+    view.state == RequestState::Refused
+        && view.case.iter().any(|case| {
+            let mut votes = case.panel.iter();
+            case.has_panel() && votes.any(|vote| matches!(vote.decision, Decision::Refuse(_)))
+        })
+}
+
+/// Returns those of `places` whose rights panel has refused a request for the order of `view`. One
+/// that does not answer in time is left out, because the gate checks again before any denial.
+pub(crate) async fn panel_refusals(
+    cluster: &Cluster,
+    view: &RequestView,
+    places: Vec<Jurisdiction>,
+) -> Vec<Jurisdiction> {
+    let refusal = |place| async move {
+        let list = others_of_case(cluster, place, view).await.ok()?;
+        for summary in list.requests {
+            if summary.state == RequestState::Refused {
+                let other = read_request(cluster, place, summary.id).await.ok()?;
+                if may_share_order(view, &other) && is_refused_by_panel(&other) {
+                    return Some(place);
+                }
+            }
+        }
+        None
+    };
+    let looks: Vec<_> = places
+        .into_iter()
+        .map(|place| timeout(WARNING_TIMEOUT, refusal(place)))
+        .collect();
+    join_all(looks)
+        .await
+        .into_iter()
+        .flatten()
+        .flatten()
+        .collect()
+}
+
 /// Returns the jurisdictions that do not accept `view`'s order.
 pub fn refusing_places<'a>(
     policies: impl IntoIterator<Item = &'a Policy>,
@@ -89,7 +135,7 @@ pub async fn silent_places(
     places.retain(|place| *place != view.request.jurisdiction);
     let probes = places.into_iter().map(|place| async move {
         let listing = list_requests(cluster, place, None, 1, false);
-        let reply = tokio::time::timeout(READ_TIMEOUT, listing).await;
+        let reply = timeout(READ_TIMEOUT, listing).await;
         (!matches!(reply, Ok(Ok(_)))).then_some(place)
     });
     join_all(probes).await.into_iter().flatten().collect()

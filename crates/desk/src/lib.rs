@@ -15,8 +15,8 @@
 //! ```text
 //! service   openapi reload routes
 //! tasks     announcements backup order_book reminders
-//! calls     accounts arrivals assignments authorities call_backs cases erasures found holds mail
-//!           missing_parts objections office order_case orders pending preservations reports
+//! calls     accounts arrivals assignments authorities call_backs cases erasures found holds letters
+//!           mail missing_parts objections office order_case orders pending preservations reports
 //!           requests scans signers todo user_notice yearly_report
 //! shared    access entry_reply inbox_keys last_views others_requests own_register voided
 //! store     inbox
@@ -43,6 +43,7 @@ mod holds;
 mod inbox;
 mod inbox_keys;
 mod last_views;
+mod letters;
 mod mail;
 mod missing_parts;
 mod objections;

@@ -1,5 +1,5 @@
-//! Gathers the facts from which `bailiwick_casework::standing` decides which requests an order lacks,
-//! and whether a denial may be written. The desk looks the accounts up at each entry, whoever calls it.
+//! Gathers the facts from which `bailiwick_casework::standing` decides which requests an order lacks.
+//! The desk looks the accounts up at each entry, whoever calls it.
 //!
 //! # Security
 //! A jurisdiction that does not accept the order is asked only if it has just reported records of these
@@ -8,13 +8,11 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use axum::http::StatusCode;
 use bailiwick_api::desk::{AskedHoldings, EnterRequest, Nothing, OfArrival, RecordPlaces};
-use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::plan::Demand;
 use bailiwick_casework::same_case::refusing_places;
 use bailiwick_casework::standing::{
-    Finding, MissingChoice, MissingPart, Obstacle, PartStanding, Stage, Whereabouts, standing,
+    Finding, MissingChoice, MissingPart, PartStanding, Stage, Whereabouts, standing,
 };
 use bailiwick_client::intake::read_request;
 use bailiwick_daemon::access::Post;
@@ -332,69 +330,6 @@ impl Desk {
             .await?;
         // The desk cannot tell whether the caller has already entered those requests.
         Ok(Vec::new())
-    }
-
-    /// Refuses a letter that would deny the records of a request falsely or too early. The flag says
-    /// whether its order is unread, and `others` are the order's other requests.
-    pub(super) fn check_denial(
-        &self,
-        view: &RequestView,
-        is_unread: bool,
-        order: &OrderSaid,
-        others: &[RequestView],
-    ) -> Result<(), Problem> {
-        let conflict =
-            |code, reason: &str| Problem::new(StatusCode::CONFLICT, "request", code, reason);
-        let (place, now) = (view.request.jurisdiction, clock::now());
-        let own = PartStanding::of(view, &order.targets, is_unread, now)
-            .ok_or_else(|| conflict("no_letter", &Obstacle::Refused.to_string()))?;
-        let mut parts = PartStanding::of_others(others, &order.targets, now);
-        let mut needs = self.inbox.part((place, view.id)).needs;
-        needs.retain(|place| {
-            !parts
-                .iter()
-                .any(|part| (part.jurisdiction, part.is_search) == (*place, own.is_search))
-        });
-        let mut has_mail = false;
-        if let Some((id, case, _)) = self.inbox.of_request(place, view.id) {
-            let mut searches = case.searches.iter();
-            if searches.any(|search| search.request == view.id && search.fits_somebody()) {
-                return Err(conflict("no_letter", "the search has found somebody"));
-            }
-            needs = case
-                .missing_parts()
-                .iter()
-                .map(|part| part.jurisdiction)
-                .collect();
-            parts.extend(case.taken_back(&[others, std::slice::from_ref(view)].concat()));
-            has_mail = self.inbox.is_held_by_mail(id);
-        }
-        parts.extend(
-            needs
-                .into_iter()
-                .map(|place| PartStanding::missing(place, own.is_search)),
-        );
-        let checked = standing(&Whereabouts::default(), &parts, has_mail).check_denial(Some(own));
-        checked.map_err(|obstacle| {
-            let (code, remedy) = match obstacle {
-                Obstacle::Uncompared => (
-                    "not_compared",
-                    ": a colleague states that on the request's page",
-                ),
-                Obstacle::Missing(_) => (
-                    "part_open",
-                    ": enter it there, or leave that part out of its case",
-                ),
-                Obstacle::OtherPart(_) => ("part_open", ": answer the whole order in one letter"),
-                Obstacle::UnreadMail => ("unread_mail", ": a clerk reads it on the case's page"),
-                Obstacle::Unchecked => ("no_letter", ": enter it again as the next generation"),
-                Obstacle::Undecided
-                | Obstacle::Refused
-                | Obstacle::Unread
-                | Obstacle::NotEntered => ("no_letter", ""),
-            };
-            conflict(code, &format!("{obstacle}{remedy}"))
-        })
     }
 }
 

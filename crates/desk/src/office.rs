@@ -1,45 +1,33 @@
-//! The desk's HTTP handlers for clerks' work other than entering orders: letters, and previews of the
-//! records that an order would match.
+//! The desk's HTTP handlers for clerks' work other than entering orders: the headings of letters, and previews of
+//! the records that an order would match.
 //!
 //! Statements about a case are signed by the person who makes them, and are handled in `requests`
 //! and `signers`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use axum::http::StatusCode;
-use bailiwick_answer::impossibility::Certificate;
+use bailiwick_answer::Heading;
 use bailiwick_answer::reply::is_wrongly_entered;
-use bailiwick_answer::{Heading, Reply};
-use bailiwick_api::desk::{
-    AskedHoldings, LetterKind, LetterPart, LetterText, Nothing, OfRequest, OfficeDetail, OfficePart,
-};
+use bailiwick_api::desk::{AskedHoldings, Nothing, OfRequest, OfficeDetail, OfficePart};
 use bailiwick_api::moment::Moment;
 use bailiwick_api::schema::{Described, Object, Schemas};
 use bailiwick_casework::confirmations::ConfirmationLookup;
 use bailiwick_casework::correspondence::OrderSaid;
-use bailiwick_casework::correspondence::coverage::Coverage;
 use bailiwick_casework::correspondence::language::registered_language;
 use bailiwick_casework::display_name::display_name;
-use bailiwick_casework::holds::coverage::Preserved;
 use bailiwick_casework::last_address::{LastAddresses, Origin};
-use bailiwick_casework::letter::Draft;
 use bailiwick_casework::lookup::{LookupReply, Spellings};
 use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::mail::is_mail;
-use bailiwick_casework::reading::{has_skipped_checks, wait_for_reading};
+use bailiwick_casework::reading::has_skipped_checks;
 use bailiwick_casework::review::views;
-use bailiwick_casework::same_case::{refusing_places, silent_places};
-use bailiwick_casework::standing::is_denial;
 use bailiwick_client::holdings::AskedAccounts;
-use bailiwick_client::holds::read_holds;
 use bailiwick_client::intake::{Intake, read_request, scope_line};
-use bailiwick_client::search::search_gaps;
 use bailiwick_daemon::access::Post;
 use bailiwick_daemon::clock;
-use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
-use bailiwick_policy::{ErrorCause, Policy, Register};
+use bailiwick_policy::{ErrorCause, Register};
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::{PseudonymKey, named_pseudonym};
 use bailiwick_types::limits::{SCOPE_LINES, TEXT_BYTES};
@@ -148,103 +136,6 @@ impl Desk {
 pub(super) fn title(register: &Register, authority: &Name) -> String {
     let title = register.titles().get(authority).map(String::as_str);
     display_name(authority, title)
-}
-
-pub(super) async fn letter(
-    desk: Call<Desk>,
-    asked: OfRequest,
-    part: LetterPart,
-) -> Result<LetterText, Problem> {
-    write_letter(&desk, asked, &part, Reply::about).await
-}
-
-/// Only the recipient sees a search's result, so the desk takes the clerk's word that it is empty,
-/// unless the case has that result.
-pub(super) async fn nobody_found(
-    desk: Call<Desk>,
-    asked: OfRequest,
-    part: LetterPart,
-) -> Result<LetterText, Problem> {
-    write_letter(&desk, asked, &part, Reply::nobody_found).await
-}
-
-async fn write_letter(
-    desk: &Call<Desk>,
-    asked: OfRequest,
-    part: &LetterPart,
-    reply: fn(&RequestView, bailiwick_answer::Language) -> Option<Reply>,
-) -> Result<LetterText, Problem> {
-    desk.home_shard(asked.jurisdiction).await?;
-    let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
-    let order = desk.order_said(asked).await?;
-    let (view, is_unread) = wait_for_reading(&desk.cluster, view).await;
-    let language = desk.letter_language(part.language.as_deref(), &order, &view)?;
-    let reply = reply(&view, language).ok_or_else(|| {
-        let reason = if is_wrongly_entered(&view) {
-            "members refused how the request was entered, and not the order: enter it again"
-        } else if view.state.is_pending() {
-            "the request has not been decided yet: its `waits_for` says what is missing"
-        } else {
-            "nothing in its state is for the authority to be told"
-        };
-        Problem::new(StatusCode::CONFLICT, "request", "no_letter", reason)
-    })?;
-    let policies: Vec<&Policy> = desk.policies.values().map(|file| &file.policy).collect();
-    let unasked = desk.inbox.part((asked.jurisdiction, view.id)).unasked;
-    let mut places: Vec<Jurisdiction> = desk.custodies.keys().copied().collect();
-    let mut dispensable = refusing_places(policies.iter().copied(), &view);
-    dispensable.extend(&unasked.named);
-    let case = desk.inbox.of_request(asked.jurisdiction, asked.request);
-    let left_out = case
-        .map(|(_, case, _)| case.mail.versions.whereabouts.left_out.clone())
-        .unwrap_or_default();
-    dispensable.extend(&left_out);
-    dispensable.retain(|place| places.contains(place));
-    let silent = silent_places(&desk.cluster, &view, dispensable).await;
-    places.retain(|place| !silent.contains(place));
-    let custody = desk.custodies.get(&asked.jurisdiction);
-    let key = custody.map(|custody| &custody.pseudonyms);
-    let (mut coverage, others) =
-        Coverage::find_with_others(&desk.cluster, &view, &order, key, &places).await?;
-    if is_denial(&view) || reply.code == RefusalCode::DataNotHeld {
-        desk.check_denial(&view, is_unread, &order, &others)?;
-        if !left_out.is_empty() {
-            coverage.leave_out_jurisdiction();
-        }
-    }
-    coverage.unasked = unasked;
-    let gaps = search_gaps(&desk.cluster, &view).await?;
-    let draft = Draft {
-        heading: desk.heading(&view),
-        language,
-        reply,
-        order: &order,
-        view: Some(&view),
-        coverage: &coverage,
-        gaps: &gaps,
-        policies: &policies,
-    };
-    let other_users = desk.other_users(asked, language);
-    Ok(match part.kind {
-        LetterKind::Letter => draft.letter_with(&other_users),
-        LetterKind::AnnexIii => {
-            let explanation = (!other_users.is_empty()).then(|| other_users.join(" "));
-            let holds = read_holds(&desk.cluster, asked.jurisdiction).await?;
-            let preserved = Preserved::of(&view.request, &holds, clock::now());
-            draft.form_with(certificate(&view)?, explanation.as_deref(), preserved)
-        }
-    })
-}
-
-/// Returns the kind of European order that a request is for.
-fn certificate(view: &RequestView) -> Result<Certificate, Problem> {
-    view.case
-        .as_ref()
-        .and_then(|case| Certificate::of(&case.ticket.instrument))
-        .ok_or_else(|| {
-            let reason = "Annex III applies only to European orders: send a letter instead";
-            Problem::input("kind", "no_form", reason)
-        })
 }
 
 /// The meaning of marking a request's last task as done.

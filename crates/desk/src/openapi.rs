@@ -40,6 +40,12 @@ fn add_schemas(components: &mut Value) {
     *warnings = schemas.of::<Vec<WarningLine>>();
     warnings["description"] =
         "What may need attention. Present only in the reply to entering a request.".into();
+    let lacks_findings = &mut components["RequestDetail"]["properties"]["lacks_findings"];
+    *lacks_findings = schemas.of::<bool>();
+    lacks_findings["description"] =
+        "Whether the order must be entered again with complete findings. Present only \
+        in the reply to reading a request, and only if it is true."
+            .into();
     if let (Some(all), Value::Object(more)) =
         (components.as_object_mut(), schemas.into_components())
     {

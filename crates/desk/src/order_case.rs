@@ -3,17 +3,18 @@
 use std::collections::BTreeSet;
 
 use bailiwick_answer::Language;
+use bailiwick_answer::order::Outline;
 use bailiwick_api::cases::{OfOrderCase, OrderCase, OrderPart, SearchToNote};
 use bailiwick_api::desk::{Nothing, OfArrival, OfRequest, RequestDetail};
-use bailiwick_casework::disclose::thefts::may_lack_records;
+use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::found::FoundFile;
-use bailiwick_casework::losses;
-use bailiwick_casework::reading::wait_for_reading;
+use bailiwick_casework::gate::Notes;
 use bailiwick_casework::review::views;
-use bailiwick_casework::whole_order::{DoubtfulEvents, OrderRequest, SearchSummary, WholeOrder};
+use bailiwick_casework::sources::Sources;
+use bailiwick_casework::whole_order::{SearchSummary, WholeOrder};
 use bailiwick_client::intake::read_request;
-use bailiwick_client::search::search_gaps;
 use bailiwick_daemon::access::Post;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_policy::{Order, Policy};
 use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
@@ -133,33 +134,61 @@ pub(super) async fn note_search(
     Ok(Nothing {})
 }
 
+impl Desk {
+    /// Returns where the facts about an order come from.
+    pub(super) fn sources<'a>(
+        &'a self,
+        policies: &'a [&'a Policy],
+        order: &'a OrderSaid,
+    ) -> Sources<'a> {
+        Sources {
+            cluster: &self.cluster,
+            policies,
+            keys: self.pseudonym_keys(),
+            order,
+        }
+    }
+
+    /// Returns what the case `id` knows beyond its requests, which are among `views`.
+    pub(super) fn notes(&self, id: Digest, case: &Case, views: &[RequestView]) -> Notes {
+        let mut standing = case.standing();
+        standing.add_taken_back(&case.taken_back(views));
+        let places = &case.mail.versions.whereabouts;
+        Notes {
+            missing: standing.missing().to_vec(),
+            // A jurisdiction that refuses the order can be left out only if it has records.
+            left_out: &places.left_out - &places.refusing,
+            contradiction: None,
+            has_unread_mail: self.inbox.is_held_by_mail(id),
+        }
+    }
+}
+
 pub(super) async fn read(desk: Call<Desk>, asked: OfOrderCase) -> Result<OrderCase, Problem> {
-    let arrival = desk.inbox.get(asked.arrival).ok_or_else(no_case)?;
+    let (requests, outline) = outline(&desk, asked.arrival, asked.language.as_deref()).await?;
+    let mut case = OrderCase::default();
+    for view in &requests {
+        let mut detail = views::unsignable(view);
+        desk.add_own_facts(&mut detail);
+        desk.mark_voided(view, &mut detail);
+        case.requests.push(detail);
+    }
+    case.outline = serde_json::to_string(&outline).expect("an outline's keys are numbers");
+    Ok(case)
+}
+
+/// Returns the requests of the case `id`, and the outline of its answer.
+pub(super) async fn outline(
+    desk: &Call<Desk>,
+    id: Digest,
+    language: Option<&str>,
+) -> Result<(Vec<RequestView>, Outline), Problem> {
+    let arrival = desk.inbox.get(id).ok_or_else(no_case)?;
     let latest = arrival.current_entries().next_back().ok_or_else(no_case)?;
     if !covers(&desk.reach(&desk.caller, Post::Clerk)?, &arrival) {
         return Err(forbidden(
             "the order has a request in a jurisdiction in which you are not a clerk",
         ));
-    }
-    let mut case = OrderCase::default();
-    let mut requests = Vec::new();
-    for entry in arrival.current_entries() {
-        let view = read_request(&desk.cluster, entry.jurisdiction, entry.request).await?;
-        let (view, is_unread) = wait_for_reading(&desk.cluster, view).await;
-        let mut detail = views::unsignable(&view);
-        desk.add_own_facts(&mut detail);
-        desk.mark_voided(&view, &mut detail);
-        case.requests.push(detail);
-        requests.push(OrderRequest {
-            key: &desk.custody(entry.jurisdiction)?.pseudonyms,
-            gaps: search_gaps(&desk.cluster, &view).await?,
-            may_lack_records: may_lack_records(&desk.cluster, &view).await?,
-            losses: losses::of_result(&desk.cluster, &view).await?,
-            events: DoubtfulEvents::read(&desk.cluster, &view).await?,
-            is_closed: !desk.inbox.is_due((entry.jurisdiction, entry.request)),
-            is_unread,
-            view,
-        });
     }
     let order = desk
         .order_said(OfRequest {
@@ -167,23 +196,27 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfOrderCase) -> Result<OrderCa
             request: latest.request,
         })
         .await?;
-    let first = &requests[0].view;
-    let language = desk.letter_language(asked.language.as_deref(), &order, first)?;
     let policies: Vec<&Policy> = desk.policies.values().map(|file| &file.policy).collect();
+    let sources = desk.sources(&policies, &order);
+    let mut requests = Vec::new();
+    for entry in arrival.current_entries() {
+        let view = read_request(&desk.cluster, entry.jurisdiction, entry.request).await?;
+        let key = &desk.custody(entry.jurisdiction)?.pseudonyms;
+        let is_closed = !desk.inbox.is_due((entry.jurisdiction, entry.request));
+        requests.push(sources.request(view, key, is_closed).await?);
+    }
+    let mut facts = sources.for_answer(&requests).await?;
+    facts.notes = Some(desk.notes(id, &arrival, &facts.requests));
+    let first = &requests[0].view;
     let whole = WholeOrder {
         heading: desk.heading(first),
-        language,
+        language: desk.letter_language(language, &order, first)?,
         order: &order,
         requests: &requests,
         searches: &arrival.searches,
         policies: &policies,
     };
-    let mut outline = whole.outline();
+    let mut outline = whole.outline_for(&facts);
     outline.add_unasked(|part| desk.inbox.part((part.jurisdiction, part.request)).unasked);
-    let entered: Vec<_> = requests.iter().map(|it| it.view.clone()).collect();
-    let mut standing = arrival.standing();
-    standing.add_taken_back(&arrival.taken_back(&entered));
-    standing.complete(&mut outline);
-    case.outline = serde_json::to_string(&outline).expect("an outline's keys are numbers");
-    Ok(case)
+    Ok((facts.requests, outline))
 }

@@ -10,6 +10,7 @@ use bailiwick_api::desk::{
 };
 use bailiwick_api::order::{DecidePanel, StateCase};
 use bailiwick_api::request::Decide;
+use bailiwick_api::schema::{Described, Schemas};
 use bailiwick_casework::review::queue::{
     categorise, categorise_last_addresses, is_last_address_traffic, page_size, queue_page,
 };
@@ -22,9 +23,11 @@ use bailiwick_envelope::keys::SignatureError;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_policy::lead::Leads;
+use bailiwick_policy::next_step::missing_finding;
 use bailiwick_service::http::{Call, Problem, check_signature, signed};
 use bailiwick_types::limits::TEXT_BYTES;
 use bailiwick_types::{Jurisdiction, Name, RequestId, ShardId};
+use serde::Serialize;
 
 use super::Desk;
 use super::access::attributed;
@@ -105,7 +108,23 @@ pub(super) async fn list(desk: Call<Desk>, part: ListPart) -> Result<ListReply, 
     })
 }
 
-pub(super) async fn read(desk: Call<Desk>, asked: WatchRequest) -> Result<RequestDetail, Problem> {
+/// The reply to reading a request. `RequestDetail` is released, and cannot get a further field.
+#[derive(Serialize)]
+pub(super) struct RequestReply {
+    #[serde(flatten)]
+    detail: RequestDetail,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    lacks_findings: bool,
+}
+
+impl Described for RequestReply {
+    /// The document adds `lacks_findings` to `RequestDetail`, so that generated clients keep that type.
+    fn schema(schemas: &mut Schemas) -> serde_json::Value {
+        schemas.of::<RequestDetail>()
+    }
+}
+
+pub(super) async fn read(desk: Call<Desk>, asked: WatchRequest) -> Result<RequestReply, Problem> {
     let jurisdiction = asked.jurisdiction;
     let request = asked.request;
     desk.home_shard(jurisdiction).await?;
@@ -117,7 +136,11 @@ pub(super) async fn read(desk: Call<Desk>, asked: WatchRequest) -> Result<Reques
     detail.contact = desk.contact_to_call(&view);
     desk.add_own_facts(&mut detail);
     desk.mark_voided(&view, &mut detail);
-    Ok(detail)
+    let lacks_findings = missing_finding(&view).is_some();
+    Ok(RequestReply {
+        detail,
+        lacks_findings,
+    })
 }
 
 pub(super) async fn withdraw(

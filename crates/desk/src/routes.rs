@@ -8,9 +8,9 @@ use bailiwick_service::http::{Route, get, post};
 
 use super::Desk;
 use super::{
-    accounts, arrivals, assignments, authorities, call_backs, cases, erasures, found, holds, mail,
-    objections, office, order_case, orders, own_register, pending, reports, requests, signers,
-    todo, user_notice, yearly_report,
+    accounts, arrivals, assignments, authorities, call_backs, cases, erasures, found, holds,
+    letters, mail, objections, office, order_case, orders, own_register, pending, reports,
+    requests, signers, todo, user_notice, yearly_report,
 };
 
 /// Returns all of the desk's routes.
@@ -106,6 +106,12 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "readOrderCase",
             "Read all requests of an arrival's order, with the outline of the one letter that answers it.",
             order_case::read,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/statement",
+            "writeStatement",
+            "Write all letters that a finished order without opened records calls for, with the names of their files.",
+            letters::statement,
         ),
         post(
             "/v1/arrivals/{arrival}/searches",
@@ -399,7 +405,7 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "/v1/letters/{jurisdiction}/{request}",
             "writeLetter",
             "Write the letter that a refused, incomplete, expired or empty request calls for.",
-            office::letter,
+            letters::letter,
         ),
         post(
             "/v1/letters/{jurisdiction}/{request}/sent",
@@ -465,7 +471,7 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "/v1/letters/{jurisdiction}/{request}/nobody-found",
             "writeThatNobodyWasFound",
             "Draft the letter which says that a search has found nobody, and names what it could not search.",
-            office::nobody_found,
+            letters::nobody_found,
         ),
         post(
             "/v1/erasures/{jurisdiction}",

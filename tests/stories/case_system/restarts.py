@@ -180,8 +180,8 @@ def refusal(work: Path) -> None:
         for person in ["gina", "hugo"]:
             command(person, "panel", "refuse", request, "--code", "overbroad", "--yes")
         answer = order.finish([], "DE")
-    assert [file.name for file in answer.iterdir()] == ["DE.txt"]
-    letter = (answer / "DE.txt").read_text(encoding="utf-8")
+    assert [file.name for file in answer.iterdir()] == ["letter.txt"]
+    letter = (answer / "letter.txt").read_text(encoding="utf-8")
     assert "refused-1" in letter and "mehr Daten" in letter, letter
 
 
@@ -190,7 +190,7 @@ def no_data(work: Path) -> None:
         order.check_waits()
         order.vouch("DE")
         answer = order.finish([], "DE")
-    letter = (answer / "DE.txt").read_text(encoding="utf-8")
+    letter = (answer / "letter.txt").read_text(encoding="utf-8")
     assert "empty-1" in letter and "Anordnung: keine Daten" in letter, letter
 
 

@@ -220,12 +220,13 @@ impl Story<'_> {
         self.decide_hold("dora", &hold, "extends").await?;
         self.is_in(STATE, "Extended").await?;
 
-        // The second account has records in FR, which allows no holds.
+        // FR allows no holds. Only the second account has records there, which the letter must not show.
         browser.open(&confirmation).await?;
-        let kept = format!("Kennungen: {}. Die Sicherung dauert bis", PRESERVED.0);
+        let accounts = format!("{}, {}", PRESERVED.0, ABROAD.0);
+        let kept = format!("Kennungen: {accounts}. Die Sicherung dauert bis");
         self.is_in(LETTER_TEXT, &kept).await?;
-        let lost = format!("alle gesichert sind: {}.", ABROAD.0);
-        self.is_in(LETTER_TEXT, &lost).await?;
+        let reservation = format!("Datensätze speichern: {accounts}.");
+        self.is_in(LETTER_TEXT, &reservation).await?;
         self.inspect("confirmation of a preservation").await?;
         self.submit("form[action$='/confirmation'] button").await?;
 

@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_answer::order::{Outline, print};
+use bailiwick_answer::order::Outline;
 use bailiwick_answer::pdf::text_of;
+use bailiwick_casework::gate::Statement;
 use bailiwick_client::intake::read_request;
 use bailiwick_devcluster::layout::{BACKEND, INTAKE, RECIPIENT};
 use bailiwick_envelope::case::RequestView;
@@ -108,6 +109,10 @@ impl<'a> DeskCase<'a> {
     }
 }
 
+fn printed(outline: &Outline) -> Vec<u8> {
+    Statement::from_outline(outline, &[]).into_bytes()
+}
+
 fn text(pdf: &[u8]) -> anyhow::Result<String> {
     Ok(text_of(pdf).context("a PDF")?.replace('\n', " "))
 }
@@ -177,7 +182,7 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
 
     let empty = tokio::sync::Mutex::new(empty);
     let denial = eventually("the approvers to read the order", PATIENCE, || async {
-        let letter = text(&print(&empty.lock().await.outline().await?, &[]).bytes)?;
+        let letter = text(&printed(&empty.lock().await.outline().await?))?;
         ensure!(letter.contains("found no last address"), "{letter}");
         Ok(Some(letter))
     })
@@ -291,5 +296,18 @@ async fn with_records_abroad(cluster: &Running) -> anyhow::Result<()> {
     ensure!(!abroad.is_final(&entered).await?);
     abroad.settle(&["US"]).await?;
     ensure!(abroad.is_final(&entered).await?);
+    let whole = "request letter 2026/193 --order order-signed.json --whole-order --jurisdiction DE --language en";
+    abroad
+        .case
+        .types(INTAKE, &format!("{whole} --out part.pdf"))
+        .await?;
+    let by_command = std::fs::read(abroad.case.folder().join("part.pdf"))?;
+    for letter in [by_command, printed(&abroad.outline().await?)] {
+        let letter = text(&letter)?;
+        ensure!(
+            letter.contains("Partial answer") && letter.contains("only some of the jurisdictions"),
+            "{letter}"
+        );
+    }
     Ok(())
 }

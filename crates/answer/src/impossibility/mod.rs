@@ -52,6 +52,7 @@ const INDENT: &str = "    ";
 impl Impossibility {
     /// Renders the form as plain text in `language`, with the marks that
     /// [`crate::pdf::print_letter`] lays out.
+    #[deprecated(note = "only `bailiwick_casework::gate` writes to an authority")]
     pub fn write(&self, heading: &Heading, language: Language) -> String {
         let lines = Lines(language);
         let addressee = [

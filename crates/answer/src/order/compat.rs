@@ -6,7 +6,7 @@
 use bailiwick_types::{RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::{Outline, Part, Target};
+use super::{NO_REQUEST, Outline, Part, Target};
 use crate::cover::Period;
 use crate::heading::Heading;
 use crate::language::Language;
@@ -28,6 +28,8 @@ pub(super) struct OutlineFile {
     losses: Vec<Period>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     unsearched_before: Option<Timestamp>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    leaves_out_places: bool,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -59,6 +61,7 @@ impl From<Outline> for OutlineFile {
             may_lack_records: outline.may_lack_records,
             losses: outline.losses,
             unsearched_before: outline.unsearched_before,
+            leaves_out_places: outline.leaves_out_places,
         }
     }
 }
@@ -66,6 +69,8 @@ impl From<Outline> for OutlineFile {
 impl From<OutlineFile> for Outline {
     fn from(mut file: OutlineFile) -> Self {
         for part in &mut file.parts {
+            // Release 1.5.0 marks such a part by giving it no targets.
+            part.is_unmentioned |= part.request == NO_REQUEST && part.targets.is_empty();
             part.searched_at = file
                 .heading
                 .searched_at
@@ -85,6 +90,7 @@ impl From<OutlineFile> for Outline {
             may_lack_records: file.may_lack_records,
             losses: file.losses,
             unsearched_before: file.unsearched_before,
+            leaves_out_places: file.leaves_out_places,
         }
     }
 }

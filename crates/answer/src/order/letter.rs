@@ -28,8 +28,9 @@ use crate::texts::order_letter as text;
 const PARAGRAPHS_WITH_SIGNATURE: usize = 3;
 
 /// Prints the letter. An enclosure is left out unless the outline lists its request as opened.
+#[deprecated(note = "only `bailiwick_casework::gate` writes to an authority")]
 pub fn print(outline: &Outline, enclosures: &[Enclosure]) -> PrintedPdf {
-    OrderLetter::new(outline, enclosures, None).print()
+    OrderLetter::new(&outline.mentioned(), enclosures, None).print()
 }
 
 /// Prints the `answer.pdf` of the package for `request`. Its certificate lists `files`.
@@ -149,7 +150,7 @@ impl<'a> OrderLetter<'a> {
         document.letterhead(&heading.sender);
         document.paragraph(&heading.authority);
         document.paragraph(&language.date(heading.written_at));
-        document.title(self.say(if is_partial {
+        document.title(self.say(if is_partial || outline.leaves_out_places {
             words::PARTIAL_TITLE
         } else {
             words::TITLE
@@ -235,7 +236,10 @@ impl<'a> OrderLetter<'a> {
             (!texts.is_empty()).then(|| texts.join(" "))
         };
         let paragraphs = [
-            paragraph(&[(is_partial, words::PARTIAL)]),
+            paragraph(&[
+                (is_partial, words::PARTIAL),
+                (outline.leaves_out_places, words::SOME_PLACES),
+            ]),
             paragraph(&[
                 (self.has(names_place), words::COVERAGE),
                 (outline.period.is_some(), words::PERIOD_END),

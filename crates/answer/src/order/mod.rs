@@ -35,6 +35,7 @@ use crate::record::AnswerRecord;
 use crate::retention::RetentionLimit;
 
 use compat::OutlineFile;
+#[allow(deprecated, reason = "the path stays for earlier callers")]
 pub use letter::print;
 pub(crate) use letter::print_package;
 pub use outcome::{Outcome, outcomes};
@@ -70,6 +71,8 @@ pub struct Outline {
     pub losses: Vec<Period>,
     /// The start of the period, if the order asks for everything on record and the policy allows less.
     pub unsearched_before: Option<Timestamp>,
+    /// Whether a jurisdiction that accepts the order is left out on purpose. It is written only if it is set.
+    pub leaves_out_places: bool,
 }
 
 /// An account, a phone number or an IP address that an order names.
@@ -115,16 +118,14 @@ pub struct Part {
     /// The jurisdictions that could not be asked for that address. It is written only if there are any.
     #[serde(default, skip_serializing_if = "Unasked::is_empty")]
     pub unasked: Unasked,
+    /// Whether only the clerks may know of it, so that the letter leaves it out. It is written only if it is set.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_unmentioned: bool,
     /// How far it has come.
     pub status: Status,
 }
 
 impl Part {
-    /// Returns whether it is missing and stands for no target, so that only the clerks learn of it.
-    fn is_unmentioned(&self) -> bool {
-        self.request == NO_REQUEST && self.targets.is_empty()
-    }
-
     /// Returns whether it has ended without a release, because the vaults had no records for it. A search
     /// without a result has [`Self::searched_at`] only in that case.
     pub fn has_no_records(&self) -> bool {
@@ -259,8 +260,16 @@ impl Outline {
             searched_at: None,
             last_address: None,
             unasked: Unasked::default(),
+            is_unmentioned: false,
             status: Status::Open,
         });
+    }
+
+    /// Returns the outline without the parts that only the clerks may know of.
+    pub fn mentioned(&self) -> Self {
+        let mut outline = self.clone();
+        outline.parts.retain(|part| !part.is_unmentioned);
+        outline
     }
 
     /// Notes where each request that has found no last address could not ask. The cover of opened
@@ -285,6 +294,7 @@ impl Outline {
         let has_request = |position: &usize| {
             self.parts.iter().any(|other| {
                 !other.is_search
+                    && !other.is_unmentioned
                     && other.jurisdiction == part.jurisdiction
                     && other.targets.contains(position)
             })

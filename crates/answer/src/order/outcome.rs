@@ -159,7 +159,7 @@ impl TargetInOrder<'_> {
         let is_denial = |outcome: &Outcome| outcome.denial().is_some();
         let is_compared = parts
             .iter()
-            .any(|part| part.is_compared && self.is_in(part));
+            .any(|part| part.is_compared && !part.is_unmentioned && self.is_in(part));
         if !is_compared && outcomes.iter().any(is_denial) {
             outcomes.retain(|outcome| !is_denial(outcome));
             outcomes.insert(Outcome::Open);
@@ -168,7 +168,7 @@ impl TargetInOrder<'_> {
             // The clerk enters an order's accounts only after its search.
             let is_early = parts
                 .iter()
-                .any(|part| self.outline.is_unfinished(part) && !part.is_unmentioned());
+                .any(|part| self.outline.is_unfinished(part) && !part.is_unmentioned);
             outcomes.insert(if is_early {
                 Outcome::Open
             } else {
@@ -227,7 +227,7 @@ impl TargetInOrder<'_> {
     /// Returns the parts that a jurisdiction decides on, with their positions.
     fn parts_in(&self, place: Jurisdiction) -> impl Iterator<Item = (usize, &Part)> + Clone {
         let parts = self.outline.parts.iter().enumerate();
-        parts.filter(move |(_, part)| part.jurisdiction == place && !part.is_unmentioned())
+        parts.filter(move |(_, part)| part.jurisdiction == place && !part.is_unmentioned)
     }
 
     fn in_jurisdiction(&self, place: Jurisdiction) -> Vec<Outcome> {

@@ -34,6 +34,7 @@ pub(super) fn describe(
         targets: (0..targets.len()).collect(),
         is_narrowed: false,
         is_narrower_repeat: false,
+        is_unmentioned: false,
         // Both committees have released the request, whichever of its accounts have records.
         is_compared: true,
         retention: Vec::new(),
@@ -54,6 +55,7 @@ pub(super) fn describe(
         may_lack_records: false,
         losses: Vec::new(),
         unsearched_before: cover.unsearched_before,
+        leaves_out_places: false,
     };
     let mut cover = cover.clone();
     if cover.custody.is_none() {

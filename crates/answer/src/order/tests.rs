@@ -1,5 +1,5 @@
 //! Tests of the statements about each target, and of the printed letter.
-
+#![allow(deprecated, reason = "these tests check the writers behind the gate")]
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
 mod first_page;
@@ -44,6 +44,7 @@ fn outline(parts: Vec<Part>) -> Outline {
         may_lack_records: false,
         losses: Vec::new(),
         unsearched_before: None,
+        leaves_out_places: false,
     }
 }
 
@@ -55,6 +56,7 @@ fn part(place: &str, targets: &[usize], status: Status) -> Part {
         targets: targets.iter().copied().collect(),
         is_narrowed: false,
         is_narrower_repeat: false,
+        is_unmentioned: false,
         is_compared: true,
         retention: Vec::new(),
         searched_at: None,

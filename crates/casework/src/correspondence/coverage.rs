@@ -93,6 +93,19 @@ impl Coverage {
         key: Option<&PseudonymKey>,
         places: &[Jurisdiction],
     ) -> Result<(Self, Vec<RequestView>), CallFailure> {
+        let (coverage, mut others) = Self::find_in_case(cluster, view, order, key, places).await?;
+        others.retain(|other| may_share_order(view, other));
+        Ok((coverage, others))
+    }
+
+    /// Works like [`Self::find`], and also returns the other requests with the same authority and file number.
+    pub(crate) async fn find_in_case(
+        cluster: &Cluster,
+        view: &RequestView,
+        order: &OrderSaid,
+        key: Option<&PseudonymKey>,
+        places: &[Jurisdiction],
+    ) -> Result<(Self, Vec<RequestView>), CallFailure> {
         let mut others = Vec::new();
         let mut coverage = Self::within_order(view, order, key);
         coverage.may_lack_records = may_lack_records(cluster, view).await?;
@@ -125,7 +138,7 @@ impl Coverage {
             for summary in list.requests {
                 let other = read_request(cluster, jurisdiction, summary.id).await?;
                 coverage.other_parts = coverage.other_parts.max(classify(view, &other));
-                others.extend(may_share_order(view, &other).then_some(other));
+                others.push(other);
             }
         }
         Ok((coverage, others))
@@ -282,7 +295,7 @@ pub(crate) fn is_covered_by(view: &RequestView, lines: &[&ScopeLine], order: &Or
 }
 
 /// Says what another request for the same order means for a letter about `view`.
-fn classify(view: &RequestView, other: &RequestView) -> OtherParts {
+pub(crate) fn classify(view: &RequestView, other: &RequestView) -> OtherParts {
     if was_answered(other) || other.state.is_open() {
         return OtherParts::Answerable;
     }

@@ -616,7 +616,7 @@ impl Answer {
         if self.opens_matched_logins {
             other_ports::keep_matched_logins(&mut cover, &mut records);
         }
-        let made = bailiwick_answer::package::package(
+        let made = crate::gate::package(
             &self.heading,
             &cover,
             self.language,

@@ -152,7 +152,6 @@ pub fn zipped(package: &Path) -> std::io::Result<Vec<u8>> {
 #[cfg(test)]
 mod tests {
     use bailiwick_answer::cover::Cover;
-    use bailiwick_answer::package::package;
     use bailiwick_answer::{Heading, Language};
     use bailiwick_daemon::files::create_private_folder;
     use bailiwick_types::Digest;
@@ -175,7 +174,7 @@ mod tests {
         let id = request.to_string();
         let path = folder.join(&id);
         create_private_folder(&path)?;
-        for file in package(
+        for file in crate::gate::package(
             &heading,
             &Cover::default(),
             Language::English,

@@ -1,14 +1,14 @@
 //! Writes the letter that tells an authority which records are preserved, and until when.
 //!
-//! Nobody has approved a disclosure, so the letter names no jurisdiction, and treats a preserved account
-//! without records like any other. An account that it lists as unprotected may be inferred to have some.
+//! Nobody has approved a disclosure, so the letter names no jurisdiction, and reads no look-up. It
+//! follows from the holds alone, which take the same steps with and without records.
 
 use std::collections::BTreeMap;
 
 use bailiwick_answer::Language;
 use bailiwick_client::holdings::Holdings;
 use bailiwick_types::account::{number_or_address, unmarked};
-use bailiwick_types::{Category, Jurisdiction, Timestamp};
+use bailiwick_types::{Category, Timestamp};
 
 use super::coverage::{Cover, HoldCoverage};
 use crate::correspondence::scope_words::name_kinds;
@@ -20,30 +20,31 @@ pub const SUBJECT: [&str; Language::ALL.len()] = text::SUBJECT;
 /// The outcome of a preservation order. It has no `Debug`, because it names people.
 #[derive(Default)]
 pub struct Confirmation {
-    /// The subjects all of whose records are protected, by the time up to which the stored records
+    /// The subjects that a hold protects, by the time up to which the stored records
     /// are covered and the time at which that ends.
     pub preserved: BTreeMap<(Timestamp, Timestamp), Vec<String>>,
-    /// The subjects that have, or may have, unprotected records.
+    /// The subjects that no hold protects.
     pub unprotected: Vec<String>,
+    /// The preserved subjects that lack a hold in some jurisdiction, whether or not they have records there.
+    pub partly_protected: Vec<String>,
     /// Whether a hold still waits for reviewers, so that the letter cannot be written yet.
     pub is_waiting: bool,
 }
 
 impl Confirmation {
-    /// Combines the holds with the lookup. `holdings` is about the accounts among `subjects`.
-    pub fn new(subjects: &[String], coverage: &HoldCoverage, holdings: &Holdings) -> Self {
+    /// Works like [`Self::of`], and ignores the look-up.
+    #[deprecated(note = "use `Confirmation::of`")]
+    pub fn new(subjects: &[String], coverage: &HoldCoverage, _: &Holdings) -> Self {
+        Self::of(subjects, coverage)
+    }
+
+    /// Sorts the `subjects` by what the holds protect.
+    pub fn of(subjects: &[String], coverage: &HoldCoverage) -> Self {
         let mut confirmation = Self::default();
-        let mut accounts = 0..;
         for (position, subject) in subjects.iter().enumerate() {
-            let is_account = number_or_address(subject).is_none();
-            let account = is_account.then(|| accounts.next()).flatten();
-            let has_no_records = |place: &Jurisdiction| {
-                let looked = holdings.looked.get(place).zip(account);
-                looked.is_some_and(|(found, account)| !found.contains(&account))
-            };
             let mut terms: Option<(Timestamp, Timestamp)> = None;
             let mut is_whole = true;
-            for (place, cover) in coverage.subjects.get(position).into_iter().flatten() {
+            for (_, cover) in coverage.subjects.get(position).into_iter().flatten() {
                 match *cover {
                     // Only the earliest times are true of the records in all jurisdictions.
                     Cover::Held { stored_by, until } => {
@@ -52,10 +53,13 @@ impl Confirmation {
                     }
                     Cover::Waiting => confirmation.is_waiting = true,
                     Cover::Nobody => {}
-                    Cover::Open => is_whole &= has_no_records(place),
+                    Cover::Open => is_whole = false,
                 }
             }
-            let names = match terms.filter(|_| is_whole) {
+            if terms.is_some() && !is_whole {
+                confirmation.partly_protected.push(subject.clone());
+            }
+            let names = match terms {
                 Some(terms) => confirmation.preserved.entry(terms).or_default(),
                 None => &mut confirmation.unprotected,
             };
@@ -65,6 +69,7 @@ impl Confirmation {
     }
 
     /// Returns the letter's paragraphs, for an order about these `kinds` of record.
+    #[deprecated(note = "use `gate::say`")]
     pub fn paragraphs(&self, kinds: &[Category], language: Language) -> Vec<String> {
         let kinds = name_kinds(kinds, language);
         let mut paragraphs = Vec::new();
@@ -78,6 +83,12 @@ impl Confirmation {
         let mut subjects = self.preserved.values().flatten();
         if subjects.any(|subject| number_or_address(subject).is_some()) {
             paragraphs.push(language.of(text::BY_SEARCH).to_owned());
+        }
+        if !self.partly_protected.is_empty() {
+            paragraphs.push(text::not_everywhere(
+                language,
+                &list(&self.partly_protected),
+            ));
         }
         if !self.unprotected.is_empty() {
             paragraphs.push(text::unprotected(language, &list(&self.unprotected)));
@@ -107,6 +118,7 @@ fn minute(at: Timestamp, language: Language) -> String {
 
 #[cfg(test)]
 mod tests {
+    #![allow(deprecated, reason = "these tests check the writers behind the gate")]
     use super::*;
 
     const NUMBER: &str = "+33612345678";
@@ -119,39 +131,38 @@ mod tests {
     }
 
     /// Describes an order about a number and an account, with the same covers for both in DE and FR.
-    fn confirmation(covers: [Cover; 2], has_records_in_france: Option<bool>) -> Confirmation {
-        let places: [Jurisdiction; 2] = ["DE", "FR"].map(|code| code.parse().expect("a state"));
+    fn confirmation(covers: [Cover; 2]) -> Confirmation {
+        let places = ["DE", "FR"].map(|code| code.parse().expect("a state"));
         let coverage = HoldCoverage {
             subjects: vec![places.into_iter().zip(covers).collect(); 2],
         };
-        let mut holdings = Holdings::default();
-        let found =
-            has_records_in_france.map(|has| (places[1], has.then_some(0).into_iter().collect()));
-        holdings.looked.extend(found);
-        Confirmation::new(&[NUMBER, "ada"].map(str::to_owned), &coverage, &holdings)
+        Confirmation::of(&[NUMBER, "ada"].map(str::to_owned), &coverage)
     }
 
     #[test]
-    fn a_subject_counts_as_preserved_only_if_no_record_can_be_unprotected() {
-        for (covers, in_france, unprotected) in [
-            ([held(9), held(4)], None, &[][..]),
-            ([held(9), Cover::Nobody], None, &[]),
-            ([held(9), Cover::Open], Some(false), &[NUMBER]),
-            ([held(9), Cover::Open], Some(true), &[NUMBER, "ada"]),
-            ([held(9), Cover::Open], None, &[NUMBER, "ada"]),
-            ([Cover::Nobody, Cover::Open], Some(false), &[NUMBER, "ada"]),
+    fn a_jurisdiction_without_a_hold_gives_every_subject_the_reservation() {
+        for (covers, partly_protected, unprotected) in [
+            ([held(9), held(4)], 0, 0),
+            ([held(9), Cover::Nobody], 0, 0),
+            ([held(9), Cover::Open], 2, 0),
+            ([Cover::Nobody, Cover::Open], 0, 2),
         ] {
-            let confirmation = confirmation(covers, in_france);
-            assert_eq!(confirmation.unprotected, unprotected, "{covers:?}");
+            let confirmation = confirmation(covers);
+            assert_eq!(
+                confirmation.partly_protected.len(),
+                partly_protected,
+                "{covers:?}"
+            );
+            assert_eq!(confirmation.unprotected.len(), unprotected, "{covers:?}");
             assert!(!confirmation.is_waiting);
         }
-        assert!(confirmation([held(9), Cover::Waiting], None).is_waiting);
+        assert!(confirmation([held(9), Cover::Waiting]).is_waiting);
     }
 
     #[test]
     fn the_letter_has_the_earliest_end_and_names_no_jurisdiction() {
         let letter = |covers| {
-            confirmation(covers, Some(false))
+            confirmation(covers)
                 .paragraphs(&[Category::Ip], Language::English)
                 .join(" ")
         };
@@ -164,16 +175,10 @@ mod tests {
             assert!(whole.contains(part), "{part}: {whole}");
         }
         let partial = letter([held(9), Cover::Open]);
-        let (preserved, rest) = partial
-            .split_once("could not preserve")
-            .expect("both lists");
-        assert!(
-            preserved.contains("ada") && !preserved.contains(NUMBER),
-            "{partial}"
-        );
-        assert!(
-            rest.contains(NUMBER) && !partial.contains("FR"),
-            "{partial}"
-        );
+        let (preserved, rest) = partial.split_once("every place").expect("the reservation");
+        for list in [preserved, rest] {
+            assert!(list.contains("+33612345678, ada"), "{partial}");
+        }
+        assert!(!partial.contains("FR") && !whole.contains("every place"));
     }
 }

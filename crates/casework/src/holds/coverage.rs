@@ -136,7 +136,11 @@ impl Preserved {
             })
         };
         let concerns = |hold: &HoldView| {
-            let is_open = hold.phase.holds() || hold.phase == PreservationPhase::Received;
+            // The provider's own hold ends at once if it finds no records, which the form must not show.
+            let is_open = match hold.phase {
+                PreservationPhase::NotAvailable => now < hold.order.expires_at,
+                phase => phase.holds() || phase == PreservationPhase::Received,
+            };
             let mut lines = hold.order.scope.iter();
             is_open
                 && lines.any(|held| {
@@ -161,7 +165,7 @@ impl Preserved {
 }
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use bailiwick_envelope::hold::HoldOrder;
     use bailiwick_envelope::proposal::PreservationTerms;
     use bailiwick_testkit::parties::name;
@@ -173,7 +177,7 @@ mod tests {
     const BOB: SubjectPseudonym = SubjectPseudonym([2; 16]);
 
     /// Returns a hold on all that a request about Ada asks for. It was extended from 50 until 90.
-    fn hold(phase: PreservationPhase) -> HoldView {
+    pub(crate) fn hold(phase: PreservationPhase) -> HoldView {
         let request = view_about(&[ADA]).request;
         let order = HoldOrder {
             jurisdiction: request.jurisdiction,
@@ -238,7 +242,7 @@ mod tests {
 
     #[test]
     fn a_refusal_calls_records_preserved_only_under_the_authoritys_own_hold() {
-        use PreservationPhase::{Extended, Received, Released};
+        use PreservationPhase::{Extended, NotAvailable, Received, Released};
         let mut foreign = hold(Extended);
         foreign.order.authority = name("another-court");
         for (hold, people, expected) in [
@@ -246,6 +250,7 @@ mod tests {
             (hold(Extended), &[ADA, BOB], Preserved::Unclear),
             (hold(Extended), &[BOB], Preserved::No),
             (hold(Received), &[ADA], Preserved::Unclear),
+            (hold(NotAvailable), &[ADA], Preserved::Unclear),
             (hold(Released), &[ADA], Preserved::No),
             (foreign, &[ADA], Preserved::Unclear),
         ] {

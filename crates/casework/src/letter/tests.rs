@@ -1,5 +1,5 @@
 //! Tests of the letters and forms about one request.
-
+#![allow(deprecated, reason = "these tests check the writers behind the gate")]
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 use std::path::Path;
 

@@ -1,6 +1,6 @@
 //! Decides what may be said about an order: which jurisdictions it still needs, whether its answer is
-//! final or held back, and whether a denial may be written. The console, the desk and the commands
-//! gather the facts, and all obey [`standing`]. Nothing here uses a clock, a disk or the network.
+//! final or held back, and whether a denial may be written. [The gate](crate::gate), the planner and the
+//! desk's tasks all obey [`standing`]. Nothing here uses a clock, a disk or the network.
 //!
 //! ```text
 //! part         how far one request has come
@@ -13,7 +13,7 @@
 
 mod part;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod whereabouts;
 
 use bailiwick_answer::order::{Outcome, Outline, outcomes};
@@ -66,6 +66,21 @@ pub enum Obstacle {
     /// No request is known, so nobody has checked the order.
     #[error("the order has not been entered, so it has passed no checks")]
     NotEntered,
+    /// The order's request in its lead jurisdiction is missing, or has not been cleared.
+    #[error("the order has not been cleared in {0}, which is its lead jurisdiction")]
+    Lead(Jurisdiction),
+    /// The rights panel of this jurisdiction has refused a part. A denial for the rest would show where the records are.
+    #[error("the rights panel has refused the order's request in {0}")]
+    Panel(Jurisdiction),
+    /// The result of the search contradicts the denial.
+    #[error("the search has found somebody")]
+    FoundSomebody,
+    /// The request's own answer contradicts the denial.
+    #[error("the request has disclosed records of each of its accounts and kinds")]
+    HasRecords,
+    /// A fact is missing.
+    #[error("the order's look-ups, or the policies that choose its lead, are not at hand")]
+    Unknown,
 }
 
 /// Decides what may be said about an order that has these `parts`.
@@ -95,7 +110,32 @@ pub fn standing(
     }
 }
 
+/// Returns whether the letter of an outline says anything about records.
+pub(crate) fn has_result(outline: &Outline) -> bool {
+    let is_result = |said: &Outcome| {
+        !matches!(
+            said,
+            Outcome::Open | Outcome::Refused | Outcome::NotSearched
+        )
+    };
+    outcomes(outline, &[]).iter().flatten().any(is_result)
+}
+
 impl Standing {
+    /// Describes an order whose `missing` requests are already known.
+    pub(crate) fn new(
+        parts: Vec<PartStanding>,
+        missing: Vec<MissingPart>,
+        has_unread_mail: bool,
+    ) -> Self {
+        Self {
+            parts,
+            missing,
+            left_out: Vec::new(),
+            has_unread_mail,
+        }
+    }
+
     /// Works like [`standing`] for a caller who has only the outline, with its missing parts.
     pub fn of_outline(outline: &Outline, has_unread_mail: bool) -> Self {
         let parts = PartStanding::all_of(outline);
@@ -132,23 +172,14 @@ impl Standing {
     /// Adds the missing requests to the outline of the letter, which makes it a partial answer.
     ///
     /// # Security
-    /// Until the letter states a result, a part that is missing only because of its records stands for no target.
+    /// Until the letter states a result, a part that is missing only because of its records is not mentioned.
     /// The letter about a refusal would otherwise be partial only if there are records.
     pub fn complete(&self, outline: &mut Outline) {
-        let is_result = |said: &Outcome| {
-            !matches!(
-                said,
-                Outcome::Open | Outcome::Refused | Outcome::NotSearched
-            )
-        };
-        let has_result = outcomes(outline, &[]).iter().flatten().any(is_result);
+        let has_result = has_result(outline);
         for part in &self.missing {
             outline.add_missing(part.jurisdiction, part.is_search);
-            if let Some(added) = outline.parts.last_mut()
-                && part.cause == Cause::Records
-                && !has_result
-            {
-                added.targets.clear();
+            if let Some(added) = outline.parts.last_mut() {
+                added.is_unmentioned = part.cause == Cause::Records && !has_result;
             }
         }
     }

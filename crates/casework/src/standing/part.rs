@@ -148,6 +148,16 @@ impl PartStanding {
 
     /// Describes those of `views` that still count, without waiting for the approvers to read them.
     pub fn of_others(views: &[RequestView], targets: &[String], now: Timestamp) -> Vec<Self> {
+        let current = Self::current(views, targets, now);
+        current.into_iter().map(|(_, part)| part).collect()
+    }
+
+    /// Works like [`Self::of_others`], and returns each part after its request.
+    pub(crate) fn current<'v>(
+        views: &'v [RequestView],
+        targets: &[String],
+        now: Timestamp,
+    ) -> Vec<(&'v RequestView, Self)> {
         let describe = |view| Some((view, Self::of(view, targets, false, now)?));
         let all: Vec<(&RequestView, Self)> = views.iter().filter_map(describe).collect();
         let is_replaced = |view: &RequestView| {
@@ -156,7 +166,7 @@ impl PartStanding {
         };
         all.iter()
             .filter(|(view, part)| part.stage.has_result() || !is_replaced(view))
-            .map(|(_, part)| *part)
+            .copied()
             .collect()
     }
 

@@ -1,6 +1,6 @@
 //! Tests of what may be said about an order. The seeded ones compare the letters with the truth, and
 //! with those of a second world that has other records.
-
+#![allow(deprecated, reason = "these tests check the writers behind the gate")]
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
 use bailiwick_answer::impossibility::Certificate;
@@ -37,15 +37,15 @@ fn places() -> [Jurisdiction; 3] {
     ["DE", "FR", "US"].map(|code| code.parse().unwrap())
 }
 
-fn key() -> PseudonymKey {
+pub(crate) fn key() -> PseudonymKey {
     PseudonymKey::new(1, [1; 32])
 }
 
 /// A seeded source of choices.
-struct Dice(u64);
+pub(crate) struct Dice(pub(crate) u64);
 
 impl Dice {
-    fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
+    pub(crate) fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
         self.0 = self
             .0
             .wrapping_mul(6_364_136_223_846_793_005)
@@ -53,13 +53,13 @@ impl Dice {
         choices[(self.0 >> 33) as usize % choices.len()]
     }
 
-    fn toss(&mut self) -> bool {
+    pub(crate) fn toss(&mut self) -> bool {
         self.pick(&[false, true])
     }
 }
 
 /// Returns a typed order's request that has entered the checks, and whose call-back is confirmed.
-fn request(place: Jurisdiction, target: &str, state: RequestState) -> RequestView {
+pub(crate) fn request(place: Jurisdiction, target: &str, state: RequestState) -> RequestView {
     let mut view = view_about(&pseudonyms(&key(), target));
     view.id = RequestId([place.as_str().as_bytes()[0]; 32]);
     view.request.jurisdiction = place;
@@ -97,7 +97,7 @@ fn request(place: Jurisdiction, target: &str, state: RequestState) -> RequestVie
     view
 }
 
-fn assess(view: &mut RequestView, disposition: AssessedDisposition) {
+pub(crate) fn assess(view: &mut RequestView, disposition: AssessedDisposition) {
     let said = Role::ALL.map(|role| Assessment {
         request: view.id,
         role,
@@ -113,14 +113,14 @@ fn assess(view: &mut RequestView, disposition: AssessedDisposition) {
     view.case.as_mut().unwrap().assessments = said.into();
 }
 
-fn order(target: &str) -> OrderSaid {
+pub(crate) fn order(target: &str) -> OrderSaid {
     OrderSaid {
         targets: vec![target.to_owned()],
         ..OrderSaid::default()
     }
 }
 
-fn heading() -> Heading {
+pub(crate) fn heading() -> Heading {
     Heading {
         sender: Vec::new(),
         signatory: Vec::new(),
@@ -582,7 +582,7 @@ fn an_uncleared_order_gets_the_same_letters_with_and_without_records() {
         }
         let order = order(target);
         let (without, letters) = obtainable(&order, &empty, &nowhere);
-        let (mut with, same_letters) = obtainable(&order, &full, &elsewhere);
+        let (with, same_letters) = obtainable(&order, &full, &elsewhere);
         assert_eq!(letters, same_letters, "seed {seed}");
         assert_eq!(outcomes(&without, &[]), outcomes(&with, &[]), "seed {seed}");
         if seed < PRINTED_SEEDS {
@@ -593,8 +593,6 @@ fn an_uncleared_order_gets_the_same_letters_with_and_without_records() {
         }
         // The clerks still learn of every missing part.
         assert_eq!(with.missing().count(), 3 - count, "seed {seed}");
-        with.parts
-            .retain(|part| part.request != RequestId([0; 32]) || !part.targets.is_empty());
-        assert_eq!(without, with, "seed {seed}");
+        assert_eq!(without, with.mentioned(), "seed {seed}");
     }
 }

@@ -43,6 +43,7 @@ use crate::entry::Entered;
 use crate::intake_notes::send_note;
 use crate::last_address::{self, FitError, fit_request};
 use crate::letter_case::cover_other_cases;
+use crate::same_case::panel_refusals;
 use attachments::{SealedAttachments, missing_files_warning};
 
 pub use arrival::add_arrival;
@@ -269,6 +270,13 @@ pub fn submit<'a>(
         warnings.extend(
             restore::restore_warning(cluster, options.trust, &view, &entered.document).await,
         );
+
+        if view.case.is_some() {
+            let mut others: Vec<Jurisdiction> = keys.keys().copied().collect();
+            others.retain(|place| *place != jurisdiction);
+            let refused = panel_refusals(cluster, &view, others).await;
+            warnings.extend(refused.into_iter().map(Warning::PanelRefused));
+        }
 
         let closed = match intake.recall_earlier(&view.request).await {
             Ok(()) => withdraw_unsigned(&intake, jurisdiction, &before.unsigned)

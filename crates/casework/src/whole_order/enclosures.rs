@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use bailiwick_answer::order::{Enclosure, Outline, Part, print};
+use bailiwick_answer::order::{Enclosure, Outline, Part};
 use bailiwick_answer::package::{MANIFEST, Manifest};
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::files::optional;
@@ -14,9 +14,10 @@ use crate::disclose::encryption::AuthorityCertificate;
 use crate::disclose::file_list::{FileList, NamedFile};
 use crate::disclose::findings::{FINDINGS, Findings, RECORDS};
 use crate::disclose::handout::Handout;
+use crate::gate::{ANSWER, Statement};
 
 /// The name of the letter, unless it is encrypted.
-pub const LETTER: &str = "answer.pdf";
+pub const LETTER: &str = ANSWER;
 
 /// The letter that answers a whole order, while its enclosures are collected.
 pub struct OrderLetter<'a> {
@@ -139,10 +140,7 @@ impl<'a> OrderLetter<'a> {
     /// # Errors
     /// As [`Self::finish`].
     pub fn files(self, handout: &Handout, beside: &[NamedFile]) -> Result<Vec<NamedFile>, Failure> {
-        let files = vec![(
-            LETTER.to_owned(),
-            print(self.outline, &self.enclosures).bytes,
-        )];
+        let files = Statement::from_outline(self.outline, &self.enclosures).into_files();
         let list = FileList::new(&self.outline.heading.reference, files.iter().chain(beside));
         let list = serde_json::to_vec_pretty(&list).for_file(Path::new(MANIFEST))?;
         let certificate = self

@@ -37,6 +37,7 @@ use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::subjects;
 use crate::correspondence::coverage::{Coverage, is_covered_by, pseudonyms};
 use crate::found::{FoundError, FoundFile};
+use crate::gate::Facts;
 use crate::letter::Draft;
 use crate::letter_case::one_spelling;
 use crate::standing::{Stage, refusal_of};
@@ -195,8 +196,20 @@ pub struct WholeOrder<'a> {
 }
 
 impl WholeOrder<'_> {
-    /// Describes the order and the state of its requests.
+    /// Describes the order and the state of its requests, as far as the gate lets the authority hear them.
+    pub fn outline_for(&self, facts: &Facts) -> Outline {
+        let mut outline = self.describe(|view| facts.check_heard(view).is_ok());
+        facts.complete(&mut outline);
+        outline
+    }
+
+    /// Describes the order and the state of its requests, without the gate's checks.
+    #[deprecated(note = "use `outline_for`")]
     pub fn outline(&self) -> Outline {
+        self.describe(|_| true)
+    }
+
+    fn describe(&self, is_heard: impl Fn(&RequestView) -> bool) -> Outline {
         let mut targets: Vec<Target> = Vec::new();
         for target in self
             .order
@@ -213,8 +226,12 @@ impl WholeOrder<'_> {
             heading.authority = format!("{}\n{address}", heading.authority);
         }
         let scope = self.order.scope.as_ref().filter(|scope| !scope.is_current);
-        let latest = self.requests.last().map(|it| &it.view.request);
-        let parts = self.parts(&targets);
+        let heard = || self.requests.iter().filter(|it| is_heard(&it.view));
+        let latest = heard().next_back().map(|it| &it.view.request);
+        let mut parts = self.parts(&targets);
+        for part in &mut parts {
+            part.is_unmentioned = heard().all(|it| it.view.id != part.request);
+        }
         // A request that another has replaced says nothing in the letter. A reservation about a refused
         // one would show that it had found no records.
         let has_result = |request: &&OrderRequest<'_>| {
@@ -223,7 +240,7 @@ impl WholeOrder<'_> {
                     && !matches!(part.status, Status::Open | Status::Refused(_))
             })
         };
-        let results = || self.requests.iter().filter(has_result);
+        let results = || heard().filter(has_result);
         let may_lack_records = results().any(|request| request.may_lack_records);
         let losses = results().flat_map(|it| it.losses.clone()).collect();
         Outline {
@@ -239,6 +256,7 @@ impl WholeOrder<'_> {
             may_lack_records,
             losses,
             unsearched_before: scope.and_then(|scope| scope.unsearched_before()),
+            leaves_out_places: false,
             parts,
             targets,
         }
@@ -360,6 +378,7 @@ impl WholeOrder<'_> {
             searched_at: may_deny.then_some(view.logged_at),
             last_address: last_address.map(|line| line.to.start()),
             unasked: Default::default(),
+            is_unmentioned: false,
             status,
         })
     }

@@ -1,5 +1,5 @@
 //! Tests of the outline of an order with several requests.
-
+#![allow(deprecated, reason = "these tests check the writers behind the gate")]
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
 use bailiwick_envelope::Signature;

@@ -1,20 +1,15 @@
-//! Gathers the facts from which [`standing`] decides whether `bailiwick request letter` may say that no
-//! data are held, and explains its refusal.
-
-use std::collections::BTreeSet;
+//! Finds the request and the notes that a denial of `bailiwick request letter` needs, and explains the gate's refusal.
 
 use bailiwick_casework::correspondence::OrderSaid;
-use bailiwick_casework::profile::policies;
-use bailiwick_casework::same_case::refusing_places;
-use bailiwick_casework::standing::{Obstacle, PartStanding, Stage, standing};
-use bailiwick_casework::whole_order::{SearchSummary, find_whereabouts, look_up};
-use bailiwick_client::holdings::AskedAccounts;
+use bailiwick_casework::gate::Notes;
+use bailiwick_casework::sources::{LetterFacts, Omissions, Sources};
+use bailiwick_casework::standing::Obstacle;
+use bailiwick_casework::whole_order::SearchSummary;
 use bailiwick_client::named::{FindError, RequestName, find_request};
-use bailiwick_client::now;
+use bailiwick_client::related::was_answered;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::case::RequestView;
-use bailiwick_envelope::request::{Purpose, ScopeLine};
-use bailiwick_policy::{Policy, is_same_reference};
+use bailiwick_policy::is_same_reference;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Jurisdiction, RequestState};
 
@@ -110,152 +105,46 @@ fn not_entered() -> Failure {
     )
 }
 
-/// Refuses a denial that would be false or early. `own` is the letter's request with whether its order
-/// is unread, and `others` are the order's other requests. Returns a jurisdiction that may have records
-/// and that the letter does not answer for.
-pub(super) async fn check(
+/// Finds out what the vaults' requests do not show about a denial.
+pub(super) async fn notes(
     caller: &Caller,
     options: &LetterOptions,
-    order: &OrderSaid,
-    own: Option<(&RequestView, bool)>,
-    others: &[RequestView],
-) -> Result<Option<Jurisdiction>, Failure> {
-    let (profile, cluster) = (&caller.profile, &caller.cluster);
-    if let Some(file) = &options.order
-        && options
-            .searches(profile, file)?
-            .iter()
-            .any(SearchSummary::fits_somebody)
-    {
-        let remedy = "enter the order with the same --found files";
-        return Err(Failure::refused(
-            NOT_TRUE,
-            "the search has found somebody",
-            remedy,
-        ));
+    sources: &Sources<'_>,
+    letter: &LetterFacts,
+) -> Result<Notes, Failure> {
+    let (profile, view) = (&caller.profile, &letter.view);
+    let mut searches = Vec::new();
+    if let Some(file) = &options.order {
+        searches = options.searches(profile, file)?;
+        check_addressee(caller, sources.order, view)?;
     }
-    let (view, is_unread) = own.ok_or_else(not_entered)?;
-    if options.order.is_some() {
-        check_addressee(caller, order, view)?;
-    }
-    let mut parts = PartStanding::of_others(others, &order.targets, now());
-    // A reference can lead to a search that was taken back. The one that replaced it then decides.
-    let is_search = view.request.purpose == Purpose::Search;
-    let replacement = parts.iter().copied().rfind(|other| {
-        is_search && other.is_search && other.jurisdiction == view.request.jurisdiction
-    });
-    let part = PartStanding::of(view, &order.targets, is_unread, now())
-        .or(replacement)
-        .ok_or_else(|| explain(Obstacle::Refused, view))?;
-    let is_answered = part.stage == Stage::Released && !part.is_search;
-    if is_answered && !lacks_some(caller, order, view).await? {
-        let why = "the request has disclosed records of each of its accounts and kinds";
-        return Err(Failure::refused(
-            NOT_TRUE,
-            why,
-            "give another reason with --code",
-        ));
-    }
-    let mut whereabouts = Default::default();
-    // Only a denial that nothing else forbids is worth the logged look-ups.
-    if part.stage.has_result() && !is_answered {
-        let views = [others, std::slice::from_ref(view)].concat();
-        whereabouts = find_whereabouts(profile, cluster, order, &views).await?;
-    }
-    let mut left_out = options.left_out(caller).await?;
-    whereabouts.left_out.clone_from(&left_out);
-    // The letter names these jurisdictions itself.
-    if view.request.asks_for_last_address() {
-        whereabouts.left_out.extend(&options.unasked);
-    }
-    parts.push(part);
-    let has_mail = has_unread_mail(profile, view).await?;
-    standing(&whereabouts, &parts, has_mail)
-        .check_denial(Some(part))
-        .map_err(|obstacle| explain(obstacle, view))?;
-    // The policies alone decide whether the letter is partial, so its heading shows no records.
-    let policies = policies(profile);
-    let refusing = if options.jurisdiction.is_some() {
-        let closed = policies
-            .iter()
-            .filter(|policy| !policy.reach().forums.contains(&view.request.forum));
-        closed.map(Policy::jurisdiction).collect()
+    let mut notes = if was_answered(view) {
+        sources.look_up_answered(profile, view).await?
     } else {
-        refusing_places(&policies, view)
-    };
-    if order.targets.is_empty() {
-        // Nothing could be looked up.
-        left_out.extend(
-            profile
-                .keyed_jurisdictions()
-                .filter(|_| view.case.is_some()),
-        );
-    } else if part.is_search {
-        left_out.retain(|place| whereabouts.searchable.contains(place));
-    }
-    Ok(unanswered_place(left_out, &refusing, &parts))
-}
-
-/// Returns one of the `unchecked` jurisdictions that accepts the order, and has none of its `parts`.
-/// The result does not depend on that jurisdiction's records.
-fn unanswered_place(
-    unchecked: BTreeSet<Jurisdiction>,
-    refusing: &[Jurisdiction],
-    parts: &[PartStanding],
-) -> Option<Jurisdiction> {
-    unchecked.into_iter().find(|place| {
-        !refusing.contains(place) && parts.iter().all(|part| part.jurisdiction != *place)
-    })
-}
-
-/// Returns whether an answered request has found no records of one of its accounts or kinds. Without
-/// the order's accounts, only a request for one kind of one subject is known to lack nothing.
-async fn lacks_some(
-    caller: &Caller,
-    order: &OrderSaid,
-    view: &RequestView,
-) -> Result<bool, Failure> {
-    let request = &view.request;
-    let Some(line) = request.scope.first() else {
-        return Ok(false);
-    };
-    if order.accounts.is_empty() {
-        let mut lines = request.scope.iter();
-        let has_kinds =
-            lines.any(|other| other.categories.len() > 1 || other.categories != line.categories);
-        return Ok(has_kinds || request.subject_count().max(order.targets.len()) > 1);
-    }
-    let mut lines = Vec::new();
-    for line in &request.scope {
-        for kind in &line.categories {
-            if lines
-                .iter()
-                .all(|known: &ScopeLine| known.categories != [*kind])
-            {
-                lines.push(ScopeLine {
-                    categories: vec![*kind],
-                    ..line.clone()
-                });
-            }
-        }
-    }
-    for line in &lines {
-        let asked = AskedAccounts {
-            accounts: &order.accounts,
-            line,
-            case: &request.reference,
+        let mut omissions = Omissions {
+            only: options.jurisdiction,
+            ..Omissions::default()
         };
-        let here = [request.jurisdiction];
-        let holdings = look_up(&caller.profile, &caller.cluster, asked, &here).await?;
-        let found = holdings.looked.get(&request.jurisdiction);
-        if found.is_some_and(|found| found.len() < order.accounts.len()) {
-            return Ok(true);
+        if view.request.asks_for_last_address() {
+            omissions.unasked = &options.unasked;
         }
+        sources
+            .look_up(profile, &letter.facts, view, omissions)
+            .await?
+            .0
+    };
+    if searches.iter().any(SearchSummary::fits_somebody) {
+        notes.contradiction = Some(Obstacle::FoundSomebody);
     }
-    Ok(false)
+    notes.has_unread_mail = has_unread_mail(profile, view).await?;
+    Ok(notes)
 }
 
-fn explain(obstacle: Obstacle, view: &RequestView) -> Failure {
+/// Says what the clerk can do about an obstacle to the letter about `view`.
+pub(super) fn explain(obstacle: Obstacle, view: Option<&RequestView>) -> Failure {
+    let Some(view) = view else {
+        return not_entered();
+    };
     let id = &view.id.to_string()[..8];
     let (what, remedy) = match obstacle {
         Obstacle::UnreadMail => return held_back(NOT_YET),
@@ -280,7 +169,14 @@ fn explain(obstacle: Obstacle, view: &RequestView) -> Failure {
             NOT_YET,
             "enter it there, write a partial answer with --whole-order, or leave that part out with --jurisdiction".to_owned(),
         ),
-        Obstacle::OtherPart(_) => (
+        Obstacle::Lead(lead) => (
+            NOT_YET,
+            format!("enter it with `bailiwick order enter --jurisdiction {lead}`, or wait for its request there"),
+        ),
+        Obstacle::FoundSomebody => (NOT_TRUE, "enter the order with the same --found files".to_owned()),
+        Obstacle::HasRecords => (NOT_TRUE, "give another reason with --code".to_owned()),
+        Obstacle::Unknown => (NOT_YET, "add the jurisdictions' policies to the profile".to_owned()),
+        Obstacle::OtherPart(_) | Obstacle::Panel(_) => (
             NOT_YET,
             "answer all parts in one letter with --whole-order".to_owned(),
         ),
@@ -316,21 +212,5 @@ mod tests {
             let is_found = is_request_of(&order, &view, "Amtsgericht Berlin");
             assert_eq!(is_found, expected, "{authority:?} {reference:?}");
         }
-    }
-
-    #[test]
-    fn a_jurisdiction_is_unanswered_if_it_accepts_the_order_and_has_no_part() {
-        let [de, fr, us] = ["DE", "FR", "US"].map(|code| code.parse().expect("a state"));
-        let part = |jurisdiction| PartStanding {
-            jurisdiction,
-            is_search: false,
-            stage: Stage::Denial,
-        };
-        let unanswered = |refusing: &[Jurisdiction], parts: &[PartStanding]| {
-            unanswered_place(BTreeSet::from([de, fr, us]), refusing, parts)
-        };
-        assert_eq!(unanswered(&[us], &[part(de)]), Some(fr));
-        assert_eq!(unanswered(&[fr, us], &[part(de)]), None);
-        assert_eq!(unanswered(&[us], &[part(de), part(fr)]), None);
     }
 }

@@ -2,7 +2,6 @@
 //! questions, or fills in the form of Annex III of Regulation (EU) 2023/1543. The result is a
 //! draft, which the signer may edit.
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use bailiwick_answer::last_address::Unasked;
@@ -10,19 +9,20 @@ use bailiwick_answer::{Language, pdf};
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::correspondence::coverage::Coverage;
 use bailiwick_casework::correspondence::found::not_entered;
+use bailiwick_casework::custody::own_keys;
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::found::FoundFile;
-use bailiwick_casework::letter::{Letter, LetterRequest, write};
+use bailiwick_casework::gate::{Ask, say};
+use bailiwick_casework::letter::{LetterRequest, content};
 use bailiwick_casework::order_file::read_order;
-use bailiwick_casework::profile::{Profile, policies, pseudonym_key};
-use bailiwick_casework::reading::wait_for_reading;
-use bailiwick_casework::same_case::{refusing_places, silent_places};
-use bailiwick_casework::standing::is_denial;
+use bailiwick_casework::profile::{Profile, policies_for, pseudonym_key};
+use bailiwick_casework::sources::{LetterFacts, Sources};
+use bailiwick_casework::standing::Obstacle;
 use bailiwick_casework::whole_order::SearchSummary;
 use bailiwick_client::named::RequestName;
-use bailiwick_client::search::search_gaps;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::approval::RefusalCode;
+use bailiwick_policy::Policy;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::Jurisdiction;
 use clap::Args;
@@ -100,21 +100,6 @@ impl LetterOptions {
         }
     }
 
-    /// Returns the jurisdictions that the letter need not speak for. `--jurisdiction` leaves out all others.
-    pub(super) async fn left_out(
-        &self,
-        caller: &Caller,
-    ) -> Result<BTreeSet<Jurisdiction>, Failure> {
-        let Some(chosen) = self.jurisdiction else {
-            return Ok(BTreeSet::new());
-        };
-        let cluster = caller.cluster.describe().await;
-        let all = cluster
-            .or_fail("could not list the jurisdictions")?
-            .jurisdictions();
-        Ok(all.into_iter().filter(|place| *place != chosen).collect())
-    }
-
     /// Summarises the results of `--found` for the order in `file`.
     pub(super) fn searches(
         &self,
@@ -151,6 +136,38 @@ impl LetterOptions {
     }
 }
 
+/// Asks the gate for the letter. The look-ups are logged, so they are made only if it needs them.
+async fn write(
+    caller: &Caller,
+    options: &LetterOptions,
+    sources: &Sources<'_>,
+    request: &LetterRequest,
+    known: Option<&LetterFacts>,
+) -> Result<String, Failure> {
+    let unentered = Coverage::default();
+    let view = known.map(|known| &known.view);
+    let coverage = known.map_or(&unentered, |known| &known.coverage);
+    let (profile, order) = (&caller.profile, sources.order);
+    let ask = || content(profile, request, order, view, coverage, sources.policies);
+    let mut facts = known.map(|known| known.facts.clone()).unwrap_or_default();
+    let (first, warnings) = ask()?;
+    let mut said = say(&facts, Ask::Letter(first));
+    if let (Err(Obstacle::Unknown), Some(known)) = (&said, known) {
+        facts.notes = Some(denial::notes(caller, options, sources, known).await?);
+        said = say(&facts, Ask::Letter(ask()?.0));
+    }
+    let statement = said.map_err(|obstacle| denial::explain(obstacle, view))?;
+    if let Some(place) = facts.unanswered_place() {
+        output::note(&format!(
+            "{place} may have records too, so the letter speaks only of a part of the order. To have that checked, give --order without --jurisdiction"
+        ));
+    }
+    for warning in warnings {
+        output::note(warning);
+    }
+    Ok(statement.into_letter().text)
+}
+
 /// Writes a letter or the Annex III form to a file or to standard output.
 pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), Failure> {
     let order = options
@@ -167,13 +184,6 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
         }
         None => None,
     };
-    let (view, is_unread) = match view {
-        Some(view) => {
-            let (view, is_unread) = wait_for_reading(&caller.cluster, view).await;
-            (Some(view), is_unread)
-        }
-        None => (None, false),
-    };
     if options.whole_order
         && let (Some(view), Some(file), Some(out)) = (&view, &options.order, &options.out)
     {
@@ -185,40 +195,26 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
         ))
         .await;
     }
-    let (mut coverage, others) = match &view {
-        Some(view) => {
-            let mut places: Vec<Jurisdiction> = caller.profile.keyed_jurisdictions().collect();
-            let mut dispensable = refusing_places(&policies(&caller.profile), view);
-            dispensable.extend(&options.unasked);
-            let silent = silent_places(&caller.cluster, view, dispensable).await;
-            places.retain(|place| !silent.contains(place));
-            let key = pseudonym_key(&caller.profile, view.request.jurisdiction).ok();
-            Coverage::find_with_others(&caller.cluster, view, &order, key.as_ref(), &places)
-                .await
-                .or_fail("could not find out whether the letter is about the whole order")?
-        }
-        None => Default::default(),
+    let forum = view.as_ref().map(|view| view.request.forum);
+    let policies = forum.map_or_else(Vec::new, |forum| policies_for(&caller.profile, forum));
+    let keys = own_keys(&caller.profile);
+    let policies: Vec<&Policy> = policies.iter().collect();
+    let sources = Sources {
+        cluster: &caller.cluster,
+        policies: &policies,
+        keys: keys.iter().map(|(place, key)| (*place, key)).collect(),
+        order: &order,
     };
-    coverage.unasked = options.unasked();
     let mut request = options.request()?;
-    // A question, or a refusal for another reason, does not say that no data are held.
-    let denies_records = match &request.code {
-        Some(_) => is_stated_denial,
-        None => request.questions.is_empty() && view.as_ref().is_some_and(is_denial),
-    };
-    if denies_records {
-        let own = view.as_ref().map(|view| (view, is_unread));
-        if let Some(place) = Box::pin(denial::check(caller, options, &order, own, &others)).await? {
-            coverage.leave_out_jurisdiction();
-            output::note(&format!(
-                "{place} may have records too, so the letter speaks only of a part of the order. To have that checked, give --order without --jurisdiction"
-            ));
-        }
-    }
-    if let Some(view) = &view {
-        request.gaps = search_gaps(&caller.cluster, view)
+    let mut known = None;
+    if let Some(view) = view {
+        let mut letter = sources
+            .for_letter(view, &options.unasked, None)
             .await
-            .or_fail("could not find out which records the search covered")?;
+            .or_fail("could not find out whether the letter is about the whole order")?;
+        letter.coverage.unasked = options.unasked();
+        request.gaps.clone_from(&letter.gaps);
+        known = Some(letter);
     }
     for (found, order) in options.found.iter().zip(options.order.iter().cycle()) {
         let found = bailiwick_casework::correspondence::found::load(found)?;
@@ -238,11 +234,7 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
                 .map(|(address, count)| (address, count.other_ports)),
         );
     }
-    let Letter { text, warnings } =
-        write(&caller.profile, &request, &order, view.as_ref(), &coverage)?;
-    for warning in warnings {
-        output::note(warning);
-    }
+    let text = Box::pin(write(caller, options, &sources, &request, known.as_ref())).await?;
     let output = caller.output;
     let Some(path) = &options.out else {
         output.document(&json!({ "letter": text }), || text.trim_end().to_owned());

@@ -4,19 +4,15 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use bailiwick_answer::order::print;
 use bailiwick_casework::correspondence::OrderSaid;
-use bailiwick_casework::disclose::thefts::may_lack_records;
 use bailiwick_casework::files::write_new;
-use bailiwick_casework::losses;
-use bailiwick_casework::profile::{policies, pseudonym_key};
-use bailiwick_casework::reading::wait_for_reading;
+use bailiwick_casework::gate::{Ask, say, waits_for_mail};
+use bailiwick_casework::profile::{policies_for, pseudonym_key};
 use bailiwick_casework::same_case::{refusing_places, silent_places};
-use bailiwick_casework::standing::{Cause, PartStanding, Standing, standing};
-use bailiwick_casework::whole_order::{DoubtfulEvents, OrderRequest, WholeOrder, find_whereabouts};
-use bailiwick_client::now;
-use bailiwick_client::search::search_gaps;
-use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_casework::sources::{Omissions, Sources};
+use bailiwick_casework::standing::{Cause, Standing};
+use bailiwick_casework::whole_order::WholeOrder;
+use bailiwick_daemon::failure::Failure;
 use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
@@ -31,8 +27,8 @@ use crate::order::requests::{NOT_FOUND, requests_of};
 
 /// Tells the clerk where the order has yet to be entered.
 fn report_missing(standing: &Standing) {
-    let partial = "The letter is therefore a partial answer, unless it only refuses or you add --jurisdiction";
-    let silent = "With --jurisdiction, the letter does not say so";
+    let partial = "The letter is therefore a partial answer, unless it only refuses";
+    let silent = "With --jurisdiction, the letter leaves that part out";
     for (parts, effect) in [(standing.missing(), partial), (standing.left_out(), silent)] {
         for part in parts {
             let place = part.jurisdiction;
@@ -64,7 +60,8 @@ pub(super) async fn run(
     let profile = &caller.profile;
     let said = OrderSaid::read(file)?;
     super::denial::check_addressee(caller, &said, view)?;
-    let refusing = refusing_places(&policies(profile), view);
+    let policies = policies_for(profile, view.request.forum);
+    let refusing = refusing_places(&policies, view);
     let places = profile.keyed_jurisdictions().collect();
     let silent = silent_places(&caller.cluster, view, places).await;
     let views = requests_of(caller, view, &silent).await?;
@@ -73,44 +70,46 @@ pub(super) async fn run(
         keys.insert(jurisdiction, pseudonym_key(profile, jurisdiction)?);
     }
     let searches = options.searches(profile, file)?;
+    let policies: Vec<&Policy> = policies.iter().collect();
+    let sources = Sources {
+        cluster: &caller.cluster,
+        policies: &policies,
+        keys: keys.iter().map(|(place, key)| (*place, key)).collect(),
+        order: &said,
+    };
     let mut requests = Vec::new();
     for view in &views {
         let jurisdiction = view.request.jurisdiction;
-        let (latest, is_unread) = wait_for_reading(&caller.cluster, view.clone()).await;
-        requests.push(OrderRequest {
-            view: latest,
-            is_unread,
-            key: &keys[&jurisdiction],
-            gaps: search_gaps(&caller.cluster, view)
-                .await
-                .or_fail(NOT_FOUND)?,
-            may_lack_records: may_lack_records(&caller.cluster, view)
-                .await
-                .or_fail("could not find out whether a theft has been declared")?,
-            losses: losses::of_result(&caller.cluster, view)
-                .await
-                .or_fail("could not find out whether records have been lost")?,
-            events: DoubtfulEvents::read(&caller.cluster, view)
-                .await
-                .or_fail("could not read the thefts and the doubtful endings")?,
-            is_closed: views.iter().any(|later| {
-                later.request.jurisdiction == jurisdiction
-                    && later.request.purpose != Purpose::Search
-                    && later.logged_at > view.logged_at
-            }),
+        let is_closed = views.iter().any(|later| {
+            later.request.jurisdiction == jurisdiction
+                && later.request.purpose != Purpose::Search
+                && later.logged_at > view.logged_at
         });
+        let request = sources.request(view.clone(), &keys[&jurisdiction], is_closed);
+        requests.push(request.await.or_fail(NOT_FOUND)?);
     }
-    let policies: Vec<Policy> = keys
-        .keys()
-        .copied()
-        .chain([view.request.forum])
-        .filter_map(|jurisdiction| profile.policy(jurisdiction, None).ok())
-        .collect();
-    let mut heading = said.heading(profile, views.first())?;
+    let mut facts = sources.for_answer(&requests).await.or_fail(NOT_FOUND)?;
+    facts.silent.clone_from(&silent);
+    let (dispensable, silent): (Vec<_>, Vec<_>) = silent
+        .into_iter()
+        .partition(|place| refusing.contains(place));
+    for place in dispensable {
+        note(&format!(
+            "{place} does not answer, and does not accept this order. If it was entered there, the letter lacks that refusal"
+        ));
+    }
+    let omissions = Omissions {
+        only: options.jurisdiction,
+        silent: &silent,
+        ..Omissions::default()
+    };
+    let (mut notes, standing) = sources.look_up(profile, &facts, view, omissions).await?;
+    facts.notes = Some(notes.clone());
+    let first = views.iter().find(|view| facts.check_heard(view).is_ok());
+    let mut heading = said.heading(profile, first)?;
     if let Some(received) = &options.received {
         heading.received_at = instant("received", received)?;
     }
-    let policies: Vec<&Policy> = policies.iter().collect();
     let whole = WholeOrder {
         heading,
         language: said.letter_language(profile, options.language, Some(view))?,
@@ -119,44 +118,24 @@ pub(super) async fn run(
         searches: &searches,
         policies: &policies,
     };
-    let mut outline = whole.outline();
+    let mut outline = whole.outline_for(&facts);
     outline.add_unasked(|_| options.unasked());
-    let mut whereabouts =
-        Box::pin(find_whereabouts(profile, &caller.cluster, &said, &views)).await?;
-    whereabouts.left_out = options.left_out(caller).await?;
-    let mut parts: Vec<PartStanding> = requests
-        .iter()
-        .filter_map(|it| PartStanding::of(&it.view, &said.targets, it.is_unread, now()))
-        .collect();
-    for place in silent {
-        if refusing.contains(&place) {
-            note(&format!(
-                "{place} does not answer, and does not accept this order. If it was entered there, the letter lacks that refusal"
-            ));
-        } else {
-            // The order may have a request there, so not even --jurisdiction makes the letter final.
-            parts.push(PartStanding::missing(place, false));
-        }
-    }
     let is_pdf = out
         .extension()
         .is_some_and(|ending| ending.eq_ignore_ascii_case("pdf"));
     // The recipient asks the desk itself before it adds records to an outline.
-    let has_mail =
-        (is_pdf || outline.opened().next().is_none()) && has_unread_mail(profile, view).await?;
-    let standing = standing(&whereabouts, &parts, has_mail);
-    if standing.is_held_back() {
-        return Err(held_back("the answer is held back"));
+    if waits_for_mail(&outline) && (is_pdf || outline.opened().next().is_none()) {
+        notes.has_unread_mail = has_unread_mail(profile, view).await?;
+        facts.notes = Some(notes);
     }
-    report_missing(&standing);
-    standing.complete(&mut outline);
-    let (name, bytes) = if is_pdf {
-        ("letter", print(&outline, &[]).bytes)
+    let (name, ask) = if is_pdf {
+        ("letter", Ask::Answer(&outline))
     } else {
-        let json = serde_json::to_vec_pretty(&outline).for_file(out)?;
-        ("outline", json)
+        ("outline", Ask::Outline(&outline))
     };
-    write_new(out, &bytes)?;
+    let statement = say(&facts, ask).map_err(|_| held_back("the answer is held back"))?;
+    report_missing(&standing);
+    write_new(out, &statement.into_bytes())?;
     caller.output.fields(&[(name, out.display().to_string())]);
     Ok(())
 }

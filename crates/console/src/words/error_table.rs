@@ -49,6 +49,7 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
         ("unread_reply", "notice") => CODE_UNREAD_REPLY_NOTICE,
         ("inbox_full", _) => CODE_INBOX_FULL,
         ("part_open", _) => CODE_PART_OPEN,
+        ("lead_open", _) => CODE_LEAD_OPEN,
         ("conflict", "file") | ("unread_mail", _) => crate::texts::case_mail::UNREAD,
         ("conflict", "from") => CODE_CONFLICT_FROM,
         ("conflict", "received_at") => CODE_CONFLICT_RECEIVED_AT,

@@ -12,7 +12,9 @@ use axum::http::StatusCode;
 use bailiwick_answer::Reply;
 use bailiwick_api::cases::CaseSearch;
 use bailiwick_api::desk::{Nothing, OfArrival, OfRequest};
+use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::correspondence::language::mail_language;
+use bailiwick_casework::gate::Facts;
 use bailiwick_casework::mail::messages::OrderChange;
 use bailiwick_casework::mail::{
     CaseMail, Delivery, MAILED_FILE_BYTES, MailKind, Mailbox, NewMail, SentMail, Sorting, addresses,
@@ -21,6 +23,7 @@ use bailiwick_casework::standing::is_denial;
 use bailiwick_client::intake::read_request;
 use bailiwick_daemon::access::Post;
 use bailiwick_daemon::clock;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_policy::vocabulary::{AuthorityStatus, EncryptionForm};
 use bailiwick_policy::{AuthorityEntry, Order, Register};
 use bailiwick_service::access::forbidden;
@@ -34,6 +37,7 @@ use super::outgoing::{NotPosted, subject};
 use crate::Desk;
 use crate::case::Case;
 use crate::case::correspondence::Dispatch;
+use crate::letters::refusal;
 use crate::office::Completion;
 use crate::order_case::covers;
 use crate::texts::cover as text;
@@ -114,6 +118,39 @@ fn case_of(desk: &Call<Desk>, of: OfRequest) -> Result<(Digest, Case), Problem> 
         ));
     }
     Ok((id, arrival))
+}
+
+/// Returns those of the `answered` requests that the authority may hear about. An e-mail about the
+/// others alone is refused, because its mere arrival would show that the order has a further part.
+async fn heard(
+    desk: &Desk,
+    case: &Case,
+    mut answered: Vec<RequestView>,
+) -> Result<Vec<RequestView>, Problem> {
+    let leads = desk.leads().await?;
+    if answered
+        .iter()
+        .all(|view| leads.is_lead(view) || view.state.is_disclosed())
+    {
+        return Ok(answered);
+    }
+    let mut requests = Vec::new();
+    for entry in case.current_entries() {
+        requests.push(read_request(&desk.cluster, entry.jurisdiction, entry.request).await?);
+    }
+    let latest = case.current_entries().next_back();
+    let order = latest
+        .map(|entry| OrderSaid::of_kept(&entry.order, []))
+        .unwrap_or_default();
+    let facts = Facts::new(&order.targets, requests, &leads, clock::now());
+    let obstacle = answered
+        .iter()
+        .find_map(|view| facts.check_heard(view).err());
+    answered.retain(|view| facts.check_heard(view).is_ok());
+    match obstacle {
+        Some(obstacle) if answered.is_empty() => Err(refusal(obstacle)),
+        _ => Ok(answered),
+    }
 }
 
 pub(crate) async fn mailbox(desk: Call<Desk>, _: Nothing) -> Result<Mailbox, Problem> {
@@ -205,20 +242,25 @@ pub(crate) async fn send(
     // The desk must know of a disclosure before a restore can lose it.
     desk.refresh_notice_of(of).await;
     let language = mail_language(&register, authority);
-    let denies = |view: &_| is_denial(view) || Reply::nobody_found(view, language).is_some();
-    let (mut completes, mut has_denial) = (Vec::new(), false);
+    let denies =
+        |view: &RequestView| is_denial(view) || Reply::nobody_found(view, language).is_some();
+    let (mut completes, mut answered) = (Vec::new(), Vec::new());
     for entry in arrival
         .entries
         .iter()
         .filter(|it| new.requests.contains(&it.request))
     {
         let view = read_request(&desk.cluster, entry.jurisdiction, entry.request).await?;
-        has_denial |= denies(&view);
         if let Some(completion) = Completion::of(&view, clock::now()) {
             let request = (entry.jurisdiction, entry.request);
             completes.push((request, completion == Completion::Reply));
         }
+        answered.push(view);
     }
+    let has_denial = Box::pin(heard(&desk, &arrival, answered))
+        .await?
+        .iter()
+        .any(denies);
     let view = read_request(&desk.cluster, of.jurisdiction, of.request).await?;
     let reference: String = view
         .request

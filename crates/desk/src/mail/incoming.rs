@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use bailiwick_answer::Language;
 use bailiwick_casework::correspondence::language::mail_language;
+use bailiwick_casework::gate::{Acknowledgement, Ask, Facts, say};
 use bailiwick_casework::mail::messages::{FilingAction, OrderChange, SenderCheck};
 use bailiwick_casework::mail::service::{Incoming, thread_id};
 use bailiwick_casework::mail::{Delivery, ItemKind, MailItem, MailKind, SentMail, addresses};
@@ -21,7 +22,6 @@ use crate::case::comparison::Comparison;
 use crate::case::correspondence::{Dispatch, MailRecord};
 use crate::case::filing::{CaseLink, FilingError};
 use crate::compat::UNVERIFIED;
-use crate::texts::arrival as text;
 
 /// The maximum number of open arrivals that anybody could have sent. They can take only half of the
 /// 1,000 places for waiting arrivals.
@@ -322,8 +322,7 @@ impl State {
     }
 }
 
-/// Writes an acknowledgement, with the number of `case` if there is one. It quotes nothing that the sender
-/// wrote. If the sender could not be checked, it asks for a reply, which the mail server checks again.
+/// Writes an acknowledgement, with the number of `case` if there is one.
 fn acknowledgement(
     mail: &Incoming,
     case: Option<Digest>,
@@ -331,8 +330,15 @@ fn acknowledgement(
     language: Language,
     now: Timestamp,
 ) -> Dispatch {
-    let time = format!("{} UTC", received_at.to_string()[..16].replace('T', " "));
     let number = case.map(|id| id.short());
+    let ask = Ask::Acknowledgement(Acknowledgement {
+        received_at,
+        number: number.as_deref(),
+        is_authenticated: mail.is_authenticated,
+        language,
+    });
+    let said = say(&Facts::default(), ask).expect("an acknowledgement needs no facts");
+    let letter = said.into_letter();
     Dispatch {
         mail: SentMail {
             id: Digest(bailiwick_random::bytes()),
@@ -345,13 +351,9 @@ fn acknowledgement(
         },
         subject: match &number {
             Some(number) => super::outgoing::subject(language, number),
-            None => language.of(text::YOUR_MESSAGE).to_owned(),
+            None => letter.subject,
         },
-        text: match &number {
-            Some(number) if mail.is_authenticated => text::acknowledgement(language, &time, number),
-            Some(number) => text::unchecked(language, &time, number),
-            None => text::without_number(language, &time),
-        },
+        text: letter.text,
         in_reply_to: mail.message_id.clone(),
         receipt: None,
         completes: Vec::new(),

@@ -76,6 +76,7 @@ table! {
     "POST /v1/arrivals/{arrival}/assignment", Program | Clerk, Jurisdiction, "hand-over";
     "POST /v1/arrivals/{arrival}/closed", Program | Clerk, Always, "close-arrival";
     "GET /v1/arrivals/{arrival}/case", Program | Clerk, Jurisdiction, "read-case";
+    "POST /v1/arrivals/{arrival}/statement", Program | Clerk, Jurisdiction, "write-letter";
     "POST /v1/arrivals/{arrival}/searches", Program | Clerk, Jurisdiction, "note-search";
     "POST /v1/arrivals/{arrival}/missing", Program | Clerk, Jurisdiction, "settle-missing";
     "GET /v1/arrivals/{arrival}/notice", Program | Clerk, Jurisdiction, "read-notice";

@@ -300,6 +300,8 @@ letter-may-lack-records = Zum Zeitpunkt unserer Suche hatten Unbefugte mögliche
 letter-reason = Begründung:
 letter-records-enclosed = Anzahl der Datensätze in der beigefügten Antwort: { $records }. Alle Zeiten sind in UTC angegeben.
 letter-concerns-only-part-order = Das betrifft nur einen Teil Ihrer Anordnung. Den übrigen Teil beantworten wir gesondert.
+letter-only-part = Das betrifft nur einen Teil Ihrer Anordnung.
+letter-rest-separately = Den übrigen Teil beantworten wir gesondert.
 
 ## letter, subject: The letter's subject line, which also serves as the subject of a message.
 
@@ -318,7 +320,7 @@ letter-refusal = Auf diese Anordnung haben wir keine Daten herausgegeben.
 letter-questions-before-can-carry = Bevor wir Ihre Anordnung ausführen können, benötigen wir folgende Angaben:
 letter-questions-until-answer-will = Bis zu Ihrer Antwort sichern wir die Daten, soweit wir sie bestimmen können.
 letter-no-data = Wir haben Ihre Anordnung ausgeführt. { $search } hat zu den genannten Personen und dem genannten Zeitraum keine Daten der verlangten Art ergeben.
-letter-no-data-for-part = { $search } hat zu einem Teil Ihrer Anordnung keine Daten der verlangten Art ergeben. Den übrigen Teil beantworten wir gesondert.
+letter-no-data-for-part = { $search } hat zu einem Teil Ihrer Anordnung keine Daten der verlangten Art ergeben.
 letter-nobody-found = Wir haben Ihre Anordnung ausgeführt. { $search } hat zu den darin genannten Telefonnummern oder IP-Adressen für den betreffenden Zeitraum kein Konto ergeben. Wo die Anordnung einen Quellport nennt, gilt das für diesen Port; andere können die Adresse benutzt haben.
 letter-possibly-lost = { $search } hat in den noch vorhandenen Daten keine passenden ergeben. Wir können nicht bestätigen, dass solche Daten nie bei uns gespeichert waren.
 letter-answer = Die Datei manifest.json führt alle Dateien mit ihren SHA-256-Prüfsummen auf.
@@ -381,6 +383,7 @@ order-column-target = Kennung
 order-column-result = Ergebnis
 order-column-details = Erläuterung
 order-partial = Dies ist eine Teilantwort. Zu den noch offenen Kennungen schreiben wir Ihnen erneut. Dass eine Kennung offen ist, besagt nicht, ob oder wo zu ihr Daten gespeichert sind.
+order-some-places = Diese Antwort umfasst nur einen Teil der Rechtsräume, in denen wir Daten aufbewahren. Sie besagt nicht, ob in anderen Daten gespeichert sind.
 order-coverage = Jede Zeile, die einen Rechtsraum nennt, umfasst nur die Daten, die wir dort aufbewahren. Über andere Rechtsräume sagt sie nichts.
 order-only-last-address = Wir nennen nur die letzte Adresse. Frühere Nutzungen können erfasst sein und erfordern eine Anordnung mit Zeitraum.
 order-part-of-period = Diese Antwort umfasst nur einen Teil des betrachteten Zeitraums. Die Anlage nennt den Teil, den wir durchsucht haben.

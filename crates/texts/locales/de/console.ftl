@@ -885,6 +885,7 @@ desk-place = In welchen Staaten
 desk-place-hint = In jedem wird ein Ersuchen eingetragen und gesondert entschieden.
 desk-leads = { $jurisdiction } ist für diese Anordnung federführend, daher wird sie dort mit oder ohne Datensätze eingetragen.
 desk-lead-missing = { $jurisdiction } ist für diese Anordnung federführend. Solange Sie sie dort nicht eintragen, kann der Behörde nicht mitgeteilt werden, dass keine Daten vorliegen.
+desk-panel-refused-part = Ein Grundrechtsgremium hat einen anderen Teil dieser Anordnung abgelehnt, und die Prüfenden dieses Ersuchens wissen das nicht. Ziehen Sie dieses Ersuchen zurück, außer die Ablehnung betrifft es nicht.
 desk-recipient = Wer die Datensätze erhält
 desk-recipient-hint = Nur der Schlüssel dieses Empfängers öffnet sie.
 desk-searcher = Wer die Suche ausführt
@@ -1407,14 +1408,11 @@ advice-account = Bitten Sie die Behörde, das Konto zu nennen.
 
 question-title = Bei der Behörde nachfragen
 question-intro = Streichen Sie Fragen, die das Original beantwortet. Die Anordnung bleibt auf Ihrer Liste, und ihre Frist läuft. Eine Rückfrage sichert keine Datensätze.
-question-subject = Rückfrage zu Ihrer Anordnung
-question-opening = Wir haben eine Anordnung im Namen Ihrer Behörde erhalten und bitten Sie, Folgendes zu klären.
 question-reference = Wie lautet Ihr Aktenzeichen?
 question-offence = Wegen welcher Straftat ermitteln Sie, und welches Verhalten wird der Person vorgeworfen?
 question-period = Wir können die Datensätze eines Zeitraums oder die letzte IP-Adresse eines Kontos auswählen. Welchen Zeitraum betrifft Ihre Anordnung, oder genügt die letzte Adresse?
 question-date = Ein Datum bei einer IP-Adresse lässt sich mit dem Tag oder mit dem Monat zuerst lesen. Welches Datum meinen Sie? Bitte schreiben Sie den Monat aus.
 question-earlier-numbers = Eine Anordnung ohne Zeitraum erhält nur die aktuelle Telefonnummer, und ein geschlossenes oder gesperrtes Konto hat keine. Benötigen Sie auch frühere Nummern, und für welchen Zeitraum?
-question-closing = Bitte senden Sie uns eine berichtigte Anordnung, wenn Ihre Antwort sie ändert oder ergänzt. Dieses Schreiben ist keine Entscheidung über die Anordnung und sagt nicht, ob ein Konto oder Datensatz existiert.
 
 ## mailed_file: The texts for files that arrive by e-mail.
 
@@ -1481,6 +1479,7 @@ offences-unlicensed-assembly = nicht genehmigte Versammlung
 
 order_case-title = Vorgang öffnen
 order_case-ready-title = Bereit zur Antwort
+order_case-unmentioned = Die Behörde erfährt von diesem Teil erst, wenn der federführende geprüft ist
 order_case-ready-meaning = Jede Kennung hat ihr Ergebnis. Ein Schreiben beantwortet die ganze Anordnung.
 order_case-open-title = In Bearbeitung
 order_case-open-meaning = Einige Teile sind nicht abgeschlossen. Die anderen können Sie als Teilantwort senden.
@@ -2057,6 +2056,7 @@ service_error-code-change-expired = Der Vorschlag ist abgelaufen. Machen Sie ihn
 service_error-code-change-callback = Rufen Sie die Behörde zurück, bevor Sie diese Änderung bestätigen.
 service_error-code-no-letter = Zu diesem Ersuchen ist der Behörde derzeit nichts mitzuteilen.
 service_error-code-part-open = Ein anderer Teil dieser Anordnung fehlt, ist offen oder abgelehnt. Daher kann kein Schreiben allein für diesen Teil mitteilen, dass keine Daten vorliegen. Senden Sie die Antwort auf die ganze Anordnung von der Seite des Vorgangs aus.
+service_error-code-lead-open = Die Anordnung ist im federführenden Rechtsraum noch nicht geprüft. Tragen Sie sie dort ein, falls das fehlt. Schreiben Sie der Behörde bis dahin nur zu diesem Teil.
 service_error-code-no-form = Anhang III gilt nur für europäische Anordnungen. Erstellen Sie stattdessen ein Schreiben.
 service_error-code-frozen = Das Ersuchen wurde gestoppt, oder der Rechtsraum ist gesperrt. Es kann nichts herausgegeben werden.
 service_error-code-not-opened = Das ließ sich nicht öffnen. Versuchen Sie es in einer Minute noch einmal, und informieren Sie sonst den Betreiber der Konsole.
@@ -2209,13 +2209,6 @@ waiting-only-accounts = Eine Telefonnummer oder IP-Adresse erfordert eine Suche,
 waiting-basis = Eigene Entscheidung, bis die Behörde einer Anordnung im Register steht
 waiting-letter = Schreiben an die Behörde
 waiting-no-address = Die Eingangsstelle kann dieses Schreiben nicht per E-Mail senden, weil ihr eine eingetragene Adresse oder der E-Mail-Dienst fehlt. Laden Sie es herunter, und senden Sie es an eine Adresse aus einem amtlichen Verzeichnis. Verwenden Sie nie eine Adresse aus der Anordnung oder ihrer E-Mail.
-waiting-your-reference = Ihr Zeichen:
-waiting-our-case = Unser Zeichen:
-waiting-subject = Aufnahme Ihrer Behörde in unser Register
-waiting-letter-wait = Wir haben eine Anordnung im Namen Ihrer Behörde erhalten. Wir können sie erst prüfen, wenn der Eintrag Ihrer Behörde in unserem Register wirksam ist. Zwei Personen müssen diesen Eintrag prüfen, und er wird einen Tag später wirksam. Dieses Schreiben ist keine Entscheidung über die Anordnung.
-waiting-letter-preserved = Wir haben von uns aus unser Verfahren eingeleitet, um etwaige Daten zu den in der Anordnung genannten Konten zu sichern. Das besagt nicht, ob solche Konten oder Daten bestehen.
-waiting-letter-others = Bis dahin können wir nicht nach den in der Anordnung genannten Telefonnummern oder IP-Adressen suchen und daher die Daten ihrer Nutzer nicht sichern.
-waiting-letter-next = Sie brauchen die Anordnung nicht erneut zu senden. Falls sie nicht von Ihnen stammt, teilen Sie uns das bitte sofort mit.
 
 ## confirmation: The page on which a clerk confirms a preservation to its authority.
 
@@ -2223,4 +2216,4 @@ confirmation-title = Die Sicherung bestätigen
 confirmation-waiting = Eine Sicherung wartet noch auf ein Ausschussmitglied und schützt noch nichts. Sie können die Bestätigung nach seiner Entscheidung senden.
 confirmation-intro = Das Schreiben sagt, was in diesem Moment gesichert ist. Senden Sie es erneut, wenn die Sicherung verlängert oder berichtigt wird.
 confirmation-sent = Ich habe das Schreiben auf anderem Weg gesendet
-confirmation-unprotected = Nicht alle Datensätze sind gesichert für: { $subjects }. Das Schreiben sagt das.
+confirmation-unprotected = Möglicherweise sind nicht alle Datensätze gesichert zu: { $subjects }. Das Schreiben sagt das.

@@ -1,22 +1,6 @@
 ### Die E-Mails, die die Eingangsstelle versendet.
 ### Die englische Datei erklärt, wo ein Text erscheint und welche Werte er enthält.
 
-## arrival: The arrival of an order.
-
-arrival-acknowledgement =
-    Ihre Nachricht ist am { $time } bei uns eingegangen.
-    Unser Zeichen lautet { $number }.
-    Diese automatische Antwort bestätigt nur den Eingang.
-arrival-your-message = Ihre Nachricht
-arrival-without-number =
-    Ihre Nachricht ist am { $time } bei uns eingegangen.
-    Sie nennt das Aktenzeichen einer früheren Anordnung. Wir prüfen, ob sie dazu gehört oder eine neue Anordnung ist.
-    Diese automatische Antwort bestätigt nur den Eingang.
-arrival-unchecked =
-    Wir haben am { $time } eine Nachricht von Ihrer Adresse erhalten und ihr das Zeichen { $number } gegeben.
-    Ihren Absender konnten wir nicht prüfen, weil eine DNS-Abfrage fehlschlug.
-    Bitte antworten Sie auf diese E-Mail und teilen Sie uns mit, ob sie von Ihnen stammt.
-
 ## cover: The e-mails that accompany a letter or an answer.
 
 cover-reference = Ihr Zeichen:

@@ -402,6 +402,8 @@ letter-reason = Reason:
 letter-records-enclosed = Number of records in the enclosed answer: { $records }. All times are in UTC.
 
 letter-concerns-only-part-order = This concerns only part of your order. We answer the rest separately.
+letter-only-part = This concerns only part of your order.
+letter-rest-separately = We answer the rest separately.
 
 ## letter, subject: The letter's subject line, which also serves as the subject of a message.
 
@@ -424,7 +426,7 @@ letter-questions-until-answer-will = Until you answer, we will preserve the data
 letter-no-data = We have carried out your order. { $search } found no data of the requested kind for the persons and the period that your order names.
 
 # Values: $search
-letter-no-data-for-part = { $search } found no data of the requested kind for part of your order. We answer the rest separately.
+letter-no-data-for-part = { $search } found no data of the requested kind for part of your order.
 
 # Values: $search
 letter-nobody-found = We have carried out your order. { $search } found no account for the phone numbers or IP addresses that your order names, for the period concerned. Where it names a source port, this applies to that port, and others may have used the address.
@@ -532,6 +534,7 @@ order-column-target = Target
 order-column-result = Result
 order-column-details = Details
 order-partial = This is a partial answer. We will write again about the targets that are still open. That a target is open does not say whether we hold data about it, or where.
+order-some-places = This answer covers only some of the jurisdictions in which we keep records. It does not say whether we hold data in any other.
 order-coverage = Each line that names a jurisdiction covers only the records that we keep there. It says nothing about other jurisdictions.
 order-only-last-address = We give only the last address. Earlier uses may be on record, and need an order that names a period.
 order-part-of-period = This answer covers only a part of the period considered. The annex states which part we searched.

@@ -30,7 +30,41 @@ confirmation-by-search = For a phone number or an IP address, this covers the ac
 # Values: $subjects
 confirmation-unprotected = We could not preserve records about the following identifiers, or cannot confirm that we have preserved them all: { $subjects }. Such records can be deleted.
 
+# Values: $subjects
+confirmation-not-everywhere = We cannot confirm that the preservation extends to every place in which we store records, for the following identifiers: { $subjects }. Records in any other place can be deleted. This does not say whether there are any.
+
 confirmation-no-disclosure = This letter discloses no records, and does not confirm that any exist. Their disclosure needs an order of its own.
 
 # Values: $until
 confirmation-until = Our preservation of the data lasts until { $until }, unless it is extended.
+
+## plain: The letters and e-mails about an order that needs no request for them.
+
+# Values: $time, $number
+plain-acknowledgement =
+    We received your message at { $time }.
+    Its case number is { $number }.
+    This automatic reply confirms only the receipt.
+plain-your-message = Your message
+
+# Values: $time
+plain-without-number =
+    We received your message at { $time }.
+    It names the reference of an earlier order. We will check whether it belongs to that order or is a new one.
+    This automatic reply confirms only the receipt.
+
+# Values: $time, $number
+plain-unchecked =
+    We received a message from your address at { $time }, and gave it the number { $number }.
+    We could not verify its sender, because a DNS look-up failed.
+    Please reply to this e-mail, and tell us whether you sent it.
+plain-question-subject = A question about your order
+plain-question-opening = We have received an order in the name of your authority, and ask you to clarify the following.
+plain-question-closing = Please send us a corrected order if your reply changes or adds to it. This letter is not a decision on the order, and does not say whether any account or record exists.
+plain-your-reference = Your reference:
+plain-our-case = Our case:
+plain-interim-subject = Registration of your authority
+plain-interim-wait = We have received an order in the name of your authority. We can examine it only once your authority's entry in our register has taken effect. Two people must verify that entry, and it takes effect a day later. This letter is not a decision on the order.
+plain-interim-preserved = On our own initiative, we have started our procedure for preserving any records that we hold about the accounts that the order names. This does not say whether such accounts or records exist. This letter does not confirm that the procedure has led to a preservation.
+plain-interim-others = Until then, we cannot search for the phone numbers or IP addresses that the order names, and so cannot preserve their users' records.
+plain-interim-next = You need not send the order again. If it did not come from you, please tell us at once.

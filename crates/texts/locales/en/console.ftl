@@ -1107,6 +1107,8 @@ desk-place = In which jurisdictions
 desk-place-hint = A request is entered in each of them, and decided separately.
 desk-leads = { $jurisdiction } leads this order, so it is entered there with or without records.
 desk-lead-missing = { $jurisdiction } leads this order. Until you enter it there, the authority cannot be told that no data are held.
+
+desk-panel-refused-part = A rights panel has refused another part of this order, and the reviewers of this request do not know that. Withdraw this request, unless the refusal does not concern it.
 desk-recipient = Who receives the records
 desk-recipient-hint = Only this recipient's key opens them.
 
@@ -1751,14 +1753,11 @@ advice-account = Ask the authority to name the account.
 
 question-title = Ask the authority
 question-intro = Remove any question that the original answers. The order stays on your list, and its deadline runs. A question does not preserve any records.
-question-subject = A question about your order
-question-opening = We have received an order in the name of your authority, and ask you to clarify the following.
 question-reference = What is your file number?
 question-offence = Which offence are you investigating, and what conduct is alleged?
 question-period = We can select the records of a period, or the last IP address of an account. Which period does your order concern, or is the last address enough?
 question-date = A date beside an IP address can be read with the day first or with the month first. Which date do you mean? Please write the month in words.
 question-earlier-numbers = An order without a period gets only the current phone number, and a closed or banned account has none. Do you also need earlier numbers, and for which period?
-question-closing = Please send us a corrected order if your reply changes or adds to it. This letter is not a decision on the order, and does not say whether any account or record exists.
 
 ## mailed_file: The texts for files that arrive by e-mail.
 
@@ -1832,6 +1831,7 @@ offences-unlicensed-assembly = unlicensed-assembly
 
 order_case-title = Open the case
 order_case-ready-title = Ready to answer
+order_case-unmentioned = The authority hears of this part only once the lead is cleared
 order_case-ready-meaning = Every target has its result. One letter answers the whole order.
 order_case-open-title = In progress
 order_case-open-meaning = Some parts are not finished. You can send the others as a partial answer.
@@ -2438,6 +2438,7 @@ service_error-code-change-expired = The proposal has expired. Make it again.
 service_error-code-change-callback = Call the authority back before you confirm this change.
 service_error-code-no-letter = There is nothing to write to the authority about this request at the moment.
 service_error-code-part-open = Another part of this order is missing, unfinished or refused, so no letter can say “no data” for this part alone. Send the answer to the whole order from the case's page.
+service_error-code-lead-open = The order has not been cleared in its lead jurisdiction. Enter it there if that is missing. Until it is cleared, write to the authority only about that part.
 service_error-code-no-form = Annex III is only for European orders. Write a letter instead.
 service_error-code-frozen = The request has been stopped, or the jurisdiction is frozen. Nothing can be released.
 service_error-code-not-opened = This could not be opened. Try again in a minute, and tell the console's operator if it fails again.
@@ -2599,13 +2600,6 @@ waiting-only-accounts = A phone number or an IP address needs a search, which is
 waiting-basis = Our own decision, while the authority of an order waits to be registered
 waiting-letter = Letter to the authority
 waiting-no-address = The desk cannot e-mail this letter, because it has no registered address or no mail service. Download it, and send it to an address from an official directory. Never use an address from the order or its e-mail.
-waiting-your-reference = Your reference:
-waiting-our-case = Our case:
-waiting-subject = Registration of your authority
-waiting-letter-wait = We have received an order in the name of your authority. We can examine it only once your authority's entry in our register has taken effect. Two people must verify that entry, and it takes effect a day later. This letter is not a decision on the order.
-waiting-letter-preserved = On our own initiative, we have started our procedure for preserving any records that we hold about the accounts that the order names. This does not say whether such accounts or records exist.
-waiting-letter-others = Until then, we cannot search for the phone numbers or IP addresses that the order names, and so cannot preserve their users' records.
-waiting-letter-next = You need not send the order again. If it did not come from you, please tell us at once.
 
 ## confirmation: The page on which a clerk confirms a preservation to its authority.
 
@@ -2615,4 +2609,4 @@ confirmation-intro = The letter says what the holds protect at this moment. Send
 confirmation-sent = I have sent the letter in another way
 
 # Values: $subjects
-confirmation-unprotected = Not all records are preserved for: { $subjects }. The letter says so.
+confirmation-unprotected = Some records may not be preserved for: { $subjects }. The letter says so.

@@ -1,27 +1,6 @@
 ### The e-mails that the intake desk sends.
 ### CONTRIBUTING.md explains the format, under "Texts and languages".
 
-## arrival: The arrival of an order.
-
-# Values: $time, $number
-arrival-acknowledgement =
-    We received your message at { $time }.
-    Its case number is { $number }.
-    This automatic reply confirms only the receipt.
-arrival-your-message = Your message
-
-# Values: $time
-arrival-without-number =
-    We received your message at { $time }.
-    It names the reference of an earlier order. We will check whether it belongs to that order or is a new one.
-    This automatic reply confirms only the receipt.
-
-# Values: $time, $number
-arrival-unchecked =
-    We received a message from your address at { $time }, and gave it the number { $number }.
-    We could not verify its sender, because a DNS look-up failed.
-    Please reply to this e-mail, and tell us whether you sent it.
-
 ## cover: The e-mails that accompany a letter or an answer.
 
 cover-reference = Your reference:

@@ -304,6 +304,8 @@ letter-may-lack-records = Au moment de notre recherche, une personne non autoris
 letter-reason = Motif :
 letter-records-enclosed = Nombre de données dans la réponse ci-jointe : { $records }. Toutes les heures sont indiquées en UTC.
 letter-concerns-only-part-order = Cela ne concerne qu'une partie de votre injonction. Nous répondons séparément pour le reste.
+letter-only-part = Cela ne concerne qu'une partie de votre injonction.
+letter-rest-separately = Nous répondons séparément pour le reste.
 
 ## letter, subject: The letter's subject line, which also serves as the subject of a message.
 
@@ -322,7 +324,7 @@ letter-refusal = Nous n'avons communiqué aucune donnée en réponse à cette in
 letter-questions-before-can-carry = Avant de pouvoir exécuter votre injonction, nous avons besoin des précisions suivantes :
 letter-questions-until-answer-will = Dans l'attente de votre réponse, nous conservons les données dans la mesure où nous pouvons les identifier.
 letter-no-data = Nous avons exécuté votre injonction. { $search } n'a trouvé aucune donnée du type demandé pour les personnes et la période que votre injonction désigne.
-letter-no-data-for-part = { $search } n'a trouvé aucune donnée du type demandé pour une partie de votre injonction. Nous répondons séparément pour le reste.
+letter-no-data-for-part = { $search } n'a trouvé aucune donnée du type demandé pour une partie de votre injonction.
 letter-nobody-found = Nous avons exécuté votre injonction. { $search } n'a trouvé, pour la période concernée, aucun compte pour les numéros de téléphone ou les adresses IP que votre injonction désigne. Lorsqu'elle indique un port source, cela vaut pour ce port, et d'autres personnes peuvent avoir utilisé l'adresse.
 letter-possibly-lost = { $search } n'a trouvé aucune donnée correspondante parmi celles que nous détenions encore. Nous ne pouvons pas confirmer que nous n'avons jamais détenu de telles données.
 letter-answer = Le fichier manifest.json énumère tous les fichiers avec leur empreinte SHA-256.
@@ -385,6 +387,7 @@ order-column-target = Identifiant
 order-column-result = Résultat
 order-column-details = Précisions
 order-partial = Cette réponse est partielle. Nous vous écrirons de nouveau au sujet des identifiants en cours de traitement. Ce statut n'indique ni si nous détenons des données à leur sujet, ni où.
+order-some-places = Cette réponse ne porte que sur certains des ressorts dans lesquels nous conservons des données. Elle n'indique pas si nous en détenons dans les autres.
 order-coverage = Chaque ligne qui désigne un ressort ne porte que sur les données que nous y conservons. Elle ne dit rien des autres ressorts.
 order-only-last-address = Nous n'indiquons que la dernière adresse. D'éventuelles utilisations antérieures nécessitent une injonction indiquant une période.
 order-part-of-period = Cette réponse ne porte que sur une partie de la période retenue. L'annexe indique la partie que nous avons examinée.

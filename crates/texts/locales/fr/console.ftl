@@ -881,6 +881,7 @@ desk-place = Dans quels États
 desk-place-hint = Une demande est saisie dans chacun d'eux, et décidée séparément.
 desk-leads = { $jurisdiction } est chef de file pour cette injonction : elle y est saisie avec ou sans données.
 desk-lead-missing = { $jurisdiction } est chef de file pour cette injonction. Tant que vous ne l'y saisissez pas, il est impossible de répondre à l'autorité qu'aucune donnée n'est détenue.
+desk-panel-refused-part = Un collège des droits fondamentaux a refusé une autre partie de cette injonction, et les examinateurs de cette demande l'ignorent. Retirez cette demande, sauf si le refus ne la concerne pas.
 desk-recipient = Qui reçoit les données
 desk-recipient-hint = Seule la clé de ce destinataire les ouvre.
 desk-searcher = Qui fait la recherche
@@ -1403,14 +1404,11 @@ advice-account = Demandez à l'autorité de désigner le compte.
 
 question-title = Interroger l'autorité
 question-intro = Supprimez les questions auxquelles l'original répond. L'injonction reste sur votre liste, et son délai court. Une question ne préserve aucune donnée.
-question-subject = Question sur votre injonction
-question-opening = Nous avons reçu une injonction au nom de votre autorité et vous prions de préciser ce qui suit.
 question-reference = Quel est votre numéro de dossier ?
 question-offence = Sur quelle infraction enquêtez-vous, et quels faits sont reprochés ?
 question-period = Nous pouvons sélectionner les données d'une période ou la dernière adresse IP d'un compte. Sur quelle période porte votre injonction, ou la dernière adresse suffit-elle ?
 question-date = Une date associée à une adresse IP peut se lire en commençant par le jour ou par le mois. Quelle date visez-vous ? Veuillez écrire le mois en toutes lettres.
 question-earlier-numbers = Une injonction sans période n'obtient que le numéro actuel, et un compte fermé ou banni n'en a pas. Avez-vous aussi besoin des anciens numéros, et pour quelle période ?
-question-closing = Veuillez nous adresser une injonction rectifiée si votre réponse la modifie ou la complète. Cette lettre n'est pas une décision sur l'injonction et n'indique pas s'il existe un compte ou des données.
 
 ## mailed_file: The texts for files that arrive by e-mail.
 
@@ -1477,6 +1475,7 @@ offences-unlicensed-assembly = rassemblement non autorisé
 
 order_case-title = Ouvrir le dossier
 order_case-ready-title = Prêt pour la réponse
+order_case-unmentioned = L'autorité n'est informée de cette partie qu'après la vérification du chef de file
 order_case-ready-meaning = Chaque identifiant a son résultat. Une seule lettre répond à toute l'injonction.
 order_case-open-title = En cours de traitement
 order_case-open-meaning = Certaines parties ne sont pas terminées. Vous pouvez envoyer les autres dans une réponse partielle.
@@ -2053,6 +2052,7 @@ service_error-code-change-expired = La proposition a expiré. Refaites-la.
 service_error-code-change-callback = Rappelez l'autorité avant de confirmer cette modification.
 service_error-code-no-letter = Il n'y a rien à écrire à l'autorité au sujet de cette demande pour le moment.
 service_error-code-part-open = Une autre partie de cette injonction manque, est en cours ou est refusée. Aucune lettre ne peut donc déclarer l'absence de données pour cette seule partie. Envoyez la réponse à toute l'injonction depuis la page du dossier.
+service_error-code-lead-open = L'injonction n'a pas encore été vérifiée dans le ressort chef de file. Saisissez-la dans ce ressort si elle y manque. D'ici là, n'écrivez à l'autorité qu'au sujet de cette partie.
 service_error-code-no-form = L'annexe III ne vaut que pour les injonctions européennes. Rédigez plutôt une lettre.
 service_error-code-frozen = La demande a été arrêtée, ou la juridiction est gelée. Rien ne peut être communiqué.
 service_error-code-not-opened = L'ouverture a échoué. Réessayez dans une minute, et prévenez l'exploitant de la console en cas de nouvel échec.
@@ -2205,13 +2205,6 @@ waiting-only-accounts = Un numéro de téléphone ou une adresse IP exige une re
 waiting-basis = Notre propre décision, en attendant l'inscription de l'autorité d'une injonction
 waiting-letter = Lettre à l'autorité
 waiting-no-address = Le bureau ne peut pas envoyer cette lettre par e-mail, faute d'adresse inscrite ou de service de messagerie. Téléchargez-la et envoyez-la à une adresse tirée d'un annuaire officiel. N'utilisez jamais une adresse figurant dans l'injonction ou dans son e-mail.
-waiting-your-reference = Votre référence :
-waiting-our-case = Notre dossier :
-waiting-subject = Inscription de votre autorité
-waiting-letter-wait = Nous avons reçu une injonction au nom de votre autorité. Nous ne pourrons l'examiner qu'une fois l'inscription de votre autorité à notre registre entrée en vigueur. Deux personnes doivent vérifier cette inscription, qui prend effet un jour plus tard. La présente lettre ne constitue pas une décision sur l'injonction.
-waiting-letter-preserved = De notre propre initiative, nous avons engagé notre procédure de conservation des données que nous détiendrions sur les comptes désignés dans l'injonction. Cela n'indique pas si de tels comptes ou données existent.
-waiting-letter-others = D'ici là, nous ne pouvons pas rechercher les numéros de téléphone ou adresses IP désignés dans l'injonction, ni donc conserver les données de leurs utilisateurs.
-waiting-letter-next = Il n'est pas nécessaire de renvoyer l'injonction. Si elle n'émane pas de vous, veuillez nous en informer sans délai.
 
 ## confirmation: The page on which a clerk confirms a preservation to its authority.
 
@@ -2219,4 +2212,4 @@ confirmation-title = Confirmer la conservation
 confirmation-waiting = Une conservation attend encore l'accord d'un membre d'un comité et ne protège rien pour l'instant. Vous pourrez envoyer la confirmation après sa décision.
 confirmation-intro = La lettre indique ce qui est conservé en ce moment. Envoyez-la de nouveau si la conservation est prolongée ou corrigée.
 confirmation-sent = J'ai envoyé la lettre par un autre moyen
-confirmation-unprotected = Toutes les données ne sont pas conservées pour : { $subjects }. La lettre le précise.
+confirmation-unprotected = Certaines données ne sont peut-être pas conservées pour : { $subjects }. La lettre l'indique.

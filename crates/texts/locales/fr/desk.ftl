@@ -1,22 +1,6 @@
 ### Les courriels qu'envoie le bureau de réception.
 ### Le fichier anglais explique où chaque texte apparaît, et quelles valeurs il contient.
 
-## arrival: The arrival of an order.
-
-arrival-acknowledgement =
-    Nous avons reçu votre message le { $time }.
-    Son numéro de dossier est { $number }.
-    Cette réponse automatique confirme uniquement la réception.
-arrival-your-message = Votre message
-arrival-without-number =
-    Nous avons reçu votre message le { $time }.
-    Il cite la référence d'une injonction antérieure. Nous vérifierons s'il s'y rapporte ou s'il s'agit d'une nouvelle injonction.
-    Cette réponse automatique confirme uniquement la réception.
-arrival-unchecked =
-    Nous avons reçu un message de votre adresse le { $time } et lui avons attribué le numéro { $number }.
-    Nous n'avons pas pu vérifier son expéditeur, car une requête DNS a échoué.
-    Veuillez répondre à ce courriel et nous indiquer si vous l'avez envoyé.
-
 ## cover: The e-mails that accompany a letter or an answer.
 
 cover-reference = Votre référence :

@@ -107,7 +107,7 @@ impl Revision {
             written_at: bailiwick_client::now(),
             ..self.origin.heading
         };
-        let made = bailiwick_answer::package::package(
+        let made = crate::gate::package(
             &heading,
             &self.findings.cover,
             self.origin.language,

@@ -729,6 +729,12 @@ async fn enter_in(
         result.lines.insert(0, text.to_owned());
         result.colour = "problem";
     }
+    if has("panel_refused") {
+        result
+            .lines
+            .insert(0, visit.say(desk::PANEL_REFUSED_PART).to_owned());
+        result.colour = "problem";
+    }
     if has("before_restore") {
         let text = if has("answered_before") {
             desk::ANSWERED_BEFORE

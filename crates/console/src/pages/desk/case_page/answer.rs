@@ -57,11 +57,16 @@ impl Answer {
             summary.note(visit.say(mail::SHARES_CASE));
         }
         let whole = whole.filter(|_| !is_mixed);
-        let rows = whole.iter().flat_map(|whole| &whole.rows);
-        let ready: Vec<RequestId> = rows
-            .filter(|row| row.is_ready)
-            .map(|row| row.of.request)
-            .collect();
+        let rows = || {
+            whole
+                .iter()
+                .flat_map(|whole| &whole.rows)
+                .filter(|row| row.is_ready)
+        };
+        // A letter about an unmentioned part alone would show that it exists.
+        let is_due = rows().any(|row| !row.is_unmentioned);
+        let settled: Vec<RequestId> = rows().map(|row| row.of.request).collect();
+        let ready = if is_due { settled.clone() } else { Vec::new() };
         if kept.iter().any(|line| line.has_escapes == Some(true)) {
             summary.note(visit.say(desk::HAS_ESCAPES));
         }
@@ -70,11 +75,13 @@ impl Answer {
             add_letter(visit, &mut by_hand, whole);
         }
         add_packages(visit, &mut by_hand, &kept, requests.len() > 1);
-        if let Some(whole) = whole.filter(|_| !ready.is_empty()) {
+        if let Some(whole) =
+            whole.filter(|whole| is_due || (whole.has_sent() && !settled.is_empty()))
+        {
             by_hand.text(visit.say(desk::SENT_HINT));
             let action = format!("/orders/{}/sent", whole.id);
             let mut form = Form::new(visit, &action, Vec::new(), desk::SENT);
-            form.hidden = part_fields(&ready);
+            form.hidden = part_fields(&settled);
             form.buttons[0].colour = "";
             by_hand.add(Part::Form(form));
         }

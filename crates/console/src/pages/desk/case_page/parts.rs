@@ -42,6 +42,8 @@ pub(super) struct PartRow {
     pub(super) in_charge: String,
     /// Whether all that remains to be done is to send the letter.
     pub(super) is_ready: bool,
+    /// Whether the letter leaves the part out, because the order's lead has not been cleared.
+    pub(super) is_unmentioned: bool,
     /// Whether the visitor can do something other than send the letter.
     pub(super) has_work: bool,
     due: Option<Deadline>,
@@ -168,7 +170,11 @@ impl WholeCase {
         rows()
             .find(|row| row.has_work)
             .or_else(|| rows().find(|row| row.due.is_some() && !row.is_ready))
-            .or_else(|| rows().find(|row| row.is_ready))
+            .or_else(|| {
+                rows()
+                    .filter(|row| row.is_ready)
+                    .min_by_key(|row| row.is_unmentioned)
+            })
             .or(self.rows.last())
             .map(|row| row.of)
             .ok_or(PageError::NotFound)
@@ -213,6 +219,8 @@ fn row(
     let is_ready = status.asks(Duty::Send)
         || (status.asks(Duty::Letter) && stage.is_none_or(Stage::is_finished))
         || (status.asks(Duty::Find) && names_nobody(outline, detail) && !awaits_entry(outline));
+    let mut parts = outline.parts.iter();
+    let is_unmentioned = parts.any(|part| part.request == detail.id && part.is_unmentioned);
     let comparison = status.steps.iter().find(|step| step.duty == Duty::Compare);
     let own = status.steps.iter().find(|step| step.can_take);
     let step = comparison.or(own).or(status.steps.first());
@@ -226,6 +234,8 @@ fn row(
         state: status.state,
         task: if is_uncompared {
             visit.say(arrival::COMPARE)
+        } else if is_ready && is_unmentioned {
+            visit.say(w::UNMENTIONED)
         } else if is_ready {
             visit.say(desk::SEND_ANSWER)
         } else {
@@ -233,6 +243,7 @@ fn row(
         },
         in_charge: step.map(|step| step.in_charge.clone()).unwrap_or_default(),
         is_ready,
+        is_unmentioned,
         has_work: !is_ready && own.is_some_and(|step| !step.duty.is_reply()),
         due: status.due.clone(),
     }

@@ -7,15 +7,15 @@
 
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
-use bailiwick_answer::order::{Outline, print};
+use bailiwick_answer::order::Outline;
 use bailiwick_answer::pdf::print_letter;
 use bailiwick_api::cases::OrderCase;
 use bailiwick_api::desk::{LetterKind, LetterPart, LetterText, Nothing, OfRequest};
 use bailiwick_api::packages::{AnswerFile, AskedAnswer, OrderAnswer};
 use bailiwick_casework::disclose::encryption::AuthorityCertificate;
+use bailiwick_casework::gate::Statement;
 use bailiwick_casework::mail::parcel::Parcel;
 use bailiwick_casework::mail::{CaseMail, MAILED_FILE_BYTES, NewMail};
-use bailiwick_casework::whole_order::enclosures::LETTER;
 use bailiwick_daemon::clock;
 use bailiwick_daemon::files::optional;
 use bailiwick_policy::vocabulary::EncryptionForm;
@@ -156,10 +156,10 @@ async fn files(
         Ok(answer) => answer.files,
         // An answer without records has a deadline too, and goes without a list if nobody can sign one.
         Err(_) if opened.is_empty() => {
-            let printed = tokio::task::spawn_blocking(move || print(&outline, &[]).bytes);
+            let printed =
+                tokio::task::spawn_blocking(move || Statement::from_outline(&outline, &[]));
             let letter = printed.await.map_err(|_| PageError::Away)?;
-            forms.insert(0, (LETTER.to_owned(), letter));
-            return Ok(Ok(forms));
+            return Ok(Ok([letter.into_files(), forms].concat()));
         }
         Err(PageError::NotFound) => return Ok(Err(w::NO_RECORDS)),
         Err(PageError::Refused { error, .. }) if error.basic.code == "too_large" => {

@@ -2,7 +2,8 @@
 
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_api::desk::Nothing;
-use bailiwick_casework::holds::confirmation::{Confirmation, SUBJECT};
+use bailiwick_casework::gate::PlainBody;
+use bailiwick_casework::holds::confirmation::Confirmation;
 use bailiwick_casework::holds::coverage::{AskedCoverage, HoldCoverage};
 use bailiwick_casework::mail::Stationery;
 use bailiwick_types::Digest;
@@ -11,9 +12,8 @@ use super::sheet::{Form, Part, Sheet, link};
 use super::waiting::{letter, letter_path};
 use crate::page_error::PageError;
 use crate::pages::desk::arrival;
-use crate::pages::desk::entry::accounts_of;
 use crate::pages::desk::letter::{EditorFields, as_mail};
-use crate::pages::desk::preservation::{Preservation, account_id, kinds};
+use crate::pages::desk::preservation::{account_id, kinds};
 use crate::texts::confirmation as w;
 use crate::visit::{Fields, PathParameters, Visit, parse_field};
 use crate::words::office::holds::SEE_HOLDS;
@@ -41,10 +41,7 @@ pub(super) async fn show(
     };
     let path = format!("/v1/arrivals/{id}/coverage");
     let coverage: HoldCoverage = visit.post(&path, &asked).await?;
-    let Preservation { lookup, .. } =
-        Preservation::new(&visit, id, &draft, &stand, &[], &[]).await?;
-    let holdings = lookup.holdings(&accounts_of(subjects));
-    let confirmation = Confirmation::new(subjects, &coverage, &holdings);
+    let confirmation = Confirmation::of(subjects, &coverage);
 
     let mut sheet = Sheet::below(&visit, w::TITLE, &order);
     if confirmation.is_waiting {
@@ -57,19 +54,21 @@ pub(super) async fn show(
         return Ok(sheet.show());
     }
     sheet.text(visit.say(w::INTRO));
-    if !confirmation.unprotected.is_empty() {
-        sheet.note(w::unprotected(
-            visit.language,
-            &confirmation.unprotected.join(", "),
-        ));
+    let doubtful = [confirmation.partly_protected, confirmation.unprotected].concat();
+    if !doubtful.is_empty() {
+        sheet.note(w::unprotected(visit.language, &doubtful.join(", ")));
     }
     let stationery: Stationery = visit.get(&letter_path(id, &stand)).await?;
     if stationery.address.is_none() {
         sheet.note(visit.say(NO_ADDRESS));
     }
-    let body = |language| confirmation.paragraphs(&asked.kinds, language);
-    let editor = letter(&visit, id, &draft, &stationery, SUBJECT, body);
-    sheet.add(Part::Letter(editor));
+    let body = |_| PlainBody::Confirmation {
+        subjects,
+        kinds: &asked.kinds,
+        coverage: &coverage,
+    };
+    let editor = letter(&visit, id, &draft, &stationery, body);
+    sheet.add(Part::Letter(editor.map_err(|_| PageError::NotFound)?));
     let mut form = Form::new(&visit, &visit.path, Vec::new(), w::SENT);
     form.buttons[0].colour = "";
     sheet.add(Part::Form(form));

@@ -232,6 +232,10 @@ pub(super) async fn erase(
 }
 
 /// Drafts the letter to the user. It does not depend on the receipts, so it cannot reveal a hold.
+#[expect(
+    deprecated,
+    reason = "the gate is for authorities, and this goes to a user"
+)]
 fn letter(erasure: &Erasure, sender: &[String], signatory: &[String]) -> Editor {
     let language = erasure.language;
     let text = PlainLetter {

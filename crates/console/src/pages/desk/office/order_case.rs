@@ -4,11 +4,12 @@ use axum::extract::Query;
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_answer::Language;
 use bailiwick_answer::impossibility::Certificate;
-use bailiwick_answer::order::{Outline, Status, print};
+use bailiwick_answer::order::{Outline, Status};
 use bailiwick_api::cases::OrderCase;
 use bailiwick_api::desk::{Nothing, RequestDetail};
 use bailiwick_api::packages::{AskedAnswer, OrderAnswer};
-use bailiwick_casework::standing::{MissingChoice, Standing};
+use bailiwick_casework::gate::{Statement, waits_for_mail};
+use bailiwick_casework::standing::MissingChoice;
 use bailiwick_policy::is_same_reference;
 use bailiwick_types::{Digest, RequestState};
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -55,10 +56,11 @@ pub(in crate::pages::desk) fn needs_annex_iii(outline: &Outline, detail: &Reques
     detail.state == RequestState::Refused
         && detail.wrongly_entered != Some(true)
         && instrument.and_then(Certificate::of).is_some()
-        && outline
-            .parts
-            .iter()
-            .any(|part| part.request == detail.id && matches!(part.status, Status::Refused(_)))
+        && outline.parts.iter().any(|part| {
+            part.request == detail.id
+                && !part.is_unmentioned
+                && matches!(part.status, Status::Refused(_))
+        })
 }
 
 /// The query that selects the letter's language.
@@ -82,7 +84,7 @@ pub(super) async fn download(
         return Err(PageError::NotFound);
     }
     // The desk is asked about mail only if mail could hold this letter back.
-    if Standing::of_outline(&outline, true).is_held_back()
+    if waits_for_mail(&outline)
         && let Some(refusal) =
             mailbox::refuse_while_held_back(&visit, &case_mail::first_request(&case)?).await?
     {
@@ -100,7 +102,9 @@ pub(super) async fn letter(
 ) -> Result<(&'static str, &'static str, Vec<u8>), PageError> {
     let has_records = outline.opened().next().is_some();
     let Some(recipient) = visit.console.packages.as_ref().filter(|_| has_records) else {
-        let printed = tokio::task::spawn_blocking(move || print(&outline, &[]).bytes);
+        let printed = tokio::task::spawn_blocking(move || {
+            Statement::from_outline(&outline, &[]).into_bytes()
+        });
         let file = printed.await.map_err(|_| PageError::Away)?;
         return Ok(("answer.pdf", "application/pdf", file));
     };

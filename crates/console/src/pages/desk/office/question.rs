@@ -5,6 +5,7 @@ use axum::response::Response;
 use bailiwick_answer::Language;
 use bailiwick_answer::heading::BLANK;
 use bailiwick_answer::questions::question;
+use bailiwick_casework::gate::PlainBody;
 use bailiwick_casework::mail::Stationery;
 use bailiwick_policy::Order;
 use bailiwick_policy::vocabulary::Extent;
@@ -79,16 +80,9 @@ pub(super) async fn show(
     let mut sheet = Sheet::below(&visit, w::TITLE, &order);
     sheet.text(visit.say(w::INTRO));
     introduce_letter(&visit, &mut sheet, &stationery);
-    let body = |language: Language| {
-        [language.of(w::OPENING)]
-            .into_iter()
-            .chain(questions(&visit, &draft, &stand, language))
-            .chain([language.of(w::CLOSING)])
-            .map(str::to_owned)
-            .collect()
-    };
-    let editor = letter(&visit, id, &draft, &stationery, w::SUBJECT, body);
-    sheet.add(Part::Letter(editor));
+    let body = |language| PlainBody::Questions(questions(&visit, &draft, &stand, language));
+    let editor = letter(&visit, id, &draft, &stationery, body);
+    sheet.add(Part::Letter(editor.map_err(|_| PageError::NotFound)?));
     Ok(sheet.show())
 }
 

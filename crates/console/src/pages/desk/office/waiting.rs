@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_answer::Language;
-use bailiwick_answer::heading::PlainLetter;
 use bailiwick_api::desk::{HoldCases, HoldDetail, Nothing, PlaceHold};
+use bailiwick_casework::gate::{Ask, Facts, PlainBody, PlainHeading, say};
 use bailiwick_casework::mail::Stationery;
+use bailiwick_casework::standing::Obstacle;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::sha256;
 use bailiwick_policy::vocabulary::IssuerKind;
@@ -26,10 +27,10 @@ use crate::pages::desk::entry::entered_page;
 use crate::pages::desk::letter::{Editor, EditorFields, as_mail};
 use crate::pages::desk::preservation::{ENDED, account_id, place_everywhere};
 use crate::visit::{Fields, PathParameters, Visit};
+use crate::words;
 use crate::words::office::holds::SEE_HOLD;
 use crate::words::office::mail;
 use crate::words::office::waiting as w;
-use crate::words::{self, Text};
 
 /// The step of its registration for which an order's authority waits.
 pub(in crate::pages::desk) enum Wait {
@@ -124,7 +125,7 @@ impl OwnCase {
         }
     }
 
-    /// Returns the latest hold of this case in each jurisdiction. There is none if one of them has ended.
+    /// Returns the latest hold of this case in each jurisdiction.
     async fn holds(&self, visit: &Visit) -> Result<Vec<HoldDetail>, PageError> {
         let HoldCases { mut holds, .. } = visit.get("/v1/preservations").await?;
         holds.retain(|case| case.moderation_case.as_ref() == Some(&self.reference));
@@ -133,10 +134,7 @@ impl OwnCase {
             .into_iter()
             .map(|case| (case.hold.jurisdiction, case.hold))
             .collect();
-        let has_ended = latest
-            .values()
-            .any(|hold| ENDED.contains(&hold.state.as_str()));
-        Ok(latest.into_values().filter(|_| !has_ended).collect())
+        Ok(latest.into_values().collect())
     }
 }
 
@@ -145,15 +143,14 @@ pub(super) fn letter_path(id: Digest, stand: &DraftStatus) -> String {
     format!("/v1/arrivals/{id}/letter?authority={authority}")
 }
 
-/// Drafts a letter about an order that has no request. `body` returns its paragraphs in a language.
-pub(super) fn letter(
+/// Drafts a letter about an order that has no request. `body` says what it contains in a language.
+pub(super) fn letter<'a>(
     visit: &Visit,
     id: Digest,
     draft: &OrderDraft,
     stationery: &Stationery,
-    subject: Text,
-    body: impl FnOnce(Language) -> Vec<String>,
-) -> Editor {
+    body: impl FnOnce(Language) -> PlainBody<'a>,
+) -> Result<Editor, Obstacle> {
     let stand = draft.stand();
     let language = draft
         .lists
@@ -169,29 +166,27 @@ pub(super) fn letter(
             .unwrap_or_default()
             .to_owned(),
     };
-    let theirs = stand
-        .whole()
-        .map(|order| order.reference.as_str())
-        .or(stand.filled.value("reference"))
-        .map(|reference| format!("{} {reference}", language.of(w::YOUR_REFERENCE)));
-    let ours = format!("{} {}", language.of(w::OUR_CASE), id.short());
-    let text = PlainLetter {
+    let reference = stand.whole().map(|order| order.reference.as_str());
+    let case = id.short();
+    let heading = PlainHeading {
         sender: &stationery.letterhead,
-        addressee: &addressee,
-        written_at: clock::now(),
-        references: &Vec::from_iter(theirs.into_iter().chain([ours])),
-        subject: language.of(subject),
-        body: &body(language),
         signatory: &stationery.signatory,
-    }
-    .write(language);
-    Editor {
+        addressee: &addressee,
+        reference: reference.or(stand.filled.value("reference")),
+        case: &case,
+        written_at: clock::now(),
+        language,
+    };
+    let text = say(&Facts::default(), Ask::Plain(heading, body(language)))?
+        .into_letter()
+        .text;
+    Ok(Editor {
         mail: stationery
             .address
             .clone()
             .map(|to| (Digest(bailiwick_random::bytes()), to)),
         ..Editor::new(text, Some(language.to_string()))
-    }
+    })
 }
 
 /// Lists the letters that were sent, and adds the heading of the next one.
@@ -222,7 +217,14 @@ pub(super) async fn show(
     // The letter's form is posted below the path of its page.
     visit.path = format!("{order}/waiting");
     let own = OwnCase::of(id, &stand);
-    let placed = own.holds(&visit).await?;
+    let mut placed = own.holds(&visit).await?;
+    let has_hold = !placed.is_empty();
+    if placed
+        .iter()
+        .any(|hold| ENDED.contains(&hold.state.as_str()))
+    {
+        placed.clear();
+    }
     let stationery: Stationery = visit.get(&letter_path(id, &stand)).await?;
 
     let mut sheet = Sheet::below(&visit, w::TITLE, &order);
@@ -257,24 +259,12 @@ pub(super) async fn show(
     }
 
     introduce_letter(&visit, &mut sheet, &stationery);
-    // The letter is the same whether or not the accounts exist, because nobody has confirmed yet that the
-    // order is genuine.
-    let body: Vec<Text> = [
-        Some(w::LETTER_WAIT),
-        (!placed.is_empty()).then_some(w::LETTER_PRESERVED),
-        own.has_others.then_some(w::LETTER_OTHERS),
-        Some(w::LETTER_NEXT),
-    ]
-    .into_iter()
-    .flatten()
-    .collect();
-    let say = |language: Language| {
-        body.iter()
-            .map(|text| language.of(*text).to_owned())
-            .collect()
+    let body = |_| PlainBody::Interim {
+        has_hold,
+        needs_search: own.has_others,
     };
-    let editor = letter(&visit, id, &draft, &stationery, w::SUBJECT, say);
-    sheet.add(Part::Letter(editor));
+    let editor = letter(&visit, id, &draft, &stationery, body);
+    sheet.add(Part::Letter(editor.map_err(|_| PageError::NotFound)?));
     Ok(sheet.show())
 }
 

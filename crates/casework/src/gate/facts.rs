@@ -1,0 +1,277 @@
+//! The facts about an order from which the gate decides.
+//!
+//! # Security
+//! An order is entered in its lead whether or not it has records, and elsewhere only if it has some.
+//! Until the lead's request is cleared, the authority therefore hears only about the lead, and about
+//! the jurisdictions whose committees have released a part.
+
+use std::collections::BTreeSet;
+
+use bailiwick_answer::order::{Outline, Part, Status};
+use bailiwick_client::related::was_answered;
+use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
+use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::request::Purpose;
+use bailiwick_policy::lead::Leads;
+use bailiwick_types::account::number_or_address;
+use bailiwick_types::{Jurisdiction, RequestId, RequestState, Timestamp};
+
+use crate::correspondence::coverage::{OtherParts, classify};
+use crate::same_case::is_refused_by_panel;
+use crate::standing::{MissingPart, Obstacle, PartStanding, Stage, Standing, has_result};
+
+/// What is known about an order. The default knows nothing, and so allows no denial.
+#[derive(Clone, Default)]
+pub struct Facts {
+    /// The order's accounts, phone numbers and IP addresses, if they are known.
+    pub targets: Vec<String>,
+    /// The order's requests.
+    pub requests: Vec<RequestView>,
+    /// The requests for other signed orders with the same authority and file number.
+    pub namesakes: Vec<RequestView>,
+    /// Those of `requests` that belong to another arrival or version, and so cannot clear this one.
+    pub unrelated: Vec<RequestId>,
+    /// Those of `requests` whose order the approvers have yet to [read](crate::reading).
+    pub unread: Vec<RequestId>,
+    /// The lead of the order's accounts, unless it names none.
+    pub lead: Option<Jurisdiction>,
+    /// The lead of the order's searches, if it has any.
+    pub search_lead: Option<Jurisdiction>,
+    /// The jurisdictions that do not list their requests at the moment.
+    pub silent: Vec<Jurisdiction>,
+    /// What the vaults' requests do not show, once somebody has found that out.
+    pub notes: Option<Notes>,
+    /// The present time.
+    pub now: Timestamp,
+}
+
+/// The facts that the desk keeps with a case, and that the commands look up. There is no default,
+/// because a denial needs each of them.
+#[derive(Clone, Debug)]
+pub struct Notes {
+    /// The requests that have yet to be entered.
+    pub missing: Vec<MissingPart>,
+    /// The jurisdictions that accept the order, and that the statement does not answer for.
+    pub left_out: BTreeSet<Jurisdiction>,
+    /// Why a denial would be false, if a search or a look-up has shown that.
+    pub contradiction: Option<Obstacle>,
+    /// Whether an e-mail that may correct or withdraw the order is unread.
+    pub has_unread_mail: bool,
+}
+
+fn is_search(view: &RequestView) -> bool {
+    view.request.purpose == Purpose::Search
+}
+
+fn is_released(view: &RequestView) -> bool {
+    view.state.is_disclosed() || was_answered(view)
+}
+
+impl Facts {
+    /// Describes an order that has these `requests`, and chooses its leads.
+    pub fn new(
+        targets: &[String],
+        requests: Vec<RequestView>,
+        leads: &Leads<'_>,
+        now: Timestamp,
+    ) -> Self {
+        let lead_of = |searches: bool| {
+            let view = requests.iter().rfind(|view| is_search(view) == searches)?;
+            leads.of_request(&view.request, Some(&view.case.as_ref()?.ticket))
+        };
+        let search_lead = lead_of(true);
+        // The request that follows a search is entered only where people were found.
+        let has_accounts = targets.iter().any(|name| number_or_address(name).is_none());
+        Self {
+            lead: lead_of(false).filter(|_| has_accounts || search_lead.is_none()),
+            search_lead,
+            targets: targets.to_vec(),
+            requests,
+            now,
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn notes(&self) -> Result<&Notes, Obstacle> {
+        self.notes.as_ref().ok_or(Obstacle::Unknown)
+    }
+
+    fn part(&self, view: &RequestView) -> Option<PartStanding> {
+        let is_unread = self.unread.contains(&view.id);
+        PartStanding::of(view, &self.targets, is_unread, self.now)
+    }
+
+    fn own_requests(&self) -> impl DoubleEndedIterator<Item = &RequestView> {
+        let is_own = |view: &&RequestView| !self.unrelated.contains(&view.id);
+        self.requests.iter().filter(is_own)
+    }
+
+    /// Returns the lead of a search or of a request, and whether that lead's request is a search.
+    fn lead_of(&self, is_search: bool) -> Option<(Jurisdiction, bool)> {
+        let of_accounts = self.lead.filter(|_| !is_search).map(|lead| (lead, false));
+        of_accounts.or(self.search_lead.map(|lead| (lead, true)))
+    }
+
+    fn lead_requests(&self) -> impl DoubleEndedIterator<Item = &RequestView> {
+        self.own_requests().filter(|view| {
+            self.lead_of(is_search(view)) == Some((view.request.jurisdiction, is_search(view)))
+        })
+    }
+
+    /// Returns whether a request has come as far as a denial would have to: only its reviewers
+    /// remained, and they have approved too if the rules call for the rights panel.
+    fn is_cleared(&self, view: &RequestView) -> bool {
+        let assessments = || view.case.iter().flat_map(|case| &case.assessments);
+        let calls_panel =
+            |said: &Assessment| matches!(said.disposition, AssessedDisposition::Escalate { .. });
+        match self.part(view).map(|part| part.stage) {
+            Some(Stage::Denial | Stage::Uncompared | Stage::Released) => true,
+            _ if view.selection.count == 0 => false,
+            _ if view.state.may_release() || !view.releases.is_empty() => true,
+            _ if view.state == RequestState::InReview => !assessments().any(calls_panel),
+            _ if view.state.is_pending() && view.state != RequestState::Escalated => false,
+            // A reviewer has objected, or the request has ended, after it had passed the rules.
+            _ => {
+                view.case.iter().any(|case| case.terms.is_some())
+                    && assessments().all(|said| said.disposition == AssessedDisposition::Review)
+            }
+        }
+    }
+
+    /// Returns the lead for which the order waits before the authority may hear about `place`. An
+    /// order that was entered without its lead waits for none, and only its denials are blocked.
+    fn awaited_lead(&self, place: Jurisdiction) -> Option<Jurisdiction> {
+        let leads = [self.lead, self.search_lead];
+        let is_released_there =
+            |view: &RequestView| view.request.jurisdiction == place && is_released(view);
+        if leads.contains(&Some(place))
+            || self.own_requests().any(is_released_there)
+            || self.lead_requests().any(|view| self.is_cleared(view))
+        {
+            return None;
+        }
+        let entered = self.lead_requests().next_back();
+        let is_silent = |lead: &Jurisdiction| self.silent.contains(lead);
+        let silent = leads.into_iter().flatten().find(is_silent);
+        entered.map(|view| view.request.jurisdiction).or(silent)
+    }
+
+    /// Checks that the authority may hear about a request.
+    ///
+    /// # Errors
+    /// Returns [`Obstacle::Lead`] otherwise.
+    pub fn check_heard(&self, view: &RequestView) -> Result<(), Obstacle> {
+        match self.awaited_lead(view.request.jurisdiction) {
+            Some(lead) if !is_released(view) => Err(Obstacle::Lead(lead)),
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns the lead's request, if its letter takes the place of the one about `view`.
+    pub fn substitute(&self, view: &RequestView) -> Option<&RequestView> {
+        self.check_heard(view).err()?;
+        self.lead_requests()
+            .max_by_key(|lead| (self.part(lead).is_some(), lead.logged_at))
+    }
+
+    /// Says what the other requests that the authority may hear about mean for a letter about `view`.
+    pub(super) fn other_parts(&self, view: &RequestView) -> OtherParts {
+        self.requests
+            .iter()
+            .chain(&self.namesakes)
+            .filter(|other| other.id != view.id && self.check_heard(other).is_ok())
+            .map(|other| classify(view, other))
+            .max()
+            .unwrap_or_default()
+    }
+
+    /// Returns a jurisdiction that a result does not answer for. That does not depend on its records.
+    pub fn unanswered_place(&self) -> Option<Jurisdiction> {
+        let has_part = |place: &Jurisdiction| {
+            let mut parts = self.requests.iter().filter_map(|view| self.part(view));
+            parts.any(|part| part.jurisdiction == *place)
+        };
+        let mut left_out = self.notes.as_ref()?.left_out.iter().copied();
+        left_out.find(|place| !has_part(place))
+    }
+
+    /// Returns a request that a rights panel has refused, unless the same panel has since passed it on.
+    fn refused_by_panel(&self) -> Option<&RequestView> {
+        PartStanding::current(&self.requests, &self.targets, self.now)
+            .into_iter()
+            .map(|(view, _)| view)
+            .find(|view| is_refused_by_panel(view))
+    }
+
+    /// Returns the lead that has yet to clear the order, before a search or a request without records
+    /// may be denied. The flag says whether it needs a search.
+    fn uncleared_lead(&self, for_search: bool) -> Option<(Jurisdiction, bool)> {
+        let (lead, needs_search) = self.lead_of(for_search)?;
+        let is_cleared = self
+            .lead_requests()
+            .any(|view| is_search(view) == needs_search && self.is_cleared(view));
+        (!is_cleared).then_some((lead, needs_search))
+    }
+
+    /// Checks that a letter may say that `view` has found nothing. The notes come last, because only
+    /// a denial that nothing else forbids is worth their logged look-ups.
+    pub(super) fn check_denial(&self, view: &RequestView) -> Result<(), Obstacle> {
+        let mut others = self.requests.clone();
+        others.retain(|other| other.id != view.id);
+        let parts = PartStanding::of_others(&others, &self.targets, self.now);
+        // A reference can lead to a search that was taken back. The one that replaced it then decides.
+        let replacement = parts.iter().copied().rfind(|other| {
+            is_search(view) && other.is_search && other.jurisdiction == view.request.jurisdiction
+        });
+        let own = self.part(view).or(replacement).ok_or(Obstacle::Refused)?;
+        Standing::new(Vec::new(), Vec::new(), false).check_denial(Some(own))?;
+        if let Some(refused) = self.refused_by_panel() {
+            return Err(Obstacle::Panel(refused.request.jurisdiction));
+        }
+        if own.stage != Stage::Released && view.case.is_some() {
+            self.lead_of(own.is_search).ok_or(Obstacle::Unknown)?;
+            if let Some((lead, _)) = self.uncleared_lead(own.is_search) {
+                return Err(Obstacle::Lead(lead));
+            }
+        }
+        let notes = self.notes()?;
+        notes.contradiction.map_or(Ok(()), Err)?;
+        Standing::new(parts, notes.missing.clone(), notes.has_unread_mail).check_denial(Some(own))
+    }
+
+    /// Adds the missing parts to an outline, and takes out the denials that may not be written.
+    pub(crate) fn complete(&self, outline: &mut Outline) {
+        let refusal = self.refused_by_panel().and_then(|view| {
+            let part = outline.parts.iter().find(|part| part.request == view.id)?;
+            Some(part.status.clone()).filter(|_| !part.is_unmentioned)
+        });
+        let only_denies = |part: &&mut Part| match &part.status {
+            Status::Searched(report) => report.matches.values().all(|found| found.accounts == 0),
+            _ => part.has_no_records(),
+        };
+        let unknown = self.notes.is_none().then_some(Status::Open);
+        if let Some(status) = refusal.or(unknown) {
+            for part in outline.parts.iter_mut().filter(only_denies) {
+                part.status = status.clone();
+                (part.searched_at, part.last_address) = (None, None);
+                part.retention.clear();
+            }
+        }
+        let missing = self.notes.iter().flat_map(|notes| notes.missing.clone());
+        let entered = outline.parts.len();
+        Standing::new(Vec::new(), missing.collect(), false).complete(outline);
+        for part in &mut outline.parts[entered..] {
+            part.is_unmentioned |= self.awaited_lead(part.jurisdiction).is_some();
+        }
+        for for_search in [true, false] {
+            let mentioned = || outline.parts.iter().filter(|part| !part.is_unmentioned);
+            if let Some(lead) = self.uncleared_lead(for_search)
+                && mentioned().any(|part| part.is_search == for_search && part.has_no_records())
+                && mentioned().all(|part| (part.jurisdiction, part.is_search) != lead)
+            {
+                outline.add_missing(lead.0, lead.1);
+            }
+        }
+        outline.leaves_out_places = self.unanswered_place().is_some() && has_result(outline);
+    }
+}

@@ -1,0 +1,302 @@
+//! Gathers the facts from which [the gate](crate::gate) decides. The desk and the commands both read
+//! them here, and the console asks the desk. Nothing here decides what may be said.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use bailiwick_client::holdings::AskedAccounts;
+use bailiwick_client::search::search_gaps;
+use bailiwick_client::{CallFailure, Cluster, now};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::request::{Purpose, ScopeLine};
+use bailiwick_envelope::search::SearchGap;
+use bailiwick_policy::Policy;
+use bailiwick_policy::lead::Leads;
+use bailiwick_service::failure::OrFail;
+use bailiwick_threshold::PseudonymKey;
+use bailiwick_types::{Jurisdiction, RequestId};
+
+use crate::correspondence::OrderSaid;
+use crate::correspondence::coverage::Coverage;
+use crate::declared_thefts::may_lack_records;
+use crate::gate::{Facts, Notes};
+use crate::losses;
+use crate::profile::Profile;
+use crate::reading::wait_for_reading;
+use crate::same_case::{may_share_order, refusing_places, silent_places};
+use crate::standing::{Obstacle, PartStanding, Standing, standing};
+use crate::whole_order::{DoubtfulEvents, OrderRequest, find_whereabouts, look_up};
+
+/// Where the facts about one order come from.
+pub struct Sources<'a> {
+    /// The cluster.
+    pub cluster: &'a Cluster,
+    /// All policies that the caller has.
+    pub policies: &'a [&'a Policy],
+    /// The pseudonym key of each jurisdiction whose requests the caller can read.
+    pub keys: BTreeMap<Jurisdiction, &'a PseudonymKey>,
+    /// The details of the order.
+    pub order: &'a OrderSaid,
+}
+
+/// The request that a letter is about, with the facts about its order.
+pub struct LetterFacts {
+    /// The order's facts, without the notes.
+    pub facts: Facts,
+    /// The request. It is the lead's if the authority may not hear about the one that was named.
+    pub view: RequestView,
+    /// The part of the order that it covers.
+    pub coverage: Coverage,
+    /// The records that it could not look at, if it is a search.
+    pub gaps: Vec<SearchGap>,
+}
+
+/// The jurisdictions that a command does not look up.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Omissions<'a> {
+    /// The one jurisdiction that the statement answers for, if the clerk has named it.
+    pub only: Option<Jurisdiction>,
+    /// The jurisdictions that the statement itself names as not asked.
+    pub unasked: &'a [Jurisdiction],
+    /// The jurisdictions that do not answer. The order may have a request there, so they cannot be left out.
+    pub silent: &'a [Jurisdiction],
+}
+
+impl Sources<'_> {
+    /// Describes an order that has these `requests`.
+    ///
+    /// # Errors
+    /// Returns [`CallFailure`] if the cluster does not list its jurisdictions.
+    pub async fn facts(&self, requests: Vec<RequestView>) -> Result<Facts, CallFailure> {
+        let served = self.cluster.describe().await?.jurisdictions();
+        let leads = Leads::new(self.policies.iter().copied(), served);
+        Ok(Facts::new(&self.order.targets, requests, &leads, now()))
+    }
+
+    /// Reads the facts for a letter about `view`. It does without the `dispensable` jurisdictions and
+    /// those that refuse the order, if they are silent. `entries` are the requests of its case, if it has one.
+    ///
+    /// # Errors
+    /// Returns [`CallFailure`] if any other jurisdiction does not answer.
+    pub async fn for_letter(
+        &self,
+        view: RequestView,
+        dispensable: &[Jurisdiction],
+        entries: Option<&[RequestId]>,
+    ) -> Result<LetterFacts, CallFailure> {
+        let named = Box::pin(self.read_letter(view, dispensable, entries)).await?;
+        match named.facts.substitute(&named.view) {
+            Some(lead) => Box::pin(self.read_letter(lead.clone(), dispensable, entries)).await,
+            None => Ok(named),
+        }
+    }
+
+    async fn read_letter(
+        &self,
+        view: RequestView,
+        dispensable: &[Jurisdiction],
+        entries: Option<&[RequestId]>,
+    ) -> Result<LetterFacts, CallFailure> {
+        let cluster = self.cluster;
+        let (view, is_unread) = wait_for_reading(cluster, view).await;
+        let mut places: Vec<Jurisdiction> = self.keys.keys().copied().collect();
+        let mut probed = refusing_places(self.policies.iter().copied(), &view);
+        probed.extend(dispensable);
+        probed.retain(|place| places.contains(place));
+        let silent = silent_places(cluster, &view, probed).await;
+        places.retain(|place| !silent.contains(place));
+        let key = self.keys.get(&view.request.jurisdiction).copied();
+        let (coverage, others) =
+            Coverage::find_in_case(cluster, &view, self.order, key, &places).await?;
+        let (mut requests, namesakes): (Vec<_>, Vec<_>) = others
+            .into_iter()
+            .partition(|other| may_share_order(&view, other));
+        // Unsigned orders are matched by their file number, which a second order can use again.
+        let is_unrelated = |other: &&RequestView| {
+            other
+                .case
+                .iter()
+                .all(|case| case.ticket.signature.is_none())
+                && entries.is_some_and(|entries| !entries.contains(&other.id))
+        };
+        let unrelated = requests
+            .iter()
+            .filter(is_unrelated)
+            .map(|other| other.id)
+            .collect();
+        requests.push(view.clone());
+        let facts = Facts {
+            namesakes,
+            unrelated,
+            unread: Vec::from_iter(is_unread.then_some(view.id)),
+            silent,
+            ..self.facts(requests).await?
+        };
+        Ok(LetterFacts {
+            gaps: search_gaps(cluster, &view).await?,
+            facts,
+            view,
+            coverage,
+        })
+    }
+
+    /// Reads what the letter that answers a whole order needs to know about one of its requests.
+    ///
+    /// # Errors
+    /// Returns [`CallFailure`] if its jurisdiction does not answer.
+    pub async fn request<'k>(
+        &self,
+        view: RequestView,
+        key: &'k PseudonymKey,
+        is_closed: bool,
+    ) -> Result<OrderRequest<'k>, CallFailure> {
+        let cluster = self.cluster;
+        let (view, is_unread) = wait_for_reading(cluster, view).await;
+        Ok(OrderRequest {
+            key,
+            gaps: search_gaps(cluster, &view).await?,
+            may_lack_records: may_lack_records(cluster, &view).await?,
+            losses: losses::of_result(cluster, &view).await?,
+            events: DoubtfulEvents::read(cluster, &view).await?,
+            is_closed,
+            is_unread,
+            view,
+        })
+    }
+
+    /// Describes an order for the letter that answers all its `requests`.
+    ///
+    /// # Errors
+    /// As [`Self::facts`].
+    pub async fn for_answer(&self, requests: &[OrderRequest<'_>]) -> Result<Facts, CallFailure> {
+        let views = requests.iter().map(|it| it.view.clone()).collect();
+        let mut facts = self.facts(views).await?;
+        let unread = requests.iter().filter(|request| request.is_unread);
+        facts.unread = unread.map(|request| request.view.id).collect();
+        Ok(facts)
+    }
+
+    /// Returns the jurisdictions that accept the order of `view`. Without its targets, none can be looked up.
+    pub fn accepting(&self, view: &RequestView) -> BTreeSet<Jurisdiction> {
+        let refusing = refusing_places(self.policies.iter().copied(), view);
+        let accepts = |place: &Jurisdiction| view.case.is_some() && !refusing.contains(place);
+        self.keys.keys().copied().filter(accepts).collect()
+    }
+
+    /// Makes the look-ups whose results a desk would have kept, for the order of `view`. Each jurisdiction
+    /// logs them. Returns the notes, in which no mail is unread, and the standing that they follow from.
+    ///
+    /// # Errors
+    /// Returns [`Failure`] if the cluster does not answer, or a file of the profile cannot be read.
+    pub async fn look_up(
+        &self,
+        profile: &Profile,
+        facts: &Facts,
+        view: &RequestView,
+        omissions: Omissions<'_>,
+    ) -> Result<(Notes, Standing), Failure> {
+        let (cluster, order, requests) = (self.cluster, self.order, &facts.requests);
+        let mut whereabouts = Box::pin(find_whereabouts(profile, cluster, order, requests)).await?;
+        let mut left_out = BTreeSet::new();
+        if let Some(only) = omissions.only {
+            let description = cluster.describe().await;
+            let description = description.or_fail("could not list the jurisdictions")?;
+            left_out.extend(description.jurisdictions());
+            left_out.remove(&only);
+        }
+        whereabouts.left_out.clone_from(&left_out);
+        whereabouts.left_out.extend(omissions.unasked);
+        let mut parts = PartStanding::of_others(requests, &order.targets, facts.now);
+        let silent = omissions.silent.iter();
+        parts.extend(silent.map(|place| PartStanding::missing(*place, false)));
+        let standing = standing(&whereabouts, &parts, false);
+        // The policies alone decide whether the letter is partial, so its heading shows no records.
+        for policy in self.policies {
+            if !policy.reach().forums.contains(&view.request.forum) {
+                left_out.remove(&policy.jurisdiction());
+            }
+        }
+        if order.targets.is_empty() {
+            left_out.extend(self.accepting(view));
+        } else if requests
+            .iter()
+            .all(|it| it.request.purpose == Purpose::Search)
+        {
+            left_out.retain(|place| whereabouts.searchable.contains(place));
+        }
+        let notes = Notes {
+            missing: standing.missing().to_vec(),
+            left_out,
+            contradiction: None,
+            has_unread_mail: false,
+        };
+        Ok((notes, standing))
+    }
+
+    /// Works like [`Self::look_up`] for a request that has disclosed records. A letter about it always
+    /// concerns only a part, so other jurisdictions do not matter.
+    ///
+    /// # Errors
+    /// As [`Self::look_up`].
+    pub async fn look_up_answered(
+        &self,
+        profile: &Profile,
+        view: &RequestView,
+    ) -> Result<Notes, Failure> {
+        let lacks_some = lacks_some(profile, self.cluster, self.order, view).await?;
+        Ok(Notes {
+            missing: Vec::new(),
+            left_out: BTreeSet::new(),
+            contradiction: (!lacks_some).then_some(Obstacle::HasRecords),
+            has_unread_mail: false,
+        })
+    }
+}
+
+/// Returns whether an answered request has found no records of one of its accounts or kinds. Without
+/// the order's accounts, only a request for one kind of one subject is known to lack nothing.
+async fn lacks_some(
+    profile: &Profile,
+    cluster: &Cluster,
+    order: &OrderSaid,
+    view: &RequestView,
+) -> Result<bool, Failure> {
+    let request = &view.request;
+    let Some(line) = request.scope.first() else {
+        return Ok(false);
+    };
+    if order.accounts.is_empty() {
+        let mut lines = request.scope.iter();
+        let has_kinds =
+            lines.any(|other| other.categories.len() > 1 || other.categories != line.categories);
+        return Ok(has_kinds || request.subject_count().max(order.targets.len()) > 1);
+    }
+    let mut lines = Vec::new();
+    for line in &request.scope {
+        for kind in &line.categories {
+            if lines
+                .iter()
+                .all(|known: &ScopeLine| known.categories != [*kind])
+            {
+                lines.push(ScopeLine {
+                    categories: vec![*kind],
+                    ..line.clone()
+                });
+            }
+        }
+    }
+    for line in &lines {
+        let asked = AskedAccounts {
+            accounts: &order.accounts,
+            line,
+            case: &request.reference,
+        };
+        let here = [request.jurisdiction];
+        let holdings = look_up(profile, cluster, asked, &here).await?;
+        let found = holdings.looked.get(&request.jurisdiction);
+        if found.is_some_and(|found| found.len() < order.accounts.len()) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}

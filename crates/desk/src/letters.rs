@@ -1,0 +1,264 @@
+//! The desk's HTTP handlers for refusals, questions and denials. They add what the inbox knows to an
+//! order's facts, and `bailiwick_casework::gate` decides what may be written.
+
+use std::collections::BTreeSet;
+
+use axum::http::StatusCode;
+use bailiwick_answer::impossibility::Certificate;
+use bailiwick_answer::order::Status;
+use bailiwick_answer::reply::is_wrongly_entered;
+use bailiwick_answer::{Language, Reply};
+use bailiwick_api::cases::{OrderStatement, StatementFile};
+use bailiwick_api::desk::{LetterKind, LetterPart, LetterText, OfArrival, OfRequest};
+use bailiwick_casework::gate::{Ask, Notes, Statement, say};
+use bailiwick_casework::holds::coverage::Preserved;
+use bailiwick_casework::letter::{Content, Draft, Form};
+use bailiwick_casework::sources::{LetterFacts, Sources};
+use bailiwick_casework::standing::{Cause, MissingPart, Obstacle, PartStanding};
+use bailiwick_client::holds::read_holds;
+use bailiwick_client::intake::read_request;
+use bailiwick_daemon::access::Post;
+use bailiwick_daemon::clock;
+use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::request::Purpose;
+use bailiwick_policy::Policy;
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_types::RequestId;
+
+use super::Desk;
+use super::order_case::outline;
+
+/// Chooses the reply about a request, if its state has one.
+type ReplyRule = fn(&RequestView, Language) -> Option<Reply>;
+
+pub(super) async fn letter(
+    desk: Call<Desk>,
+    asked: OfRequest,
+    part: LetterPart,
+) -> Result<LetterText, Problem> {
+    let statement = Box::pin(write(&desk, &[asked], &part, Reply::about)).await?;
+    Ok(statement.into_letter())
+}
+
+/// Only the recipient sees a search's result, so the desk takes the clerk's word that it is empty,
+/// unless the case has that result.
+pub(super) async fn nobody_found(
+    desk: Call<Desk>,
+    asked: OfRequest,
+    part: LetterPart,
+) -> Result<LetterText, Problem> {
+    let statement = Box::pin(write(&desk, &[asked], &part, Reply::nobody_found)).await?;
+    Ok(statement.into_letter())
+}
+
+pub(super) async fn statement(
+    desk: Call<Desk>,
+    asked: OfArrival,
+    part: LetterPart,
+) -> Result<OrderStatement, Problem> {
+    let (_, outline) = Box::pin(outline(&desk, asked.arrival, None)).await?;
+    let mut requests = Vec::new();
+    for part in outline.mentioned().parts {
+        match part.status {
+            Status::Open => return Err(conflict("part_open", "the order is unfinished")),
+            Status::Opened => {
+                let reason =
+                    "records were opened: `bailiwick disclose package --outline` writes the answer";
+                return Err(conflict("no_letter", reason));
+            }
+            _ => requests.push(OfRequest {
+                jurisdiction: part.jurisdiction,
+                request: part.request,
+            }),
+        }
+    }
+    let statement = Box::pin(write(&desk, &requests, &part, Reply::about)).await?;
+    let mut reply = OrderStatement::default();
+    reply.subject = statement.subject().to_owned();
+    for (name, text) in statement.into_files() {
+        let text = String::from_utf8_lossy(&text).into_owned();
+        reply.files.push(StatementFile::new(name, text));
+    }
+    Ok(reply)
+}
+
+/// Asks the gate for the letters about some requests of one order.
+async fn write(
+    desk: &Call<Desk>,
+    requests: &[OfRequest],
+    part: &LetterPart,
+    rule: ReplyRule,
+) -> Result<Statement, Problem> {
+    let withdrawn = || conflict("no_letter", "the order has been withdrawn");
+    let order = desk
+        .order_said(*requests.first().ok_or_else(withdrawn)?)
+        .await?;
+    let policies: Vec<&Policy> = desk.policies.values().map(|file| &file.policy).collect();
+    let sources = desk.sources(&policies, &order);
+    let mut letters = Vec::new();
+    for request in requests {
+        letters.push(read_facts(desk, &sources, *request).await?);
+    }
+    let mut contents = Vec::new();
+    for letter in &letters {
+        let view = &letter.view;
+        let language = desk.letter_language(part.language.as_deref(), &order, view)?;
+        let draft = Draft {
+            heading: desk.heading(view),
+            language,
+            reply: rule(view, language).ok_or_else(|| no_letter(view))?,
+            order: &order,
+            view: Some(view),
+            coverage: &letter.coverage,
+            gaps: &letter.gaps,
+            policies: &policies,
+        };
+        let form = match part.kind {
+            LetterKind::Letter => None,
+            LetterKind::AnnexIii => Some(form(desk, view).await?),
+        };
+        let search = OfRequest {
+            jurisdiction: view.request.jurisdiction,
+            request: view.id,
+        };
+        let sentences = desk.other_users(search, language);
+        contents.push(Content {
+            draft,
+            sentences,
+            form,
+        });
+    }
+    say(&letters[0].facts, Ask::Letters(contents)).map_err(refusal)
+}
+
+/// Reads the facts for a letter about a request, or about its lead's.
+async fn read_facts(
+    desk: &Call<Desk>,
+    sources: &Sources<'_>,
+    of: OfRequest,
+) -> Result<LetterFacts, Problem> {
+    desk.home_shard(of.jurisdiction).await?;
+    let view = read_request(&desk.cluster, of.jurisdiction, of.request).await?;
+    let case = desk.inbox.of_request(of.jurisdiction, of.request);
+    let mut dispensable = desk.inbox.part((of.jurisdiction, of.request)).unasked.named;
+    let mut entries: Option<Vec<RequestId>> = None;
+    if let Some((_, case, _)) = &case {
+        dispensable.extend(&case.mail.versions.whereabouts.left_out);
+        entries = Some(case.current_entries().map(|entry| entry.request).collect());
+    }
+    let mut letter = sources
+        .for_letter(view, &dispensable, entries.as_deref())
+        .await?;
+    let (view, place) = (&letter.view, letter.view.request.jurisdiction);
+    if place != of.jurisdiction && !desk.reach(&desk.caller, Post::Clerk)?.covers(place) {
+        return Err(refusal(Obstacle::Lead(place)));
+    }
+    let notes = match &case {
+        Some((id, case, _)) => {
+            let mut searches = case.searches.iter();
+            let has_found =
+                searches.any(|search| search.request == view.id && search.fits_somebody());
+            Notes {
+                contradiction: has_found.then_some(Obstacle::FoundSomebody),
+                ..desk.notes(*id, case, &letter.facts.requests)
+            }
+        }
+        None => notes_without_case(desk, sources, &letter),
+    };
+    letter.coverage.unasked = desk.inbox.part((place, view.id)).unasked;
+    letter.facts.notes = Some(notes);
+    Ok(letter)
+}
+
+/// Returns what the desk knows about a request that was entered without an arrival.
+fn notes_without_case(desk: &Desk, sources: &Sources<'_>, letter: &LetterFacts) -> Notes {
+    let (view, facts) = (&letter.view, &letter.facts);
+    let part = desk.inbox.part((view.request.jurisdiction, view.id));
+    let is_search = view.request.purpose == Purpose::Search;
+    let entered = PartStanding::of_others(&facts.requests, &facts.targets, facts.now);
+    let missing = part.needs.into_iter().filter(|place| {
+        let mut others = entered.iter();
+        others.all(|other| (other.jurisdiction, other.is_search) != (*place, is_search))
+    });
+    // The desk has made look-ups only for a request whose order it has seen.
+    let is_looked_up = part.facts.is_some_and(|facts| facts.case_type.is_some());
+    Notes {
+        missing: missing
+            .map(|jurisdiction| MissingPart {
+                jurisdiction,
+                is_search,
+                cause: Cause::Announced,
+            })
+            .collect(),
+        left_out: if is_looked_up {
+            BTreeSet::new()
+        } else {
+            sources.accepting(view)
+        },
+        contradiction: None,
+        has_unread_mail: false,
+    }
+}
+
+async fn form(desk: &Desk, view: &RequestView) -> Result<Form, Problem> {
+    let certificate = view
+        .case
+        .as_ref()
+        .and_then(|case| Certificate::of(&case.ticket.instrument))
+        .ok_or_else(|| {
+            let reason = "Annex III applies only to European orders: send a letter instead";
+            Problem::input("kind", "no_form", reason)
+        })?;
+    let holds = read_holds(&desk.cluster, view.request.jurisdiction).await?;
+    Ok(Form {
+        certificate,
+        is_preserved: false,
+        holds: Preserved::of(&view.request, &holds, clock::now()),
+    })
+}
+
+fn conflict(code: &'static str, reason: &str) -> Problem {
+    Problem::new(StatusCode::CONFLICT, "request", code, reason)
+}
+
+fn no_letter(view: &RequestView) -> Problem {
+    let reason = if is_wrongly_entered(view) {
+        "members refused how the request was entered, and not the order: enter it again"
+    } else if view.state.is_pending() {
+        "the request has not been decided yet: its `waits_for` says what is missing"
+    } else {
+        "nothing in its state is for the authority to be told"
+    };
+    conflict("no_letter", reason)
+}
+
+/// Says what the clerk can do about the gate's obstacle.
+pub(super) fn refusal(obstacle: Obstacle) -> Problem {
+    let (code, remedy) = match obstacle {
+        Obstacle::Uncompared => (
+            "not_compared",
+            ": a colleague states that on the request's page",
+        ),
+        Obstacle::Missing(_) => (
+            "part_open",
+            ": enter it there, or leave that part out of its case",
+        ),
+        Obstacle::OtherPart(_) | Obstacle::Panel(_) => {
+            ("part_open", ": answer the whole order in one letter")
+        }
+        Obstacle::Lead(_) => (
+            "lead_open",
+            ": enter it there, or write only about that request",
+        ),
+        Obstacle::UnreadMail => ("unread_mail", ": a clerk reads it on the case's page"),
+        Obstacle::Unchecked => ("no_letter", ": enter it again as the next generation"),
+        Obstacle::Undecided
+        | Obstacle::Refused
+        | Obstacle::Unread
+        | Obstacle::NotEntered
+        | Obstacle::FoundSomebody
+        | Obstacle::HasRecords
+        | Obstacle::Unknown => ("no_letter", ""),
+    };
+    conflict(code, &format!("{obstacle}{remedy}"))
+}
