@@ -637,6 +637,82 @@ fn a_vault_proposes_in_one_place() {
     assert_eq!(places, ["versions.rs"]);
 }
 
+/// The writers of letters are deprecated, so that only the gate compiles with them. This lists who
+/// may silence that warning, and who may use the doors that trust their input.
+#[test]
+fn only_the_gate_writes_to_an_authority() {
+    let allowed: [(&str, &[&str]); 5] = [
+        (
+            "(deprecated,",
+            &[
+                "answer/src/letter.rs",
+                "answer/src/order/mod.rs",
+                "casework/src/gate/mod.rs",
+                "casework/src/letter/writer.rs",
+                "casework/src/whole_order/mod.rs",
+                "console/src/pages/desk/office/erasure.rs",
+            ],
+        ),
+        (
+            "Statement::from_outline(",
+            &[
+                "casework/src/gate/mod.rs",
+                "casework/src/whole_order/enclosures.rs",
+                "console/src/pages/desk/office/case_mail.rs",
+                "console/src/pages/desk/office/order_case.rs",
+            ],
+        ),
+        (
+            "gate::package(",
+            &[
+                "casework/src/disclose/answer.rs",
+                "casework/src/disclose/answer/revised.rs",
+            ],
+        ),
+        (
+            "Parcel::seal(",
+            &["console/src/pages/desk/office/case_mail.rs"],
+        ),
+        (
+            "Dispatch{mail:",
+            &[
+                "desk/src/mail/clerks.rs",
+                "desk/src/mail/incoming.rs",
+                "desk/src/mail/interim.rs",
+            ],
+        ),
+    ];
+    let crates = root().join("crates");
+    let mut users: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
+    for name in [
+        "answer",
+        "casework",
+        "cli",
+        "commands",
+        "console",
+        "desk",
+        "devcluster",
+        "mail",
+    ] {
+        for file in sources(&crates.join(name).join("src")) {
+            let path = file.strip_prefix(&crates).unwrap().to_str().unwrap();
+            let text = std::fs::read_to_string(&file).unwrap();
+            let code = text.split("mod tests {").next().unwrap();
+            let code: String = code.split_whitespace().collect();
+            let code = code.replace("(deprecated)", "(deprecated,");
+            for (word, _) in allowed.iter().filter(|(word, _)| code.contains(word)) {
+                if !path.contains("test") {
+                    users.entry(*word).or_default().insert(path.to_owned());
+                }
+            }
+        }
+    }
+    for (word, files) in allowed {
+        let files: BTreeSet<String> = files.iter().map(|path| (*path).to_owned()).collect();
+        assert_eq!(users[word], files, "the users of {word}");
+    }
+}
+
 /// A router that is built by hand could bypass the gates, so the manual must list its paths.
 #[test]
 fn every_route_outside_the_gates_is_in_the_manual() {

@@ -2,6 +2,8 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
+mod two_worlds;
+
 use std::collections::BTreeSet;
 
 use bailiwick_answer::Reply;
