@@ -64,7 +64,7 @@ lay_out() {
     install -D -m 0644 deploy/systemd/bailiwick.sysusers "$root/usr/lib/sysusers.d/bailiwick.conf"
     install -D -m 0644 deploy/systemd/bailiwick.tmpfiles "$root/usr/lib/tmpfiles.d/bailiwick.conf"
     install -D -m 0644 -t "$share/bailiwick/systemd" deploy/systemd/*-console.conf deploy/systemd/*-token.conf
-    cp -r config deploy/{prometheus,grafana,shippers,desktop,mail,ansible,kubernetes,certificates} "$share/bailiwick"
+    cp -r config deploy/{prometheus,grafana,clients,shippers,desktop,mail,ansible,kubernetes,certificates} "$share/bailiwick"
     (cd deploy && cp --parents synapse/{pyproject.toml,README.md,LICENSE} synapse/bailiwick_synapse/*.py "$share/bailiwick")
     (cd deploy && cp --parents README.md {systemd,container,package}/README.md "$share/bailiwick")
 

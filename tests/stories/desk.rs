@@ -596,10 +596,9 @@ async fn long_queue(cluster: &Running) -> anyhow::Result<()> {
 #[test]
 fn api_page_mentions_only_existing_calls_and_fields() -> anyhow::Result<()> {
     let pages = [
-        "backends/store-records",
+        "reference/edge-api",
+        "backends/connect",
         "backends/log-shippers",
-        "backends/phone-numbers",
-        "backends/delete-an-account",
         "backends/import",
         "reference/desk-api",
         "reference/http-errors",

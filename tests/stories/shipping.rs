@@ -1,9 +1,10 @@
-//! Tests what a backend does over HTTP: the first calls of docs/backends/store-records.md, the answers of
+//! Tests what a backend does over HTTP: the first call of docs/backends/connect.md, the answers of
 //! `POST /v1/ingest`, and a real syslog-ng with the sample configuration.
 
 mod concealed;
 mod entries;
 mod moves;
+mod numbers;
 mod syslog_ng;
 mod theft;
 
@@ -25,7 +26,7 @@ const BINARY: &str = env!("CARGO_BIN_EXE_bailiwick-process");
 #[tokio::test(flavor = "multi_thread")]
 async fn a_backend_and_its_log_shipper_lose_no_record() -> anyhow::Result<()> {
     let mut cluster = cluster(BINARY, &[]).await?;
-    first_calls(&cluster).context("the first calls")?;
+    first_call(&cluster).context("the first call")?;
     one_bad_line(&cluster).await.context("one bad line")?;
     dead_feed(&cluster).await.context("a dead feed")?;
     endings_and_deletions(&cluster)
@@ -43,6 +44,7 @@ async fn a_backend_and_its_log_shipper_lose_no_record() -> anyhow::Result<()> {
     number_as_account(&cluster)
         .await
         .context("a number as an account id")?;
+    numbers::the_latest_row_wins(&cluster).await?;
     concealed::stored_values_cannot_be_tested(&mut cluster)
         .await
         .context("concealed values")?;
@@ -82,29 +84,18 @@ fn run(folder: &Path, program: &str, arguments: &[&str]) -> anyhow::Result<Strin
     Ok(String::from_utf8(output.stdout)?)
 }
 
-/// Runs the page's examples for curl and Python, and compares their answers with the page's.
-fn first_calls(cluster: &Running) -> anyhow::Result<()> {
+/// Runs the guide's example for curl, and compares its answer with the guide's.
+fn first_call(cluster: &Running) -> anyhow::Result<()> {
     let port = cluster.stage.layout.ports().edge();
-    let page = page("docs/backends/store-records.md")?
+    let page = page("docs/backends/connect.md")?
         .replace("127.0.0.1:7400", &format!("127.0.0.1:{port}"))
         .replace("bailiwick-dev/", "./");
-    let block = |language: &str| {
-        let (_, rest) = page
-            .split_once(&format!("```{language}\n"))
-            .context("a block")?;
-        anyhow::Ok(rest.split_once("\n```").context("its end")?.0)
-    };
-    let shown: Value = serde_json::from_str(block("text")?)?;
     let root = cluster.root();
-    for answer in [
-        run(root, "bash", &["-e", "-c", &commands(&page)])?,
-        run(root, "python3", &["-c", block("python")?])?,
-    ] {
-        let mut answer: Value = serde_json::from_str(&answer).context(answer.clone())?;
-        ensure!(answer["id"].is_string(), "{answer}");
-        answer["id"] = shown["id"].clone();
-        ensure!(answer == shown, "{answer}");
-    }
+    let answer = run(root, "bash", &["-e", "-c", &commands(&page)])?;
+    ensure!(
+        page.contains(&format!("```text\n{answer}\n```")),
+        "{answer}"
+    );
     // Python verifies certificates in this way from version 3.13 on.
     let strict = [
         "verify",

@@ -86,6 +86,8 @@ pub(super) async fn stored_values_cannot_be_tested(cluster: &mut Running) -> any
     let metrics = cluster.scrape("edge-1").await?;
     let refused = metrics.value("bailiwick_edge_unusable_endings_total", &[]);
     ensure!(refused == Some(2.0), "{refused:?} endings are counted");
+    let without_id = metrics.value("bailiwick_edge_records_without_id_total", &[]);
+    ensure!(without_id == Some(3.0), "{without_id:?} records had no id");
     imports_once(cluster, &at).await
 }
 

@@ -1,0 +1,55 @@
+"""A service whose own table is the queue for its users' phone numbers (docs/backends/connect.md)."""
+
+import json
+import logging
+import sqlite3
+import ssl
+import time
+import urllib.request
+
+FIELDS = ("account", "residence", "number", "since", "former_custody")
+TABLE = "CREATE TABLE numbers (account TEXT PRIMARY KEY, residence, number, since, former_custody, unsent)"
+
+
+def change(db: sqlite3.Connection, account: str, residence: str, number: str | None) -> None:
+    """Call this in the transaction that changes the account's number or residence."""
+    query = "SELECT residence, since, former_custody, unsent FROM numbers WHERE account = ?"
+    row = db.execute(query, (account,)).fetchone()
+    if row is None and number is None:
+        return
+    old_residence, old_since, former, unsent = row or (residence, 0, None, False)
+    if residence != old_residence:
+        if former and unsent:
+            raise RuntimeError("the edge must accept the account's previous move first")
+        former = old_residence
+    since = max(time.time_ns() // 1_000_000, old_since + 1)
+    db.execute("REPLACE INTO numbers VALUES (?, ?, ?, ?, ?, TRUE)", (account, residence, number, since, former))
+
+
+def send(db: sqlite3.Connection, edge: str, tls: ssl.SSLContext) -> None:
+    """Call this every few seconds. If it raises OSError, the rows that remain unsent go with the next call."""
+    query = f"SELECT {', '.join(FIELDS)} FROM numbers WHERE unsent AND account > ? ORDER BY account LIMIT 1000"
+    last = ""
+    while rows := [dict(zip(FIELDS, row, strict=True)) for row in db.execute(query, (last,))]:
+        body = json.dumps({"numbers": rows}).encode()
+        call = urllib.request.Request(f"{edge}/v1/numbers", body, {"content-type": "application/json"})
+        with urllib.request.urlopen(call, context=tls, timeout=60) as reply:
+            results = json.load(reply)["results"]
+        with db:
+            for row, result in zip(rows, results, strict=True):
+                if result["status"] == "refused":
+                    logging.error("The row of %s was refused: %s", row["account"], result["error"])
+                if result["status"] != "unknown":
+                    # If the account has changed during the call, its row has another `since`, and stays unsent.
+                    db.execute("UPDATE numbers SET unsent = FALSE WHERE account = :account AND since = :since", row)
+        last = rows[-1]["account"]
+
+
+def repeat(db: sqlite3.Connection) -> None:
+    """Call this once a week."""
+    db.execute("UPDATE numbers SET unsent = TRUE")
+
+
+def after_restore(db: sqlite3.Connection) -> None:
+    """Call this once after a restore of the database, so that its rows replace the changes that it has lost."""
+    db.execute("UPDATE numbers SET since = max(?, since + 1), unsent = TRUE", (time.time_ns() // 1_000_000,))
