@@ -20,6 +20,9 @@ CONTENTS = REPOSITORY / "docs/SUMMARY.md"
 LINK = re.compile(r"\]\((?![a-z]+:)([^)\s#]+)(#[^)\s]*)?\)")
 # Programs and policies of earlier releases name these pages, which only lead to the current ones.
 FORWARDING_PAGES = [REPOSITORY / "docs/configuration.md", REPOSITORY / "docs/legal-process.md"]
+FORWARDING_PAGES += [
+    REPOSITORY / f"docs/backends/{name}.md" for name in ("store-records", "phone-numbers", "delete-an-account", "what-you-still-keep")
+]
 
 
 def list_pages() -> list[Path]:

@@ -34,7 +34,7 @@ all:
 
       [edge]
       conceal_addresses = true
-      # In a cluster that already has numbers, upgrade the senders first: docs/backends/store-records.md.
+      # In a cluster that already has numbers, upgrade the senders first: docs/reference/edge-api.md.
       conceal_numbers = true
       # The default jurisdiction keeps the records of countries without a policy. The next line would turn them away.
       # unserved = "refuse"
