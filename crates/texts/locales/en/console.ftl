@@ -1105,7 +1105,11 @@ desk-meant = Whom does the order mean?
 
 desk-place = In which jurisdictions
 desk-place-hint = A request is entered in each of them, and decided separately.
+
+# Values: $jurisdiction
 desk-leads = { $jurisdiction } leads this order, so it is entered there with or without records.
+
+# Values: $jurisdiction
 desk-lead-missing = { $jurisdiction } leads this order. Until you enter it there, the authority cannot be told that no data are held.
 
 desk-panel-refused-part = A rights panel has refused another part of this order, and the reviewers of this request do not know that. Withdraw this request, unless the refusal does not concern it.
