@@ -44,6 +44,8 @@ const links = [...document.querySelectorAll('table.cases th a')];
 return links.find((link) => link.text.includes(arguments[0]))?.getAttribute('href');";
 /// A script that returns whether the marked page has been replaced, and the new one has loaded.
 const IS_REPLACED: &str = "return !window.isLeft && document.readyState === 'complete';";
+/// The selector of the button that opens the records and e-mails the answer in one step.
+const SEND_ANSWER: &str = "form[action$='/send'] button";
 /// The selector of the yes to each question that has no answer yet.
 const OPEN_QUESTION: &str = ".question:not(:has(:checked)) input[value='yes']";
 
@@ -147,11 +149,11 @@ impl Team {
         }
         self.enter_and_approve(order, 1).await?;
         self.open_case(CLERK, order).await?;
-        if order.searches > 0 || order.is_abroad() {
+        if self.count(SEND_ANSWER).await? == 0 {
             self.leave_by(TAKE_ANSWER).await?;
             self.leave_by("form[action$='/mail'] button").await?;
         } else {
-            self.leave_by("form[action$='/send'] button").await?;
+            self.leave_by(SEND_ANSWER).await?;
         }
         self.browser
             .find("dl div:last-child dd")
