@@ -246,7 +246,7 @@ impl World<'_> {
             let view = request(place, "ada", Refused);
             hold.order.jurisdiction = place;
             hold.order.scope = view.request.scope;
-            hold.origin = HoldOrigin::Authority(view.case.unwrap().ticket);
+            hold.origin = HoldOrigin::Authority(Box::new(view.case.unwrap().ticket));
             hold
         };
         plan.steps
