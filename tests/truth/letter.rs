@@ -520,9 +520,11 @@ impl<'b> Reader<'_, 'b> {
             Claim::NoRecords,
             Claim::NobodyFound,
         ];
+        let of_numbers = [&no_number[..], &[Claim::NoNumber]].concat();
         let denials = [&no_number[..], &no_records].concat();
         for (claims, sentence) in [
             (&denials[..], "before their retention ends"),
+            (&of_numbers, "We cannot examine deleted records"),
             (&no_number, "gets its earlier numbers"),
             (&[Claim::Disclosed], "only for phone numbers and IP"),
         ] {

@@ -12,6 +12,9 @@ use crate::texts::caveats as text;
 pub struct Denials {
     /// Whether the letter says that any record or account was not found.
     pub records: bool,
+    /// Whether it says so of a phone number. A number can outlast its record, because a hold may keep one
+    /// confirmation and not the next.
+    pub number: bool,
     /// Whether it says so of a phone number, and the order has no period.
     pub current_number: bool,
     /// Whether it says so of a last address.
@@ -23,6 +26,7 @@ impl Denials {
     pub fn caveats(self, language: Language) -> String {
         let sentences: Vec<&str> = [
             (self.records, text::DELETION),
+            (self.number, text::DELETED_NUMBERS),
             (self.current_number, text::CLOSED_ACCOUNT),
             (self.last_address, text::NEWEST_ONLY),
             (self.records, text::NO_INFERENCE),

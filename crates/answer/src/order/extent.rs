@@ -129,6 +129,7 @@ impl OrderLetter<'_> {
                         annex.cover.is_current
                     });
                 denials.records = true;
+                denials.number |= is_of_number;
                 denials.current_number |= is_of_number && is_current;
                 denials.last_address |= self.cutoff(part).is_some();
             }
@@ -144,6 +145,7 @@ impl OrderLetter<'_> {
                 let is_phone = lookup.kind == Category::Phone;
                 if !enclosed.contains(&(lookup.account.as_str(), is_phone)) {
                     denials.records = true;
+                    denials.number |= is_phone;
                     denials.current_number |= is_phone && annex.cover.is_current;
                     denials.last_address |= !is_phone && annex.cover.last_address.is_some();
                 }

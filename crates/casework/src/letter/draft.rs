@@ -123,6 +123,7 @@ impl<'a> Draft<'a> {
                 .any(|line| line.categories.contains(&Category::Phone));
             let denials = Denials {
                 records: true,
+                number: is_of_number,
                 current_number: is_of_number && ordered.is_none_or(|scope| scope.is_current),
                 last_address: request.last_address_lines().next().is_some(),
             };

@@ -176,6 +176,7 @@ authenticity-us-declaration-2 = Ich erkläre bei Strafe des Meineids nach dem Re
 ## caveats: The general sentences that say what an answer leaves open.
 
 caveats-deletion = Eine Suche ohne Ergebnis beweist nicht, dass ein Konto nicht bestand oder nicht benutzt wurde. Die Löschung eines Kontos oder ein Löschantrag kann Daten vor dem Ende ihrer Aufbewahrungsfrist entfernen.
+caveats-deleted-numbers = Gelöschte Daten können wir nicht prüfen; ein Konto kann daher eine Nummer gehabt haben, die wir nicht mehr finden.
 caveats-closed-account = Ein geschlossenes oder gesperrtes Konto hat möglicherweise keine aktuelle Nummer; eine Anordnung mit Zeitraum erfasst aber seine früheren Nummern, soweit wir sie noch aufbewahren.
 caveats-newest-only = Lassen mehrere Rechtsräume eine Anordnung zu, gilt nur die neueste ihrer Adressen als die letzte; in den übrigen können ältere erfasst sein.
 caveats-no-inference = Dies steht in jeder solchen Antwort und besagt nicht, ob etwas davon geschehen ist.

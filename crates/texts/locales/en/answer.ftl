@@ -210,6 +210,7 @@ authenticity-us-declaration-2 = I declare under penalty of perjury under the law
 ## caveats: The general sentences that say what an answer leaves open.
 
 caveats-deletion = Finding nothing does not prove that an account did not exist or was not used. An account's deletion or an erasure can remove records before their retention ends.
+caveats-deleted-numbers = We cannot examine deleted records, so an account may have had a number that we no longer find.
 caveats-closed-account = A closed or banned account may have no current number, but an order with a period gets its earlier numbers if we still keep them.
 caveats-newest-only = If several jurisdictions accept an order, only the newest address among them counts as the last, and the others may have older ones.
 caveats-no-inference = We state this in every such answer, so it does not show whether any of it has happened.

@@ -176,6 +176,7 @@ authenticity-us-declaration-2 = Je déclare, sous peine de parjure selon le droi
 ## caveats: The general sentences that say what an answer leaves open.
 
 caveats-deletion = L'absence de résultat ne prouve pas qu'un compte n'a pas existé ou n'a pas été utilisé. La suppression d'un compte ou un effacement peut retirer des données avant la fin de leur durée de conservation.
+caveats-deleted-numbers = Nous ne pouvons pas examiner les données supprimées : un compte peut donc avoir eu un numéro que nous ne trouvons plus.
 caveats-closed-account = Un compte fermé ou banni peut ne pas avoir de numéro actuel, mais une injonction indiquant une période permet d'obtenir ses anciens numéros si nous les conservons encore.
 caveats-newest-only = Si plusieurs ressorts admettent une injonction, seule la plus récente de leurs adresses compte comme la dernière, et les autres peuvent en avoir de plus anciennes.
 caveats-no-inference = Ces précisions figurent dans toute réponse de ce type et n'indiquent pas si l'un de ces cas s'est produit.

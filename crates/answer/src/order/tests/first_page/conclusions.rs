@@ -156,6 +156,26 @@ fn the_last_address_of_a_reused_id_follows_the_deletion() {
     assert!(positions.is_sorted(), "{}", pages[0]);
 }
 
+/// The sentence depends only on what was asked and denied, so it shows no hold.
+#[test]
+fn every_denial_of_a_number_says_that_deleted_records_cannot_be_examined() {
+    let login = [login("kim", ADDRESS, "12-03", 58, 45110)];
+    let number = [record("kim", NUMBER, "07-12", json!({}))];
+    for (kinds, records, is_said) in [
+        (&[Category::Phone][..], &[][..], true),
+        (&Category::ALL, &login, true),
+        (&Category::ALL, &number, false),
+        (&[Category::Ip], &[], false),
+    ] {
+        for language in Language::ALL {
+            let cover = cover(&["kim"], kinds);
+            let letter = whole_order("denied", &cover, language, records, |_| {}).concat();
+            let sentence = language.of(crate::texts::caveats::DELETED_NUMBERS);
+            assert_eq!(letter.contains(sentence), is_said, "{kinds:?}: {letter}");
+        }
+    }
+}
+
 #[test]
 fn disclosed_replaces_only_not_held() {
     let cover = last_cover(&["kim"], &[Category::Ip]);
