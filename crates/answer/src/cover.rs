@@ -54,6 +54,9 @@ pub struct Cover {
     /// Whether a thief may have hidden records from the lookups.
     #[serde(default)]
     pub may_lack_records: bool,
+    /// The number of selected records that did not open, and that the answer therefore lacks.
+    #[serde(default)]
+    pub unreadable_records: usize,
     /// The times of storage whose data may be lost, as far as they can affect the answer.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub losses: Vec<Period>,

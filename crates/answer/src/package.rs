@@ -42,6 +42,9 @@ struct ListedRecord<'a> {
     record: &'a AnswerRecord,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     period_uncertain: bool,
+    /// Every row has this, so that an answer that is written again from the file states it too.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unreadable_records: Option<usize>,
 }
 
 /// A time of storage whose data may be lost, as the manifest lists it.
@@ -149,6 +152,7 @@ pub fn package(
         .map(|record| ListedRecord {
             record,
             period_uncertain: record.has_uncertain_period(cover),
+            unreadable_records: Some(cover.unreadable_records).filter(|count| *count > 0),
         })
         .collect();
     let file = |name, bytes| File { name, bytes };

@@ -292,7 +292,9 @@ impl Annex<'_> {
         facts.push((self.say(count), self.records.len().to_string()));
         document.facts(&facts);
         document.paragraph(self.say(text::I_CERTIFY_THE_FOLLOWING));
-        let may_be_incomplete = self.cover.may_lack_records || !self.cover.losses.is_empty();
+        let may_be_incomplete = self.cover.may_lack_records
+            || self.cover.unreadable_records > 0
+            || !self.cover.losses.is_empty();
         let mut statements = text.statements_about(self.records, self.language);
         statements.extend(may_be_incomplete.then(|| self.say(text::MAY_BE_INCOMPLETE).to_owned()));
         for (number, statement) in (1..).zip(&statements) {

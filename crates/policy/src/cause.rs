@@ -38,6 +38,8 @@ words! {
         NoAccountColumn = "no_account_column",
         /// The answer must be encrypted, and no certificate of the authority can be used for that.
         UnusableCertificate = "unusable_certificate",
+        /// Some of a request's records do not open, although no more shares are on their way.
+        UnreadableRecords = "unreadable_records",
     }
 }
 

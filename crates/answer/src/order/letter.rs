@@ -530,6 +530,7 @@ impl<'a> OrderLetter<'a> {
             Outcome::NoneFitsAnywhere => self.say(words::NONE_FITS_ANYWHERE).to_owned(),
             Outcome::NotEnclosed => self.say(words::NOT_ENCLOSED).to_owned(),
             Outcome::Unassigned { part } => words::unassigned(language, self.annex_number(*part)),
+            Outcome::Unreadable { part } => words::unreadable(language, self.annex_number(*part)),
             Outcome::Open => self.say(words::OPEN).to_owned(),
             Outcome::Refused if is_further => self.say(words::REST_REFUSED).to_owned(),
             Outcome::Refused => self.say(words::REFUSED).to_owned(),

@@ -114,6 +114,16 @@ impl OrderLetter<'_> {
         reservations.extend(self.about_unasked(position, &sources));
         reservations.extend(self.about_gaps(position, outcome, &sources));
         reservations.extend(self.about_retention(position, outcome, &sources));
+        for enclosure in sources
+            .iter()
+            .filter_map(|(number, _)| self.enclosure(*number))
+        {
+            let (count, language) = (enclosure.cover.unreadable_records, self.outline.language);
+            if count > 0 {
+                let missing = words::unreadable_records(language, count);
+                reservations.push(format!("{missing} {}", self.say(words::UNREADABLE_EFFECT)));
+            }
+        }
         let is_hidden = |(number, _): &(usize, &Part)| {
             let enclosure = self.enclosure(*number);
             enclosure.is_some_and(|enclosure| enclosure.cover.may_lack_records)
@@ -226,6 +236,7 @@ impl OrderLetter<'_> {
             Outcome::Disclosed { part, .. }
             | Outcome::FormerHolder { part, .. }
             | Outcome::Unassigned { part }
+            | Outcome::Unreadable { part }
             | Outcome::SearchIncomplete { part } => Some(*part),
             _ => outcome.denial(),
         };

@@ -87,6 +87,11 @@ pub enum Outcome {
     Shared,
     /// Several jurisdictions have users of the address, and none is shown to have had the order's port and time.
     NoneFitsAnywhere,
+    /// The part's answer has no record of the target, but lacks records that did not open.
+    Unreadable {
+        /// The part.
+        part: usize,
+    },
 }
 
 impl Outcome {
@@ -472,6 +477,9 @@ impl TargetInOrder<'_> {
         };
         if !enclosure.records.iter().all(is_named) {
             return Outcome::Unassigned { part: number };
+        }
+        if enclosure.cover.unreadable_records > 0 {
+            return Outcome::Unreadable { part: number };
         }
         let ruled_out = enclosure.cover.addresses.iter().find(|search| {
             self.target.kind.is_some()

@@ -16,6 +16,7 @@ impl Outcome {
         language.of(match self {
             Self::Disclosed { .. } => LABEL_DISCLOSED,
             Self::NotEnclosed => LABEL_NOT_ENCLOSED,
+            Self::Unreadable { .. } => LABEL_UNREADABLE,
             Self::Open => LABEL_OPEN,
             Self::Refused => LABEL_REFUSED,
             Self::NotHeld { .. } => LABEL_NOT_HELD,

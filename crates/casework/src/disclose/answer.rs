@@ -313,6 +313,7 @@ impl Answer {
                 is_search_partial: note.limits.is_search_partial,
                 retention: note.limits.retention,
                 may_lack_records: false,
+                unreadable_records: 0,
                 losses: Vec::new(),
                 unsearched_before: note.limits.unsearched_before,
                 forum: Some(view.request.forum),
@@ -564,7 +565,9 @@ impl Answer {
         let logins = records
             .iter()
             .filter(|record| record.kind == Category::Ip.as_str());
-        if !kept.is_from_package() && !self.addresses.is_empty() && logins.count() < self.logins {
+        let unreadable_records = kept.unreadable_records()?;
+        let lacks_logins = logins.count() + unreadable_records < self.logins;
+        if !kept.is_from_package() && !self.addresses.is_empty() && lacks_logins {
             return Err(Failure::usage(
                 format!("cannot write the answer from {}", kept.file.display()),
                 "it lacks some of the request's logins, and one of those may have the ordered port",
@@ -599,6 +602,7 @@ impl Answer {
                 .links
                 .for_answer(|subject| self.display_name(&unnamed(subject), true)),
             asked,
+            unreadable_records,
             ..self.cover.clone()
         };
         other_ports::remove(

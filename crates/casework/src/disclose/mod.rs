@@ -17,3 +17,4 @@ mod other_ports;
 mod signer;
 pub mod split_numbers;
 pub mod thefts;
+pub mod unreadable;

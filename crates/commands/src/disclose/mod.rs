@@ -22,8 +22,10 @@ use bailiwick_casework::disclose::opened::{
     add_deletions, disclosed_with_storage, keep_only, lines,
 };
 use bailiwick_casework::disclose::split_numbers::join_periods;
+use bailiwick_casework::disclose::unreadable;
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::profile::pseudonym_key;
+use bailiwick_client::intake::read_request;
 use bailiwick_client::named::RequestName;
 use bailiwick_client::numbers::doubtful_endings;
 use bailiwick_daemon::config::LogSection;
@@ -98,6 +100,10 @@ pub struct OpenOptions {
     /// Do not acknowledge the delivery.
     #[arg(long)]
     pub no_acknowledgement: bool,
+    /// If some records still do not open once every reachable approver has released, go on with the others. The answer
+    /// says how many could not be read.
+    #[arg(long)]
+    pub without_unreadable: bool,
 }
 
 /// `bailiwick disclose package`.
@@ -285,11 +291,22 @@ async fn open(
             .add_later_confirmations(&caller.profile, &caller.cluster, &view, &mut records)
             .await;
     }
-    let is_whole = disclosure.opening.unopened.is_empty();
-    let acknowledges = is_whole && !options.no_acknowledgement;
+    let unopened = disclosure.opening.unopened.len();
+    // The count is saved with the records, so it needs at least one of them. A user must not learn it,
+    // because it could include a record that only a hold keeps.
+    let are_unreadable = unopened > 0 && !records.is_empty() && !is_subject_access(&view) && {
+        let latest = read_request(&caller.cluster, view.request.jurisdiction, view.id)
+            .await
+            .or_fail("could not read which approvers have released")?;
+        unreadable::are_unreadable(&disclosure, &latest, options.wait_seconds)
+    };
+    // A service acknowledges later, but would then count every selected record as opened.
+    let acknowledges = !options.no_acknowledgement || (options.answer.is_served && are_unreadable);
     let file = options.out.as_deref();
     let mut text = lines(&records).for_file(file.unwrap_or(Path::new("records")))?;
-    if !is_whole {
+    if are_unreadable {
+        text = Kept::mark_unreadable(&text, unopened);
+    } else if unopened > 0 {
         text = Kept::mark_incomplete(&text);
     }
     if let Some(file) = file {
@@ -315,14 +332,10 @@ async fn open(
     if let Some(unnamed) = answer.lacking_accounts(options.package.is_some()) {
         output::note(&unnamed);
     }
+    if unopened > 0 && !(are_unreadable && options.without_unreadable) {
+        return Err(unreadable::failure(unopened, are_unreadable));
+    }
     if let Some(folder) = &options.package {
-        if !is_whole {
-            return Err(Failure::refused(
-                "no package was written",
-                "some records did not open, and an answer must be whole",
-                "run it again when more members have released",
-            ));
-        }
         let file = folder.as_path();
         let kept = Kept { file, text: &text };
         write_package(caller, &view, &answer, folder, &kept).await?;

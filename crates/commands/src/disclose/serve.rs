@@ -56,6 +56,7 @@ use bailiwick_daemon::config::ConsoleSection;
 use bailiwick_daemon::failure::{Failure, FailureKind, ForFile};
 use bailiwick_daemon::files::{create_private_folder, replace};
 use bailiwick_envelope::case::RequestView;
+use bailiwick_policy::ErrorCause;
 use bailiwick_service::access::{AccessRole, Service, Table, forbidden, guard, table};
 use bailiwick_service::http::Problem;
 use bailiwick_service::http::local::{LocalCaller, serve_local};
@@ -219,12 +220,19 @@ pub(super) async fn run_with_profile_file(
     };
     let mut look = tokio::time::interval(MAINTENANCE_INTERVAL);
     look.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    // The requests of which a clerk has been told that they have unreadable records.
+    let mut warned = BTreeSet::new();
     loop {
         delete_old(&options.folder, kept, bailiwick_client::now());
         delete_unfinished(&options.folder);
         tokio::select! {
             Some((asked, case, done)) = waiting.recv() => {
-                let opened = open(&caller, &options.folder, &asked, case).await;
+                let is_warned = warned.contains(&asked.request);
+                let opened = open(&caller, &options.folder, &asked, case, is_warned).await;
+                let cause = opened.as_ref().err().and_then(|failure| failure.cause);
+                if cause == Some(ErrorCause::UnreadableRecords) {
+                    warned.insert(asked.request);
+                }
                 let acknowledged = acknowledge_noted(&options.folder, &acknowledge);
                 let _ = tokio::time::timeout(ACKNOWLEDGEMENT_TIMEOUT, acknowledged).await;
                 // Sending the result fails if the clerk has closed the page. The package still
@@ -259,7 +267,13 @@ fn reload_seeds(cluster: &Cluster, profile_file: &Path) {
 }
 
 /// Opens a request and writes its package, unless that was done before.
-async fn open(caller: &Caller, folder: &Path, asked: &ToOpen, case: OfCase) -> Result<(), Failure> {
+async fn open(
+    caller: &Caller,
+    folder: &Path,
+    asked: &ToOpen,
+    case: OfCase,
+    without_unreadable: bool,
+) -> Result<(), Failure> {
     let package = folder.join(asked.request.to_string());
     let manifest = package.join(MANIFEST);
     if manifest.try_exists().for_file(&manifest)? {
@@ -318,6 +332,7 @@ async fn open(caller: &Caller, folder: &Path, asked: &ToOpen, case: OfCase) -> R
         answer,
         wait_seconds: WAIT_SECONDS,
         no_acknowledgement: true,
+        without_unreadable,
     };
     // The HTTP handler has already written to the access log which person asked for the records.
     let opened = super::open(caller, &options, case.arrival, |_| Ok(())).await;

@@ -23,6 +23,7 @@ pub(super) fn for_cause(cause: ErrorCause) -> Text {
         ErrorCause::DuplicateSubject => DUPLICATE_SUBJECT,
         ErrorCause::Missing => MISSING,
         ErrorCause::UnusableCertificate => UNUSABLE_CERTIFICATE,
+        ErrorCause::UnreadableRecords => UNREADABLE_RECORDS,
         ErrorCause::NoAccountColumn => accounts::NO_COLUMN,
     }
 }

@@ -424,6 +424,12 @@ order-leads-to-account = Unsere Suche hat zu einem Konto geführt, zu dem wir na
 order-leads-to-accounts = Passende Konten: { $count }. Wir haben zu allen nach den Daten gesucht. Für die Konten, die wir nicht nennen, gilt Folgendes.
 order-not-enclosed = Das Ergebnis unserer Abfrage liegt diesem Schreiben nicht bei. Falls Sie es nicht mit einer anderen Antwort erhalten haben, fordern Sie es bitte bei uns an.
 order-unassigned = Anlage { $annex } enthält Datensätze, die wir keiner Kennung Ihrer Anordnung zuordnen konnten. Wir können nicht sagen, ob sie diese Kennung betreffen.
+order-unreadable = Keiner der Datensätze, die wir für Anlage { $annex } lesen konnten, ergibt ein Ergebnis zu dieser Kennung.
+order-unreadable-records = { $count ->
+    [one] Unsere Suche hat einen Datensatz gefunden, der nicht gelesen werden konnte, weil die Entschlüsselung fehlschlug.
+   *[other] Unsere Suche hat { $count } Datensätze gefunden, die nicht gelesen werden konnten, weil die Entschlüsselung fehlschlug.
+}
+order-unreadable-effect = Diese Antwort ist deshalb unvollständig, und jedes Ergebnis dieser Suche kann betroffen sein. Wo sie erklärt, dass keine Daten gefunden wurden, beweist das nicht, dass es keine gibt.
 order-open = Die Bearbeitung dieser Kennung ist noch nicht abgeschlossen.
 order-refused = Zu dieser Kennung führen wir die Anordnung nicht aus. Die Gründe stehen unten.
 order-rest-refused = Im Übrigen führen wir die Anordnung zu dieser Kennung nicht aus. Die Gründe stehen unten.
@@ -455,6 +461,7 @@ order-label-refused = Abgelehnt
 order-label-not-held = Nicht vorhanden
 order-label-no-records = Keine Datensätze
 order-label-not-attributed = Nicht zugeordnet
+order-label-unreadable = Nicht lesbar
 order-label-not-searched = Nicht gesucht
 
 ## order_letter: The kinds of data that the letter names.

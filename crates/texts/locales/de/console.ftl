@@ -1997,6 +1997,7 @@ service_error-code-invalid-file = Die Datei ist keine gültige Anordnung. Senden
 service_error-code-invalid-last-address = Für die letzte Adresse lassen Sie den Zeitraum leer, wählen IP-Adressen und nennen nur Konten oder Telefonnummern. Wählen Sie sonst die Adressen eines Zeitraums.
 service_error-code-invalid-connections = Nennen Sie höchstens 256 Nutzungen von Adressen. Jeder Port muss zwischen 1 und 65535 liegen, und jede Zeit muss gültig sein.
 service_error-code-shorten = Dieser Text hat mehr als 1.024 Bytes. Kürzen Sie ihn. Bei der Prüfung liegt auch das Original vor.
+service_error-unreadable-records = Einige Datensätze sind nicht lesbar, deshalb wurde keine Antwort erstellt. Steht noch eine Zustimmung aus, lassen sie sich danach vielleicht öffnen. Wenn Sie erneut öffnen und sie weiterhin nicht lesbar sind, enthält die Antwort die übrigen Datensätze und weist darauf hin.
 service_error-unusable-certificate = Das Zertifikat der Behörde ist nicht verwendbar, deshalb wurde nichts geöffnet. Bitten Sie um ein anderes, und fügen Sie dessen Datei hinzu.
 
 ## service_error, for code: Why a server refused a call, if the error has no specific cause.

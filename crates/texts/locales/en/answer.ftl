@@ -629,6 +629,17 @@ order-not-enclosed = The result of our look-up is not enclosed with this letter.
 # Values: $annex (number)
 order-unassigned = Annex { $annex } has records that we could not link to a target of your order. We cannot say whether they concern this one.
 
+# Values: $annex (number)
+order-unreadable = None of the records that we could read for annex { $annex } gives a result for this target.
+
+# Values: $count (number)
+order-unreadable-records = { $count ->
+    [one] Our search found one record that could not be read, because decryption failed.
+   *[other] Our search found { $count } records that could not be read, because decryption failed.
+}
+
+order-unreadable-effect = This answer is therefore incomplete, and any result of that search may be affected. Where it says that we found no data, that does not prove that there are none.
+
 order-open = We have not finished our work on this target.
 order-refused = We do not carry out the order for this target. See the reasons below.
 order-rest-refused = Beyond that, we do not carry out the order for this target. See the reasons below.
@@ -682,6 +693,7 @@ order-label-refused = Refused
 order-label-not-held = Not held
 order-label-no-records = No records
 order-label-not-attributed = Not attributed
+order-label-unreadable = Not readable
 order-label-not-searched = Not searched
 
 ## order_letter: The kinds of data that the letter names.

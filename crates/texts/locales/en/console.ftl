@@ -2383,6 +2383,7 @@ service_error-code-invalid-file = The file is not a valid order. Send the techni
 service_error-code-invalid-last-address = For the last address, leave the period empty, ask for IP addresses, and name only accounts or phone numbers. Otherwise choose the addresses of a period.
 service_error-code-invalid-connections = Name at most 256 uses of addresses. Each port must be from 1 to 65535, and each time must be real.
 service_error-code-shorten = This text has more than 1,024 bytes. Shorten it. The reviewers also see the original.
+service_error-unreadable-records = Some records cannot be read, so no answer was written. If a reviewer has not approved yet, their approval may let them open. If you open the request again and they still cannot be read, the answer has the other records and says so.
 service_error-unusable-certificate = The authority's certificate cannot be used, so nothing was opened. Ask for another one, and add its file.
 
 ## service_error, for code: Why a server refused a call, if the error has no specific cause.

@@ -428,6 +428,12 @@ order-leads-to-account = Notre recherche a mené à un compte, dont nous avons r
 order-leads-to-accounts = Comptes correspondants : { $count }. Nous avons recherché les données de chacun. Ce qui suit vaut pour ceux que nous ne désignons pas.
 order-not-enclosed = Le résultat de notre recherche n'est pas joint à cette lettre. Si vous ne l'avez pas reçu dans une autre réponse, veuillez nous le demander.
 order-unassigned = L'annexe { $annex } contient des données que nous n'avons pu rattacher à aucun identifiant de votre injonction. Nous ne pouvons pas dire si elles concernent celui-ci.
+order-unreadable = Aucune des données que nous avons pu lire pour l'annexe { $annex } ne donne de résultat pour cet identifiant.
+order-unreadable-records = { $count ->
+    [one] Notre recherche a trouvé un enregistrement qui n'a pas pu être lu, car le déchiffrement a échoué.
+   *[other] Notre recherche a trouvé { $count } enregistrements qui n'ont pas pu être lus, car le déchiffrement a échoué.
+}
+order-unreadable-effect = Cette réponse est donc incomplète, et tout résultat de cette recherche peut en être affecté. Lorsqu'elle indique que nous n'avons trouvé aucune donnée, cela ne prouve pas qu'il n'en existe aucune.
 order-open = Nous n'avons pas terminé le traitement de cet identifiant.
 order-refused = Nous n'exécutons pas l'injonction pour cet identifiant. Voir les motifs ci-dessous.
 order-rest-refused = Pour le surplus, nous n'exécutons pas l'injonction pour cet identifiant. Voir les motifs ci-dessous.
@@ -459,6 +465,7 @@ order-label-refused = Refusé
 order-label-not-held = Non détenu
 order-label-no-records = Aucune donnée
 order-label-not-attributed = Non attribué
+order-label-unreadable = Illisible
 order-label-not-searched = Non recherché
 
 ## order_letter: The kinds of data that the letter names.

@@ -1993,6 +1993,7 @@ service_error-code-invalid-file = Le fichier n'est pas une injonction valide. En
 service_error-code-invalid-last-address = Pour la dernière adresse, laissez la période vide, demandez les adresses IP et ne citez que des comptes ou des numéros. Sinon, choisissez les adresses d'une période.
 service_error-code-invalid-connections = Citez au plus 256 utilisations d'adresses. Chaque port doit être compris entre 1 et 65535, et chaque heure doit être valide.
 service_error-code-shorten = Ce texte dépasse 1 024 octets. Abrégez-le. L'original est aussi présenté lors de l'examen.
+service_error-unreadable-records = Certaines données sont illisibles, et aucune réponse n'a été rédigée. Si une approbation manque encore, elle permettra peut-être de les ouvrir. Si vous ouvrez de nouveau la demande et qu'elles restent illisibles, la réponse contiendra les autres données et le signalera.
 service_error-unusable-certificate = Le certificat de l'autorité est inutilisable, et rien n'a été ouvert. Demandez-en un autre et ajoutez son fichier.
 
 ## service_error, for code: Why a server refused a call, if the error has no specific cause.

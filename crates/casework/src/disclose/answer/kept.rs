@@ -21,6 +21,9 @@ pub struct Kept<'a> {
 struct Mark {
     #[serde(default)]
     incomplete: bool,
+    /// The number of those records, once no further shares can be expected for them.
+    #[serde(default)]
+    unreadable_records: usize,
 }
 
 impl Kept<'_> {
@@ -32,6 +35,21 @@ impl Kept<'_> {
         }
         let marked = |line: &str| line.replacen('{', r#"{"incomplete":true,"#, 1);
         lines.split_inclusive('\n').map(marked).collect()
+    }
+
+    /// Marks the lines like [`Self::mark_incomplete`], but lets an answer be made from them. It says that
+    /// `count` records could not be read.
+    pub fn mark_unreadable(lines: &str, count: usize) -> String {
+        let mark = format!(r#"{{"incomplete":true,"unreadable_records":{count},"#);
+        let marked = |line: &str| line.replacen('{', &mark, 1);
+        lines.split_inclusive('\n').map(marked).collect()
+    }
+
+    /// Returns the number of the request's records that could not be read.
+    pub(super) fn unreadable_records(&self) -> Result<usize, Failure> {
+        let marks = self.parse::<Mark>()?;
+        let counts = marks.iter().map(|mark| mark.unreadable_records);
+        Ok(counts.max().unwrap_or(0))
     }
 
     /// Returns whether this is a package's `records.json`, which is an array. The file of `disclose
@@ -50,7 +68,8 @@ impl Kept<'_> {
     }
 
     pub(super) fn records(&self) -> Result<Vec<AnswerRecord>, Failure> {
-        if self.parse::<Mark>()?.iter().any(|mark| mark.incomplete) {
+        let may_still_open = |mark: &Mark| mark.incomplete && mark.unreadable_records == 0;
+        if self.parse::<Mark>()?.iter().any(may_still_open) {
             return Err(Failure::usage(
                 format!("cannot write the answer from {}", self.file.display()),
                 "some records did not open when it was written, and an answer must be whole",

@@ -371,6 +371,32 @@ fn no_answer_is_made_from_the_records_of_an_incomplete_opening() {
     );
 }
 
+/// The only record of the second account did not open.
+#[test]
+fn an_answer_without_an_unreadable_record_says_so_and_denies_nothing() {
+    let folder = tempfile::tempdir().unwrap();
+    let people = [1, 2].map(|byte| SubjectPseudonym([byte; 16]));
+    let options = AnswerOptions {
+        language: Some(Language::English),
+        ..AnswerOptions::default()
+    };
+    let answer = Answer::prepare(&profile(folder.path()), &view_about(&people), &options).unwrap();
+    let note = "one record that could not be read";
+    let [_, _, whole] = texts(&answer, &line(Some(&people[0])));
+    assert!(
+        whole.contains("Not held") && !whole.contains(note),
+        "{whole}"
+    );
+
+    let [_, json, letter] = texts(&answer, &Kept::mark_unreadable(&line(Some(&people[0])), 1));
+    for said in [note, "Not readable", "192.0.2.7", "may be incomplete"] {
+        assert!(letter.contains(said), "{said}: {letter}");
+    }
+    assert!(!letter.contains("Not held"), "{letter}");
+    let [_, _, again] = texts(&answer, &json);
+    assert!(again.contains(note), "{again}");
+}
+
 #[test]
 fn a_file_that_lacks_a_login_rules_nobody_out() {
     let mut answer = about_neighbour(&[Some(52002)], SHARED, &[Category::Ip]);
