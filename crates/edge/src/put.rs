@@ -402,8 +402,7 @@ pub(super) fn conflict_error() -> FieldError {
 }
 
 fn erased_error() -> FieldError {
-    let message =
-        "the account was deleted or erased at this time or later, so the record is not stored";
+    let message = "the account was deleted or erased at this time or later";
     FieldError::new("account", FieldErrorCode::ERASED, message)
 }
 
