@@ -15,12 +15,14 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym, Timestamp};
 
 use super::guard::Guard;
+use super::subject_erasure::note_open_requests;
 use super::subject_records::{known_terms, list_records};
 use crate::compat::Feature;
 use crate::machine::Machine;
 use crate::records::late_records::{self, LateRecord};
 use crate::records::numbers::{number_periods, number_records, reports};
 use crate::records::purge_queue::{self, RECHECK_HELD};
+use crate::records::retracted::Retracted;
 use crate::state::rows::{PeriodStatistics, PlacedRecord, statistics};
 use crate::state::tables::subject_bound;
 
@@ -33,6 +35,7 @@ pub(crate) fn choose(
     if late.is_empty() || !machine.has(Feature::LateRecords)? {
         return Ok(chosen);
     }
+    note_open_requests(machine)?;
     // One pass an hour serves all of a subject's late records of that hour.
     let now = machine.deletion_time();
     let into_hour = now.0 % Timestamp(0).plus(RECHECK_HELD).0;
@@ -47,7 +50,7 @@ pub(crate) fn choose(
 }
 
 /// Returns the late records that something keeps and that are not stored yet, each with whether it
-/// may end a stored number. In doubt, a record is kept, and the next purge decides.
+/// may have a stored number deleted sooner. In doubt, a record is kept, and the next purge decides.
 fn find_kept<'a>(
     machine: &Machine<'_>,
     late: &'a [LateRecord],
@@ -72,13 +75,14 @@ fn find_kept<'a>(
             end = next.map(|phone| phone.minute);
             ends_number = phones.first().is_some_and(|first| first.minute <= minute);
         }
-        let is_held = guard.scope_about(&subject)?.iter().any(|line| {
-            let is_carried = category == Category::Phone
-                && has_numbers(line)
-                && minute < line.from
-                && end.is_none_or(|end| line.from <= end);
-            is_carried || line.covers(&subject, category, minute)
-        });
+        let scope = guard.scope_about(&subject)?;
+        let is_covered = scope
+            .iter()
+            .any(|line| line.covers(&subject, category, minute));
+        let is_carried = category == Category::Phone
+            && scope.iter().any(|line| {
+                has_numbers(line) && minute < line.from && end.is_none_or(|end| line.from <= end)
+            });
         let is_owed = match terms {
             Ok(Some(terms)) if category == Category::Phone && terms.keeps_numbers_in_use => {
                 let erased = late_records::awaited_until(store, &subject)?.map(|at| at.minute);
@@ -88,13 +92,14 @@ fn find_kept<'a>(
             Ok(terms) => now < owed_until(terms, category, minute),
             Err(_) => true,
         };
-        if is_held || is_owed {
+        if is_covered || is_carried || is_owed {
             let ids = match known_ids.entry((subject, minute)) {
                 Entry::Occupied(entry) => entry.into_mut(),
                 Entry::Vacant(entry) => entry.insert(stored_ids(store, &periods, subject, minute)?),
             };
             if ids.insert(record.id) {
-                kept.push((record, ends_number));
+                // A hold that covers a number keeps the one before it too.
+                kept.push((record, ends_number && !is_covered));
             }
         }
     }
@@ -113,19 +118,25 @@ fn owed_until(terms: Option<RetentionTerms>, category: Category, start: Minute) 
         .map_or(Timestamp(0), |days| start.start().plus(DAY * days))
 }
 
-/// Reads the ids of a subject's records of one minute. The index of ids has none of an erased subject's.
+/// Reads the ids of a subject's records of one minute, unless they are retracted. The index of ids has
+/// none of an erased subject's.
 fn stored_ids(
     store: &dyn ReadStore,
     periods: &[(u32, PeriodStatistics)],
     subject: SubjectPseudonym,
     minute: Minute,
 ) -> Result<BTreeSet<RecordId>, StoreError> {
+    let retracted = Retracted::read(store)?;
     let mut ids = BTreeSet::new();
     for (period, statistics) in periods {
         if (statistics.first_minute..=statistics.last_minute).contains(&minute) {
             let from = subject_bound(&subject, minute).to_vec();
             for record in list_records(store, subject, *period, from, minute) {
-                ids.insert(record?.read(store)?.1.record);
+                let record = record?;
+                let place = (*period, record.position);
+                if !retracted.has_record(store, &subject, record.category, minute, place)? {
+                    ids.insert(record.read(store)?.1.record);
+                }
             }
         }
     }

@@ -119,6 +119,19 @@ fn a_late_login_is_kept_for_as_long_as_the_law_demands() {
     }
 }
 
+#[test]
+fn a_request_keeps_a_late_record_at_once() {
+    let mut world = ready();
+    delete(&mut world, time(35, 0), false);
+    purge(&mut world);
+    let mut request = world.request(1, 1);
+    request.scope = window(50, 0);
+    store(&mut world, None, time(1, 0));
+    world.submit(&request);
+    store(&mut world, None, time(40, 0));
+    assert_eq!(selected(&world, 50, 0), [40, 1]);
+}
+
 #[derive(Clone, Copy, Debug)]
 enum Event {
     Confirm(u8, u32),
@@ -215,4 +228,9 @@ fn late_numbers_end_stored_ones_only_within_a_daily_budget() {
     store_numbers(&mut world, &victims, ago(400));
     world.wait(3600);
     assert_eq!(purge(&mut world), ENDINGS_A_DAY);
+
+    hold(&mut world, 100, 0);
+    let before = kept(&world, 1);
+    store_numbers(&mut world, &victims[..1], ago(50));
+    assert_eq!(kept(&world, 1), before + 1, "a held number needs no budget");
 }
