@@ -28,6 +28,7 @@ use super::Edge;
 use super::admission::{Admission, dry_run_result};
 use super::earlier_custody::combine;
 use super::endings::{OverBudget, has_code};
+use super::put::bare_result;
 use super::refusals::is_temporary;
 use super::silence::Patience;
 
@@ -116,7 +117,13 @@ impl Edge {
         events: Translation,
     ) -> Result<Vec<NumberResult>, Response> {
         let (places, records): (Vec<usize>, Vec<_>) = events.records.into_iter().unzip();
-        let stored = self.put(backend, records).await?;
+        let if_unavailable: Vec<_> = records.iter().map(unsent_result).collect();
+        let stored = match self.put(backend, records).await {
+            Ok(results) => results,
+            Err(response) if events.endings.is_empty() => return Err(response),
+            // A frozen jurisdiction must not hold up the endings in the others.
+            Err(_) => if_unavailable,
+        };
         let mut by_place: BTreeMap<_, _> = places.into_iter().zip(stored).collect();
         let (places, endings): (Vec<usize>, Vec<_>) = events
             .endings
@@ -164,6 +171,14 @@ impl Edge {
     }
 }
 
+/// Returns the result of a row that the vaults did not take.
+fn unsent_result(record: &Admission) -> RecordResult {
+    match record {
+        Ok(_) => bare_result(RecordStatus::Unknown, None),
+        Err(error) => bare_result(RecordStatus::Refused, Some(error.clone())),
+    }
+}
+
 /// Removes from an event's result all that depends on what is stored. Only the row itself can have
 /// its id, so a conflict means that it is stored under another of the account's pseudonyms.
 fn conceal(mut result: RecordResult) -> RecordResult {
@@ -205,7 +220,6 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::put::bare_result;
 
     #[test]
     fn a_result_shows_nothing_that_is_stored() {

@@ -144,3 +144,30 @@ async fn refusals(cluster: &Running) -> anyhow::Result<()> {
     })
     .await
 }
+
+/// The caller has frozen the United States.
+pub(super) async fn a_freeze_holds_up_no_other_ending(cluster: &Running) -> anyhow::Result<()> {
+    let row = |residence: &str, number: Option<&str>| {
+        let (number, since) = (number.map(str::to_owned), inside(window(), 6));
+        NumberInput::new("row-4".to_owned(), residence.to_owned(), number, since)
+    };
+    let rows = vec![
+        row("US", Some("+12025550143")),
+        row("DE", None),
+        row("DE", Some("110")),
+    ];
+    let results = cluster
+        .edge_client()?
+        .put_numbers(&PutNumbers::new(rows))
+        .await?
+        .results;
+    let statuses: Vec<_> = results
+        .iter()
+        .map(|result| result.status.as_str())
+        .collect();
+    ensure!(
+        statuses == ["unknown", "accepted", "refused"],
+        "{results:?}"
+    );
+    Ok(())
+}

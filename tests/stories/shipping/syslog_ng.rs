@@ -137,6 +137,7 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
         &["operator", "freeze", "US", "--reason", "a drill"],
     )
     .await?;
+    super::numbers::a_freeze_holds_up_no_other_ending(cluster).await?;
     write_quarter(1)?;
     eventually("four refused calls", CATCHING_UP, async || {
         Ok((said().matches("status_code='503'").count() >= 4).then_some(()))
