@@ -8,27 +8,30 @@ import time
 import urllib.request
 
 FIELDS = ("account", "residence", "number", "since", "former_custody")
-TABLE = "CREATE TABLE numbers (account TEXT PRIMARY KEY, residence, number, since, former_custody, unsent)"
+# `status` is the edge's final answer, or NULL while the row is unsent.
+TABLE = "CREATE TABLE numbers (account TEXT PRIMARY KEY, residence, number, since, former_custody, status)"
 
 
 def change(db: sqlite3.Connection, account: str, residence: str, number: str | None) -> None:
     """Call this in the transaction that changes the account's number or residence."""
-    query = "SELECT residence, since, former_custody, unsent FROM numbers WHERE account = ?"
+    query = "SELECT residence, since, former_custody, status FROM numbers WHERE account = ?"
     row = db.execute(query, (account,)).fetchone()
     if row is None and number is None:
         return
-    old_residence, old_since, former, unsent = row or (residence, 0, None, False)
+    old_residence, old_since, former, status = row or (residence, 0, None, None)
+    if status == "accepted":
+        former = None
     if residence != old_residence:
-        if former and unsent:
+        if former:
             raise RuntimeError("the edge must accept the account's previous move first")
         former = old_residence
     since = max(time.time_ns() // 1_000_000, old_since + 1)
-    db.execute("REPLACE INTO numbers VALUES (?, ?, ?, ?, ?, TRUE)", (account, residence, number, since, former))
+    db.execute("REPLACE INTO numbers VALUES (?, ?, ?, ?, ?, NULL)", (account, residence, number, since, former))
 
 
 def send(db: sqlite3.Connection, edge: str, tls: ssl.SSLContext) -> None:
     """Call this every few seconds. If it raises OSError, the rows that remain unsent go with the next call."""
-    query = f"SELECT {', '.join(FIELDS)} FROM numbers WHERE unsent AND account > ? ORDER BY account LIMIT 1000"
+    query = f"SELECT {', '.join(FIELDS)} FROM numbers WHERE status IS NULL AND account > ? ORDER BY account LIMIT 1000"
     last = ""
     while rows := [dict(zip(FIELDS, row, strict=True)) for row in db.execute(query, (last,))]:
         body = json.dumps({"numbers": rows}).encode()
@@ -41,15 +44,16 @@ def send(db: sqlite3.Connection, edge: str, tls: ssl.SSLContext) -> None:
                     logging.error("The row of %s was refused: %s", row["account"], result["error"])
                 if result["status"] != "unknown":
                     # If the account has changed during the call, its row has another `since`, and stays unsent.
-                    db.execute("UPDATE numbers SET unsent = FALSE WHERE account = :account AND since = :since", row)
+                    done = "UPDATE numbers SET status = :status WHERE account = :account AND since = :since"
+                    db.execute(done, row | result)
         last = rows[-1]["account"]
 
 
 def repeat(db: sqlite3.Connection) -> None:
     """Call this once a week."""
-    db.execute("UPDATE numbers SET unsent = TRUE")
+    db.execute("UPDATE numbers SET status = NULL")
 
 
 def after_restore(db: sqlite3.Connection) -> None:
     """Call this once after a restore of the database, so that its rows replace the changes that it has lost."""
-    db.execute("UPDATE numbers SET since = max(?, since + 1), unsent = TRUE", (time.time_ns() // 1_000_000,))
+    db.execute("UPDATE numbers SET since = max(?, since + 1), status = NULL", (time.time_ns() // 1_000_000,))

@@ -19,7 +19,7 @@ clock = mock.patch.object(time, "time_ns", return_value=start * 10**9).start()
 
 
 def count_unsent() -> int:
-    return int(db.execute("SELECT count(*) FROM numbers WHERE unsent").fetchone()[0])
+    return int(db.execute("SELECT count(*) FROM numbers WHERE status IS NULL").fetchone()[0])
 
 
 def deliver() -> None:
@@ -49,3 +49,7 @@ deliver()
 service.repeat(db)
 assert count_unsent() == 2
 deliver()
+
+# The former jurisdiction does not hear of changes after the move.
+service.change(db, "table-2", "DE", "+493023125022")
+assert db.execute("SELECT former_custody FROM numbers").fetchall() == [(None,), (None,)]
