@@ -14,10 +14,12 @@ use bailiwick_policy::Policy;
 use bailiwick_policy::lead::Leads;
 use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::PseudonymKey;
+use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Jurisdiction, RequestId};
 
 use crate::correspondence::OrderSaid;
-use crate::correspondence::coverage::Coverage;
+use crate::correspondence::accounts::subjects;
+use crate::correspondence::coverage::{Coverage, pseudonyms};
 use crate::declared_thefts::may_lack_records;
 use crate::gate::{Facts, Notes};
 use crate::losses;
@@ -27,6 +29,8 @@ use crate::same_case::{may_share_order, refusing_places, silent_places};
 use crate::standing::{Obstacle, PartStanding, Standing, standing};
 use crate::whole_order::{DoubtfulEvents, OrderRequest, find_whereabouts, look_up};
 
+type Keys<'a> = BTreeMap<Jurisdiction, &'a PseudonymKey>;
+
 /// Where the facts about one order come from.
 pub struct Sources<'a> {
     /// The cluster.
@@ -34,7 +38,7 @@ pub struct Sources<'a> {
     /// All policies that the caller has.
     pub policies: &'a [&'a Policy],
     /// The pseudonym key of each jurisdiction whose requests the caller can read.
-    pub keys: BTreeMap<Jurisdiction, &'a PseudonymKey>,
+    pub keys: Keys<'a>,
     /// The details of the order.
     pub order: &'a OrderSaid,
 }
@@ -63,14 +67,17 @@ pub struct Omissions<'a> {
 }
 
 impl Sources<'_> {
-    /// Describes an order that has these `requests`.
-    ///
-    /// # Errors
-    /// Returns [`CallFailure`] if the cluster does not list its jurisdictions.
-    pub async fn facts(&self, requests: Vec<RequestView>) -> Result<Facts, CallFailure> {
+    async fn facts(
+        &self,
+        requests: Vec<RequestView>,
+        entries: Option<&[RequestId]>,
+    ) -> Result<Facts, CallFailure> {
         let served = self.cluster.describe().await?.jurisdictions();
         let leads = Leads::new(self.policies.iter().copied(), served);
-        Ok(Facts::new(&self.order.targets, requests, &leads, now()))
+        Ok(Facts {
+            unrelated: unrelated(self.order, &self.keys, &requests, entries),
+            ..Facts::new(&self.order.targets, requests, &leads, now())
+        })
     }
 
     /// Reads the facts for a letter about `view`. It does without the `dispensable` jurisdictions and
@@ -108,30 +115,17 @@ impl Sources<'_> {
         let key = self.keys.get(&view.request.jurisdiction).copied();
         let (coverage, others) =
             Coverage::find_in_case(cluster, &view, self.order, key, &places).await?;
-        let (mut requests, namesakes): (Vec<_>, Vec<_>) = others
-            .into_iter()
-            .partition(|other| may_share_order(&view, other));
-        // Unsigned orders are matched by their file number, which a second order can use again.
-        let is_unrelated = |other: &&RequestView| {
-            other
-                .case
-                .iter()
-                .all(|case| case.ticket.signature.is_none())
-                && entries.is_some_and(|entries| !entries.contains(&other.id))
-        };
-        let unrelated = requests
-            .iter()
-            .filter(is_unrelated)
-            .map(|other| other.id)
-            .collect();
+        let (mut requests, namesakes): (Vec<_>, Vec<_>) = others.into_iter().partition(|other| {
+            may_share_order(&view, other) && !names_others(self.order, &self.keys, other)
+        });
         requests.push(view.clone());
-        let facts = Facts {
+        let mut facts = Facts {
             namesakes,
-            unrelated,
             unread: Vec::from_iter(is_unread.then_some(view.id)),
             silent,
-            ..self.facts(requests).await?
+            ..self.facts(requests, entries).await?
         };
+        facts.unrelated.retain(|id| *id != view.id);
         Ok(LetterFacts {
             gaps: search_gaps(cluster, &view).await?,
             facts,
@@ -164,13 +158,17 @@ impl Sources<'_> {
         })
     }
 
-    /// Describes an order for the letter that answers all its `requests`.
+    /// Describes an order for the letter that answers all its `requests`. `entries` is as in [`Self::for_letter`].
     ///
     /// # Errors
-    /// As [`Self::facts`].
-    pub async fn for_answer(&self, requests: &[OrderRequest<'_>]) -> Result<Facts, CallFailure> {
+    /// Returns [`CallFailure`] if the cluster does not list its jurisdictions.
+    pub async fn for_answer(
+        &self,
+        requests: &[OrderRequest<'_>],
+        entries: Option<&[RequestId]>,
+    ) -> Result<Facts, CallFailure> {
         let views = requests.iter().map(|it| it.view.clone()).collect();
-        let mut facts = self.facts(views).await?;
+        let mut facts = self.facts(views, entries).await?;
         let unread = requests.iter().filter(|request| request.is_unread);
         facts.unread = unread.map(|request| request.view.id).collect();
         Ok(facts)
@@ -253,6 +251,55 @@ impl Sources<'_> {
     }
 }
 
+/// Returns the requests that may be for another order. Unsigned ones are matched by their file
+/// number, which a second order can use again. Without a case, only the latest of a jurisdiction counts.
+fn unrelated(
+    order: &OrderSaid,
+    keys: &Keys<'_>,
+    requests: &[RequestView],
+    entries: Option<&[RequestId]>,
+) -> Vec<RequestId> {
+    let kind = |view: &RequestView| {
+        (
+            view.request.jurisdiction,
+            view.request.purpose == Purpose::Search,
+        )
+    };
+    let has_later = |view: &RequestView| {
+        let mut others = requests.iter();
+        others.any(|other| kind(other) == kind(view) && other.logged_at > view.logged_at)
+    };
+    requests
+        .iter()
+        .filter(|view| is_unsigned(view))
+        .filter(|view| match entries {
+            Some(entries) => !entries.contains(&view.id),
+            None => has_later(view) || names_others(order, keys, view),
+        })
+        .map(|view| view.id)
+        .collect()
+}
+
+/// Returns whether an unsigned request is known to name none of the order's targets. One that follows
+/// a search names the people found instead.
+fn names_others(order: &OrderSaid, keys: &Keys<'_>, view: &RequestView) -> bool {
+    let (targets, subjects) = (&order.targets, subjects(view));
+    let may_follow_search = view.request.purpose != Purpose::Search
+        && targets.iter().any(|name| number_or_address(name).is_some());
+    let key = keys.get(&view.request.jurisdiction);
+    key.is_some_and(|key| {
+        let mut named = targets.iter().flat_map(|target| pseudonyms(key, target));
+        is_unsigned(view)
+            && !targets.is_empty()
+            && !may_follow_search
+            && !named.any(|it| subjects.contains(&it))
+    })
+}
+
+fn is_unsigned(view: &RequestView) -> bool {
+    view.case.iter().any(|case| case.ticket.signature.is_none())
+}
+
 /// Returns whether an answered request has found no records of one of its accounts or kinds. Without
 /// the order's accounts, only a request for one kind of one subject is known to lack nothing.
 async fn lacks_some(
@@ -299,4 +346,37 @@ async fn lacks_some(
         }
     }
     Ok(false)
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_types::{RequestState, Timestamp};
+
+    use super::*;
+    use crate::standing::tests::{key, order, request};
+
+    #[test]
+    fn an_earlier_order_with_the_same_file_number_is_unrelated() {
+        let (key, de) = (key(), "DE".parse().expect("a state"));
+        let keys = Keys::from([(de, &key)]);
+        let numbered = |number: u8, account| RequestView {
+            id: RequestId([number; 32]),
+            logged_at: Timestamp(number.into()),
+            ..request(de, account, RequestState::NoData)
+        };
+        let [ada, bob, again] = [numbered(1, "ada"), numbered(2, "bob"), numbered(3, "ada")];
+        let (first, second) = (ada.id, bob.id);
+        let case = [first];
+        for (requests, entries, expected) in [
+            (vec![ada.clone()], None, vec![]),
+            (vec![bob.clone()], None, vec![second]),
+            (vec![ada.clone(), again], None, vec![first]),
+            (vec![ada, bob], Some(&case[..]), vec![second]),
+        ] {
+            assert_eq!(
+                unrelated(&order("ada"), &keys, &requests, entries),
+                expected
+            );
+        }
+    }
 }

@@ -58,7 +58,10 @@ pub(super) async fn statement(
 ) -> Result<OrderStatement, Problem> {
     let (_, outline) = Box::pin(outline(&desk, asked.arrival, None)).await?;
     let mut requests = Vec::new();
-    for part in outline.mentioned().parts {
+    let parts = outline.mentioned().parts;
+    for part in &parts {
+        let mut others = parts.iter();
+        let has_request = others.any(|it| !it.is_search && it.jurisdiction == part.jurisdiction);
         match part.status {
             Status::Open => return Err(conflict("part_open", "the order is unfinished")),
             Status::Opened => {
@@ -66,13 +69,18 @@ pub(super) async fn statement(
                     "records were opened: `bailiwick disclose package --outline` writes the answer";
                 return Err(conflict("no_letter", reason));
             }
+            // The request about the people whom a search found has their letter.
+            Status::Searched(ref report)
+                if has_request && report.matches.values().any(|found| found.accounts > 0) => {}
             _ => requests.push(OfRequest {
                 jurisdiction: part.jurisdiction,
                 request: part.request,
             }),
         }
     }
-    let statement = Box::pin(write(&desk, &requests, &part, Reply::about)).await?;
+    let rule: ReplyRule =
+        |view, language| Reply::about(view, language).or(Reply::nobody_found(view, language));
+    let statement = Box::pin(write(&desk, &requests, &part, rule)).await?;
     let mut reply = OrderStatement::default();
     reply.subject = statement.subject().to_owned();
     for (name, text) in statement.into_files() {
@@ -115,7 +123,7 @@ async fn write(
         };
         let form = match part.kind {
             LetterKind::Letter => None,
-            LetterKind::AnnexIii => Some(form(desk, view).await?),
+            LetterKind::AnnexIii => Some(form(desk, &sources, view).await?),
         };
         let search = OfRequest {
             jurisdiction: view.request.jurisdiction,
@@ -128,7 +136,14 @@ async fn write(
             form,
         });
     }
-    say(&letters[0].facts, Ask::Letters(contents)).map_err(refusal)
+    // The letters have the same facts, except that each knows the result of its own search.
+    let mut facts = letters.iter().map(|letter| &letter.facts);
+    let contradicting = facts.find(|facts| facts.notes.iter().any(|it| it.contradiction.is_some()));
+    say(
+        contradicting.unwrap_or(&letters[0].facts),
+        Ask::Letters(contents),
+    )
+    .map_err(refusal)
 }
 
 /// Reads the facts for a letter about a request, or about its lead's.
@@ -200,7 +215,7 @@ fn notes_without_case(desk: &Desk, sources: &Sources<'_>, letter: &LetterFacts) 
     }
 }
 
-async fn form(desk: &Desk, view: &RequestView) -> Result<Form, Problem> {
+async fn form(desk: &Desk, sources: &Sources<'_>, view: &RequestView) -> Result<Form, Problem> {
     let certificate = view
         .case
         .as_ref()
@@ -210,10 +225,17 @@ async fn form(desk: &Desk, view: &RequestView) -> Result<Form, Problem> {
             Problem::input("kind", "no_form", reason)
         })?;
     let holds = read_holds(&desk.cluster, view.request.jurisdiction).await?;
+    let mut accepting = sources.accepting(view);
+    accepting.remove(&view.request.jurisdiction);
+    let holds = match Preserved::of(&view.request, &holds, clock::now()) {
+        // A part that the form must not mention may protect records.
+        Preserved::No if !accepting.is_empty() => Preserved::Unclear,
+        holds => holds,
+    };
     Ok(Form {
         certificate,
         is_preserved: false,
-        holds: Preserved::of(&view.request, &holds, clock::now()),
+        holds,
     })
 }
 

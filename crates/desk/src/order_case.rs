@@ -205,7 +205,8 @@ pub(super) async fn outline(
         let is_closed = !desk.inbox.is_due((entry.jurisdiction, entry.request));
         requests.push(sources.request(view, key, is_closed).await?);
     }
-    let mut facts = sources.for_answer(&requests).await?;
+    let entries: Vec<RequestId> = requests.iter().map(|request| request.view.id).collect();
+    let mut facts = sources.for_answer(&requests, Some(&entries)).await?;
     facts.notes = Some(desk.notes(id, &arrival, &facts.requests));
     let first = &requests[0].view;
     let whole = WholeOrder {

@@ -27,7 +27,7 @@ pub struct Facts {
     pub targets: Vec<String>,
     /// The order's requests.
     pub requests: Vec<RequestView>,
-    /// The requests for other signed orders with the same authority and file number.
+    /// The requests for other orders with the same authority and file number.
     pub namesakes: Vec<RequestView>,
     /// Those of `requests` that belong to another arrival or version, and so cannot clear this one.
     pub unrelated: Vec<RequestId>,
@@ -63,6 +63,10 @@ fn is_search(view: &RequestView) -> bool {
     view.request.purpose == Purpose::Search
 }
 
+fn has_accounts(targets: &[String]) -> bool {
+    targets.iter().any(|name| number_or_address(name).is_none())
+}
+
 fn is_released(view: &RequestView) -> bool {
     view.state.is_disclosed() || was_answered(view)
 }
@@ -81,9 +85,8 @@ impl Facts {
         };
         let search_lead = lead_of(true);
         // The request that follows a search is entered only where people were found.
-        let has_accounts = targets.iter().any(|name| number_or_address(name).is_none());
         Self {
-            lead: lead_of(false).filter(|_| has_accounts || search_lead.is_none()),
+            lead: lead_of(false).filter(|_| has_accounts(targets) || search_lead.is_none()),
             search_lead,
             targets: targets.to_vec(),
             requests,
@@ -138,13 +141,14 @@ impl Facts {
         }
     }
 
-    /// Returns the lead for which the order waits before the authority may hear about `place`. An
-    /// order that was entered without its lead waits for none, and only its denials are blocked.
-    fn awaited_lead(&self, place: Jurisdiction) -> Option<Jurisdiction> {
-        let leads = [self.lead, self.search_lead];
+    /// Returns the lead for which the order waits before the authority may hear about a search or a request
+    /// in `place`. An order that was entered without its lead waits for none, and only its denials are blocked.
+    fn awaited_lead(&self, place: Jurisdiction, is_search: bool) -> Option<Jurisdiction> {
         let is_released_there =
             |view: &RequestView| view.request.jurisdiction == place && is_released(view);
-        if leads.contains(&Some(place))
+        if self
+            .lead_of(is_search)
+            .is_some_and(|(lead, _)| lead == place)
             || self.own_requests().any(is_released_there)
             || self.lead_requests().any(|view| self.is_cleared(view))
         {
@@ -152,7 +156,10 @@ impl Facts {
         }
         let entered = self.lead_requests().next_back();
         let is_silent = |lead: &Jurisdiction| self.silent.contains(lead);
-        let silent = leads.into_iter().flatten().find(is_silent);
+        let silent = [self.lead, self.search_lead]
+            .into_iter()
+            .flatten()
+            .find(is_silent);
         entered.map(|view| view.request.jurisdiction).or(silent)
     }
 
@@ -161,7 +168,7 @@ impl Facts {
     /// # Errors
     /// Returns [`Obstacle::Lead`] otherwise.
     pub fn check_heard(&self, view: &RequestView) -> Result<(), Obstacle> {
-        match self.awaited_lead(view.request.jurisdiction) {
+        match self.awaited_lead(view.request.jurisdiction, is_search(view)) {
             Some(lead) if !is_released(view) => Err(Obstacle::Lead(lead)),
             _ => Ok(()),
         }
@@ -188,8 +195,11 @@ impl Facts {
     /// Returns a jurisdiction that a result does not answer for. That does not depend on its records.
     pub fn unanswered_place(&self) -> Option<Jurisdiction> {
         let has_part = |place: &Jurisdiction| {
-            let mut parts = self.requests.iter().filter_map(|view| self.part(view));
-            parts.any(|part| part.jurisdiction == *place)
+            let mut parts = self.own_requests().filter_map(|view| self.part(view));
+            // A search does not answer for the order's accounts.
+            parts.any(|part| {
+                part.jurisdiction == *place && !(part.is_search && has_accounts(&self.targets))
+            })
         };
         let mut left_out = self.notes.as_ref()?.left_out.iter().copied();
         left_out.find(|place| !has_part(place))
@@ -261,7 +271,9 @@ impl Facts {
         let entered = outline.parts.len();
         Standing::new(Vec::new(), missing.collect(), false).complete(outline);
         for part in &mut outline.parts[entered..] {
-            part.is_unmentioned |= self.awaited_lead(part.jurisdiction).is_some();
+            part.is_unmentioned |= self
+                .awaited_lead(part.jurisdiction, part.is_search)
+                .is_some();
         }
         for for_search in [true, false] {
             let mentioned = || outline.parts.iter().filter(|part| !part.is_unmentioned);

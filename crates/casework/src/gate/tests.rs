@@ -321,3 +321,17 @@ fn an_unmentioned_part_has_a_field_of_its_own() {
     let read = read(serde_json::to_string(&released).unwrap());
     assert_eq!(read.mentioned(), outline.mentioned());
 }
+
+#[test]
+fn a_search_stands_for_no_request_about_accounts() {
+    let mut search = part("FR", Refused);
+    (search.id, search.request.purpose) = (RequestId([9; 32]), Purpose::Search);
+    let abroad = part("FR", Refused);
+    let mut known = facts(&[search.clone(), abroad.clone(), part("DE", Incomplete)]);
+    known.search_lead = Some(code("FR"));
+    assert_eq!(known.check_heard(&search), Ok(()));
+    assert_eq!(known.check_heard(&abroad), Err(Obstacle::Lead(code("DE"))));
+    known.requests.remove(1);
+    known.notes.as_mut().unwrap().left_out.insert(code("FR"));
+    assert_eq!(known.unanswered_place(), Some(code("FR")));
+}

@@ -88,7 +88,10 @@ pub(super) async fn run(
         let request = sources.request(view.clone(), &keys[&jurisdiction], is_closed);
         requests.push(request.await.or_fail(NOT_FOUND)?);
     }
-    let mut facts = sources.for_answer(&requests).await.or_fail(NOT_FOUND)?;
+    let mut facts = sources
+        .for_answer(&requests, None)
+        .await
+        .or_fail(NOT_FOUND)?;
     facts.silent.clone_from(&silent);
     let (dispensable, silent): (Vec<_>, Vec<_>) = silent
         .into_iter()
