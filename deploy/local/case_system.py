@@ -87,6 +87,10 @@ def wait_and_open(arrival: str) -> None:
     shown: set[str] = set()
     while True:
         tasks = call(f"arrivals/{arrival}/tasks")["tasks"]
+        if any(task["duty"] == "letter" for task in tasks):
+            # A delay would show the authority that its order has a further part.
+            hidden = {part["request"] for part in read_case(arrival)[1] if part.get("is_unmentioned")}
+            tasks = [task for task in tasks if (task.get("request") or {}).get("request") not in hidden]
         duties = {task["duty"] for task in tasks}
         if duties <= LAST_DUTIES:
             return
@@ -117,7 +121,9 @@ def write_answer(arrival: str, outline: str, parts: Any, answer: Path) -> None:
 
 def send(arrival: str) -> None:
     case, parts = read_case(arrival)
-    due = [request for request in case["requests"] if request.get("unsent") is not False]
+    later = {part["request"] for part in parts if part.get("is_unmentioned") and part["status"] == "open"}
+    parts = [part for part in parts if not part.get("is_unmentioned")]
+    due = [it for it in case["requests"] if it.get("unsent") is not False and it["id"] not in later]
     markers = [FOLDER / f"sent-{request['id']}" for request in due]
     if not all(marker.exists() for marker in markers):
         with tempfile.TemporaryDirectory(dir=FOLDER) as scratch:
