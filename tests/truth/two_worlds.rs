@@ -5,6 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
+use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
@@ -196,6 +197,35 @@ impl Case<'_> {
         Ok(())
     }
 
+    /// Has the court deny its order, and e-mails the refusal. Returns whether a clerk was offered an e-mail
+    /// before that, the words of the e-mail, and the number of PDFs in its archive.
+    fn refuse_by_mail(&mut self) -> Result<(bool, Vec<String>, usize)> {
+        self.enter_typed()?;
+        self.settle(&["incomplete"])?;
+        let mut mila = self.page("mila")?;
+        let (page, action) = (format!("{}/case", self.path), format!("{}/mail", self.path));
+        mila.load(&page)?;
+        let is_offered_early = mila.form(&action, "").is_some();
+        self.state("mila", "transcribed")?;
+        self.state("noah", "denied")?;
+        self.settle(&["refused"])?;
+        mila.load(&page)?;
+        mila.submit(&action, "", &[])?;
+        let mail = wait_for(|| {
+            let files = fs::read_dir(self.cluster.path("dev/mail/outbox"))?;
+            let mut mails = files.filter_map(|file| fs::read_to_string(file.ok()?.path()).ok());
+            Ok(mails.find(|mail| mail.contains("answer.zip") && mail.contains(&self.name)))
+        })?;
+        let (text, attachment) = mail.rsplit_once("answer.zip").context("no attachment")?;
+        let (_, body) = text.split_once(&self.name).context("no reference")?;
+        let lines = attachment.lines().skip_while(|line| !line.is_empty());
+        let encoded: String = lines.take_while(|line| !line.starts_with("--")).collect();
+        let archive = BASE64_STANDARD.decode(encoded)?;
+        // An archive names each file twice.
+        let pdfs = archive.windows(4).filter(|bytes| bytes == b".pdf").count() / 2;
+        Ok((is_offered_early, words(body), pdfs))
+    }
+
     /// Takes the order to its end, or until it is cleared.
     fn play(&mut self, fate: Fate) -> Result<()> {
         if self.way == Way::Console {
@@ -246,11 +276,39 @@ fn store(cluster: &Cluster, account: &str, number: u8) -> Result<()> {
     Ok(())
 }
 
+/// Compares the outbox for an account in France, which refuses the order, with that for no account.
+fn compare_mail(cluster: &Cluster) -> Result<()> {
+    let put = "record put --account person01 --residence FR --phone +33639980001";
+    let at = iso(cluster.clock.now() - 2 * HOUR);
+    cluster
+        .run("backend-1", &format!("{put} --at {at}"))?
+        .checked()?;
+    let mut worlds = Vec::new();
+    for (name, is_abroad) in [("person01", true), ("person02", false)] {
+        let mut case = Case {
+            cluster,
+            way: Way::Console,
+            name: name.to_owned(),
+            path: String::new(),
+            id: String::new(),
+            seen: Vec::new(),
+        };
+        let mail = case.refuse_by_mail().context(name)?;
+        let parts = case.page("mila")?.links("/requests/FR/");
+        ensure!(parts.is_empty() != is_abroad, "{name}: {parts:?}");
+        ensure!(mail.2 == 2, "{name} needs a letter and one form: {mail:?}");
+        worlds.push((case.seen, mail));
+    }
+    ensure!(worlds[0] == worlds[1], "{worlds:#?}");
+    Ok(())
+}
+
 pub(crate) fn compare(program: &Path) -> Result<()> {
     let cluster = &Cluster::start(program, None, time::now(), false)?;
     cluster.start_desk()?;
     let answers = CHECKLIST.lines().map(|line| format!("{line} yes\n"));
     fs::write(cluster.path("answers.txt"), String::from_iter(answers))?;
+    compare_mail(cluster)?;
     let ways = [Way::Commands, Way::Api, Way::Console];
     let mut number = 10;
     let mut play = |way, fate, has_records| {

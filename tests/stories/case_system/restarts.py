@@ -8,6 +8,7 @@ import datetime
 import http.client
 import json
 import os
+import re
 import shutil
 import signal
 import ssl
@@ -47,7 +48,7 @@ def read(path: str) -> Any:
 class Order:
     """An order with its folder, and the program that works on it."""
 
-    def __init__(self, work: Path, reference: str, accounts: list[str], skipped_death: str = "") -> None:
+    def __init__(self, work: Path, reference: str, accounts: list[str], skipped_death: str = "", **more: Any) -> None:
         self.reference, self.folder, self.outbox = reference, work / reference, work / f"{reference}-outbox"
         self.folder.mkdir()
         self.outbox.mkdir()
@@ -63,7 +64,7 @@ class Order:
             "valid_until": (now + datetime.timedelta(days=20)).isoformat(),
             "scope": {"subjects": accounts, "kinds": ["phone"], "purpose": "identify"},
         }
-        (self.folder / "order.json").write_text(json.dumps(order))
+        (self.folder / "order.json").write_text(json.dumps(order | more))
         (self.folder / "calls").touch()
         self.process = self.start()
 
@@ -205,6 +206,20 @@ def withdrawal(work: Path) -> None:
         order.requests("DE")
 
 
+def two_worlds(work: Path) -> None:
+    """A rule refuses two orders. One account has a number in France, and the other does not exist."""
+    store("fanny", "+33639980014")
+    offence = {"code": "criticism-of-the-government", "label": "an article", "maximum_years": 5}
+    folders = []
+    for number, account, places in [(1, "fanny", ["DE", "FR"]), (2, "nina", ["DE"])]:
+        with Order(work, f"world-{number}", [account], offence=offence) as order:
+            order.keep_running_until(lambda: order.process.poll() == 0)
+            order.requests(*places)
+        files = order.outbox.glob("*/answer/*")
+        folders.append({(file.name, re.sub(r"\w*\d\w*|\b[a-f]{8}\b", "", file.read_text("utf-8"))) for file in files})
+    assert folders[0] == folders[1] and [name for name, _ in folders[0]] == ["letter.txt"], folders
+
+
 def main() -> None:
     with tempfile.TemporaryDirectory() as scratch, ThreadPoolExecutor() as pool:
         work = Path(scratch)
@@ -218,7 +233,7 @@ def main() -> None:
             RECIPIENT="desk-1",
             BAILIWICK_PROFILE=str(DEV / "profiles/desk-1.toml"),
         )
-        list(pool.map(lambda story: story(work), [two_jurisdictions, refusal, no_data, withdrawal]))
+        list(pool.map(lambda story: story(work), [two_jurisdictions, refusal, no_data, withdrawal, two_worlds]))
 
 
 main()
