@@ -259,7 +259,9 @@ async fn lead(caller: &Caller, ticket: &OrderTicket) -> Result<Option<Jurisdicti
         authority: Some(&ticket.authority),
         instrument: Some(&ticket.instrument),
     };
-    Ok(Leads::new(&policies, served(caller).await?).of(origin, &[]))
+    let mut served = served(caller).await?;
+    served.retain(|place| policies.iter().any(|it| it.jurisdiction() == *place));
+    Ok(Leads::new(&policies, served).of(origin, &[]))
 }
 
 /// Builds the hold order for one jurisdiction, and asks the user to confirm it. Returns `None` for

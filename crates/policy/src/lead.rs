@@ -16,7 +16,10 @@ use crate::origin::Origin;
 use crate::policy::Policy;
 
 /// The policies from which the lead of any order follows. Each method returns `None` only if no
-/// served jurisdiction has a policy.
+/// jurisdiction is served.
+///
+/// A jurisdiction whose policy is missing counts as accepting the order. A caller who lacks a policy
+/// may then wait for the wrong lead, but never takes a further part for the lead.
 #[derive(Clone, Debug)]
 pub struct Leads<'a> {
     policies: Vec<&'a Policy>,
@@ -35,18 +38,16 @@ impl<'a> Leads<'a> {
     /// authority's own state, and then the first code in the alphabet.
     pub fn of(&self, origin: Origin<'_>, searched: &[Category]) -> Option<Jurisdiction> {
         let refusing = origin.refusing(self.policies.iter().copied(), false);
-        self.policies
-            .iter()
-            .filter(|policy| self.served.contains(&policy.jurisdiction()))
-            .min_by_key(|policy| {
-                let place = policy.jurisdiction();
-                let may_search = searched.iter().all(|kind| {
+        self.served.iter().copied().min_by_key(|place| {
+            let policy = self.policies.iter().find(|it| it.jurisdiction() == *place);
+            let may_search = policy.is_none_or(|policy| {
+                searched.iter().all(|kind| {
                     policy.allows_search(*kind) && policy.reach().forums.contains(&origin.forum)
-                });
-                let is_refusing = refusing.contains(&place);
-                (!may_search, is_refusing, place != origin.forum, place)
-            })
-            .map(|policy| policy.jurisdiction())
+                })
+            });
+            let is_refusing = refusing.contains(place);
+            (!may_search, is_refusing, *place != origin.forum, *place)
+        })
     }
 
     /// Returns the lead of the requests for an order's accounts.

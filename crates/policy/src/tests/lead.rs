@@ -46,13 +46,20 @@ fn the_lead_is_the_own_state_unless_only_another_accepts_the_order() {
         ("AT DE FR", "AT DE", Some("FR")),
         ("AT DE FR", "AT DE FR", Some("DE")),
         ("FR AT", "AT FR", Some("AT")),
-        ("US", "", None),
+        // The caller has no policy of Belgium or the US.
+        ("BE DE FR", "", Some("DE")),
+        ("BE FR", "", Some("BE")),
+        ("FR US", "", Some("FR")),
+        ("", "", None),
     ] {
         let policies = ["FR", "DE", "AT"].map(|state| match refusing.contains(state) {
             true => policy(state, &[REFUSES]),
             false => policy(state, &[]),
         });
-        let leads = Leads::new(&policies, served.split(' ').map(jurisdiction).collect());
+        let leads = Leads::new(
+            &policies,
+            served.split_whitespace().map(jurisdiction).collect(),
+        );
         let expected = expected.map(jurisdiction);
         assert_eq!(leads.of_order(&order), expected, "{served}, {refusing}");
     }
