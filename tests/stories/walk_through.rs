@@ -8,6 +8,7 @@ use bailiwick_tests::pages;
 mod arrivals;
 mod day;
 mod evidence;
+mod lead;
 mod numbers;
 mod search;
 mod silence;

@@ -318,6 +318,7 @@ impl Clerk<'_> {
         } else {
             self.enter(&command)?
         };
+        self.check_lead(&entered)?;
 
         if self.order.is_refused {
             return self.refuse(&entered, &signed);
@@ -343,6 +344,16 @@ impl Clerk<'_> {
             early_letter: None,
             choices,
         })
+    }
+
+    /// Checks that an order with an account was entered in its court's state, whoever has records.
+    pub(crate) fn check_lead(&self, entered: &[Request]) -> Result<()> {
+        let is_led = entered.iter().any(|it| it.place == self.order.forum);
+        ensure!(
+            is_led || self.order.targets.iter().all(Target::needs_search),
+            "the lead is not among {entered:?}"
+        );
+        Ok(())
     }
 
     /// Writes a partial answer, has the reviewers refuse the order, and writes the last answer.

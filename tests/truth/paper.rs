@@ -57,6 +57,7 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
         // The page of the case also links to its searches.
         requests.retain(|request| searches.iter().all(|search| search.id != request.id));
     }
+    clerk.check_lead(&requests)?;
     let mut packages = Vec::new();
     for request in &requests {
         office.vouch(request)?;

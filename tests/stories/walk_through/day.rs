@@ -200,6 +200,7 @@ pub(crate) async fn of_a_team(cluster: &Running) -> anyhow::Result<()> {
         super::numbers::the_last_address(cluster).boxed_local(),
         super::numbers::a_mended_typo(cluster).boxed_local(),
         super::users::an_order_finds_a_user_who_moved(cluster).boxed_local(),
+        super::lead::meets_the_panel_for_another_policy(cluster).boxed_local(),
         super::users::a_user_gets_their_own_data(cluster).boxed_local(),
         an_emergency(cluster).boxed_local(),
         a_preservation(cluster).boxed_local(),
@@ -234,6 +235,10 @@ async fn two_countries(cluster: &Running) -> anyhow::Result<()> {
             let show = "request show 2026/101 --jurisdiction FR";
             case.sees(INTAKE, show, "also asked", "in DE, 2026/101: delivered")
                 .await?;
+            // Germany leads the order, so its reviewers are not told of the French part.
+            let review = "review show 2026/101 --jurisdiction DE";
+            let shown = case.types("anna", review).await?;
+            ensure!(shown["also asked"] == "nobody", "{shown}");
             // The court already has the German answer, so the French letter must not say that
             // nothing is disclosed.
             let letter = "request letter 2026/101 --jurisdiction FR --order epoc.xml --code overbroad --out letter.txt";

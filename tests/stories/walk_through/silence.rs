@@ -216,7 +216,26 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
     unknown.settle(&[]).await?;
     ensure!(unknown.is_final(&third).await?);
     with_records_abroad(cluster).await?;
+    without_its_lead(cluster).await?;
     empty_requests_entered_again(cluster).await
+}
+
+/// The desk warns a program that enters a German order only in France, until it adds the lead.
+async fn without_its_lead(cluster: &Running) -> anyhow::Result<()> {
+    let mut case = DeskCase::of_order(cluster, "2026/197", order("2026/197", "vera")?).await?;
+    for (place, expected) in [
+        ("FR", json!("DE")),
+        ("DE", json!(null)),
+        ("FR", json!(null)),
+    ] {
+        let entered = case.enter(place, "").await?;
+        ensure!(entered["id"].is_string(), "{entered}");
+        let mut warnings = entered["warnings"].as_array().into_iter().flatten();
+        let warning = warnings.find(|warning| warning["code"] == "lead_missing");
+        let lead = warning.map_or(&Value::Null, |warning| &warning["jurisdiction"]);
+        ensure!(*lead == expected, "{place}: {entered}");
+    }
+    Ok(())
 }
 
 /// A search without records can be repeated as its next generation. An empty request also names the other
