@@ -91,7 +91,11 @@ impl Vault {
     }
 
     /// Refuses a caller unless it is a vault in a region that may hold the jurisdiction's records.
-    fn check_region(&self, peer: &Identity, jurisdiction: Jurisdiction) -> Result<(), Refusal> {
+    pub(crate) fn check_region(
+        &self,
+        peer: &Identity,
+        jurisdiction: Jurisdiction,
+    ) -> Result<(), Refusal> {
         let view = self.local_directory().ok_or(Refusal::Unavailable)?;
         let node = view.nodes.iter().find(|node| node.name == peer.id);
         let allowed = node.is_some_and(|node| {
