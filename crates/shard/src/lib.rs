@@ -22,7 +22,7 @@
 //!
 //! ```text
 //! entrances   apply audit history job ownership query
-//! upkeep      continuation ended_cases losses partitions
+//! upkeep      continuation ended_cases losses partitions retractions
 //! orders      holds requests
 //! deletion    period_end retention
 //! records     records report

@@ -181,7 +181,7 @@ fn decide(machine: &mut Machine<'_>, decision: SignedHoldDecision) -> Result<(),
         RetractionAction::Refuse => state.phase = RetractionPhase::Refused,
         RetractionAction::Agree if is_signed && state.phase == RetractionPhase::Waiting => {
             take_effect(machine, &mut state)?;
-            deletion::schedule(machine, &state)?;
+            deletion::schedule(machine, id, machine.stamp)?;
         }
         RetractionAction::Undo if is_signed => undo(machine, &mut state)?,
         _ => {}
@@ -248,7 +248,8 @@ fn copy(machine: &mut Machine<'_>, given: RetractionState) -> Result<(), Stop> {
     // Until the home group says so, it may have undone the retraction without reaching this partition.
     if is_final && state.phase == RetractionPhase::InEffect {
         state.phase = RetractionPhase::Final;
-        deletion::schedule(machine, &state)?;
+        let since = state.effective_at.unwrap_or(machine.stamp);
+        deletion::schedule(machine, state.retraction.id(), since)?;
     }
     Ok(save(machine, &state)?)
 }
@@ -259,7 +260,7 @@ fn delete(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     let mut deleted = 0;
     if let Some(id) = deletion::next_due(machine.reader(), machine.stamp)? {
         let mut state: RetractionState = read_required(machine.reader(), RETRACTIONS, &id.0)?;
-        deleted = deletion::step(machine, &state.retraction)?;
+        deleted = deletion::step(machine, &state)?;
         if state.phase == RetractionPhase::InEffect {
             state.phase = RetractionPhase::Final;
             save(machine, &state)?;
@@ -283,6 +284,10 @@ pub(crate) fn log_all(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     for id in retracted::ids_in_effect(machine.reader())? {
         let state: RetractionState = read_required(machine.reader(), RETRACTIONS, &id.0)?;
         machine.log(state.phase.leaf(id))?;
+        // The lost part of the log may have undone it, so the reviewers get their seven days again.
+        if state.phase == RetractionPhase::InEffect && machine.state.shard.partition == 0 {
+            deletion::schedule(machine, id, machine.stamp)?;
+        }
     }
     Ok(())
 }

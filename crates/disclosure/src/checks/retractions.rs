@@ -4,7 +4,11 @@
 //! Nothing here is a vault's word. The approver's own trust file names the reviewers, its own copy of the
 //! log says when a retraction was in effect, and the edge has signed when a record was stored.
 
-use bailiwick_envelope::retraction::{Retraction, RetractionAction, RetractionState};
+use bailiwick_envelope::label::Label;
+use bailiwick_envelope::retraction::{
+    Retraction, RetractionAction, RetractionPhase, RetractionState,
+};
+use bailiwick_types::Timestamp;
 
 use crate::follower::LogFollower;
 use crate::trust::JurisdictionTrust;
@@ -34,12 +38,23 @@ impl SignedRetractions {
     pub(crate) fn in_effect_at(&self, follower: &LogFollower, index: u64) -> Vec<Retraction> {
         let is_in_effect = |retraction: &&Retraction| {
             let id = retraction.id();
-            follower
+            // Markers are not signed, so a later one must not revive a retraction that has ended.
+            let mut phases = follower
                 .retraction_markers()
                 .iter()
-                .rfind(|(at, marker)| *at < index && marker.is_of(id))
-                .is_some_and(|(_, marker)| marker.phase.hides_records())
+                .filter(|(at, marker)| *at < index && marker.is_of(id))
+                .map(|(_, marker)| marker.phase)
+                .skip_while(|phase| *phase == RetractionPhase::Waiting)
+                .peekable();
+            phases.peek().is_some() && phases.all(RetractionPhase::hides_records)
         };
         self.0.iter().filter(is_in_effect).cloned().collect()
+    }
+
+    /// Returns whether any of them, in effect or not, covers a record whose block has the time `stored_at`.
+    pub(crate) fn cover(&self, label: &Label, stored_at: Timestamp) -> bool {
+        self.0
+            .iter()
+            .any(|known| known.covers(&label.subject, label.category, label.minute, stored_at))
     }
 }

@@ -31,7 +31,7 @@ use bailiwick_threshold::{CapsuleError, HoldKey, seal_capsules};
 use bailiwick_tlog::{Hash, MerkleTree, VerifyError};
 use bailiwick_types::{Digest, HoldId, KeyId, Name, SessionId, Timestamp};
 
-use crate::checks::CosignedCheckpoint;
+use crate::checks::{CosignedCheckpoint, SignedRetractions};
 use crate::evidence::{EvidenceBlock, EvidencePage, EvidenceRecord, PAGE_RECORDS};
 use crate::key_lifecycle::KeyLifecycle;
 use crate::keys::{KeysError, MemberKeys};
@@ -208,6 +208,7 @@ struct HeldRecordsVerifier<'a> {
     blocks: BTreeMap<(SessionId, u16), BatchManifest>,
     carried: CarriedNumbers,
     thefts: &'a [DeclaredTheft],
+    retractions: &'a SignedRetractions,
     inputs: Vec<Hash>,
     last: Option<RecordPosition>,
 }
@@ -239,10 +240,28 @@ impl HeldRecords {
         logged: &LoggedHold,
         trust: &JurisdictionTrust,
         certificates: &[VerifiedCertificate],
-        (kid, summary): (KeyId, &HeldInPeriod),
+        held: (KeyId, &HeldInPeriod),
         pages: &[EvidencePage],
         thefts: &[DeclaredTheft],
     ) -> Result<Self, HeldRefusal> {
+        let none = SignedRetractions::default();
+        Self::verify_after_retractions(logged, trust, certificates, held, pages, thefts, &none)
+    }
+
+    /// Works like [`Self::verify_after_thefts`], and treats retracted records like those from a theft.
+    ///
+    /// # Errors
+    /// [`HeldRefusal`] names the first check that fails.
+    pub fn verify_after_retractions(
+        logged: &LoggedHold,
+        trust: &JurisdictionTrust,
+        certificates: &[VerifiedCertificate],
+        held: (KeyId, &HeldInPeriod),
+        pages: &[EvidencePage],
+        thefts: &[DeclaredTheft],
+        retractions: &SignedRetractions,
+    ) -> Result<Self, HeldRefusal> {
+        let (kid, summary) = held;
         let mut verifier = HeldRecordsVerifier {
             hold: logged.hold(),
             kid,
@@ -252,6 +271,7 @@ impl HeldRecords {
             blocks: BTreeMap::new(),
             carried: CarriedNumbers::default(),
             thefts,
+            retractions,
             inputs: Vec::new(),
             last: None,
         };
@@ -378,7 +398,8 @@ impl HeldRecordsVerifier<'_> {
         let manifest = self.blocks.get(&(label.sid, label.block)).ok_or(missing)?;
         let body = session.header.body();
         let order = self.hold.order();
-        let is_suspect = self.thefts.iter().any(|theft| theft.may_mark_session(body));
+        let is_suspect = self.thefts.iter().any(|theft| theft.may_mark_session(body))
+            || self.retractions.cover(label, manifest.edge_time);
         let is_held = order.may_keep(label)
             && self
                 .carried

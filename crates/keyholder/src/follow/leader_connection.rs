@@ -7,13 +7,16 @@ use bailiwick_api::approver::{Answer, NameVoters};
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
 use bailiwick_daemon::exposition::JurisdictionGauge;
-use bailiwick_disclosure::checks::{CheckpointRefusal, CommitteesCheckpoint, CosignedCheckpoint};
+use bailiwick_disclosure::checks::{
+    CheckpointRefusal, CommitteesCheckpoint, CosignedCheckpoint, SignedRetractions,
+};
 use bailiwick_disclosure::{
     CosignError, ForkEvidence, LogFollower, LogSizes, PersistedFollower, VouchedCheckpoint,
 };
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::leaf::OpenedLeaf;
+use bailiwick_envelope::retraction::RetractionState;
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_transport::StreamSender;
 use bailiwick_types::codec;
@@ -75,6 +78,23 @@ impl<'a> LeaderConnection<'a> {
     /// Returns this approver's own folded log.
     pub(crate) fn log(&self) -> &LogFollower {
         self.log.follower()
+    }
+
+    /// Fetches the retractions that the log has announced. A leader that withholds one only makes
+    /// its own lists of records look wrong.
+    pub(crate) async fn read_retractions(&self) -> Result<SignedRetractions, LinkError> {
+        let mut shown: Vec<RetractionState> = Vec::new();
+        // Each retraction has at least one marker, so a leader cannot keep this loop going.
+        while shown.len() < self.log().retraction_markers().len() {
+            let after = shown.last().map(|last| last.retraction.id());
+            let read = (self.member.shard, after);
+            let page = self.link.call(calls::READ_RETRACTIONS, &read).await?;
+            if page.is_empty() {
+                break;
+            }
+            shown.extend(page);
+        }
+        Ok(SignedRetractions::verify(shown, &self.member.trust))
     }
 
     /// Returns that log with the proof that it is on disk.

@@ -8,7 +8,9 @@ use std::time::Duration;
 use bailiwick_api::evidence::{PAGE_RECORDS, ReadHeld};
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
-use bailiwick_disclosure::checks::{CommitteesCheckpoint, CosignedCheckpoint, VerifiedLabels};
+use bailiwick_disclosure::checks::{
+    CommitteesCheckpoint, CosignedCheckpoint, SignedRetractions, VerifiedLabels,
+};
 use bailiwick_disclosure::{
     DestroyedSecret, EvidencePage, HeldRecords, HeldRefusal, KeptCapsules, KeysError, LogFollower,
     LoggedHold,
@@ -54,10 +56,11 @@ enum CapsulesError {
     Interrupted,
 }
 
-/// What the leader shows of a hold's records. None of it is verified yet.
+/// What the leader shows of a hold's records. Only the retractions are verified so far.
 struct HeldEvidence<'a> {
     pages: &'a [EvidencePage],
     thefts: &'a [DeclaredTheft],
+    retractions: &'a SignedRetractions,
 }
 
 impl Erasures {
@@ -116,6 +119,7 @@ impl Erasures {
                 Err(LinkError::Refused(_) | LinkError::NotServed) => Vec::new(),
                 thefts => thefts?,
             };
+            let retractions = connection.read_retractions().await?;
             let result = self
                 .make_and_store_capsules(
                     connection.log(),
@@ -126,6 +130,7 @@ impl Erasures {
                     HeldEvidence {
                         pages: &pages,
                         thefts: &thefts,
+                        retractions: &retractions,
                     },
                 )
                 .await;
@@ -256,13 +261,14 @@ impl Erasures {
         let decided = (held.hold, Digest::default());
         let logged = LoggedHold::verify(checkpoint, lifecycle, trust, quorum, decided, now)?;
         let certificates = std::slice::from_ref(certificate);
-        let records = HeldRecords::verify_after_thefts(
+        let records = HeldRecords::verify_after_retractions(
             &logged,
             trust,
             certificates,
             (kid, &held),
             evidence.pages,
             evidence.thefts,
+            evidence.retractions,
         )?;
         let approver = self.member.approver.clone();
         let trust = self.member.trust.clone();

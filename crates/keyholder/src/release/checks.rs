@@ -244,7 +244,7 @@ impl Releases {
                 .await;
         }
         let labels = labels?;
-        let labels = labels.with_retractions(self.read_retractions(connection).await?);
+        let labels = labels.with_retractions(connection.read_retractions().await?);
         let confirmed = self
             .confirm_selection(connection, &inputs.voter_answers, &logged, &labels, due)
             .await?;

@@ -8,10 +8,8 @@ use bailiwick_api::evidence::{IndexPage, ReadPeriodIndex};
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
 use bailiwick_disclosure::checks::{
-    FoldedCheckpoint, IndexRefusal, IndexVerifier, IndexedSelection, LoggedRequest,
-    SignedRetractions, VerifiedLabels,
+    FoldedCheckpoint, IndexRefusal, IndexVerifier, IndexedSelection, LoggedRequest, VerifiedLabels,
 };
-use bailiwick_envelope::retraction::RetractionState;
 use bailiwick_types::RequestId;
 use tokio::time::Instant;
 
@@ -80,26 +78,6 @@ impl Releases {
             let proven = verifier.verify_retracted(&evidence_page(page), &self.member.trust);
             self.or_alarm(request, proven)?;
         }
-    }
-
-    /// Fetches the retractions that the log has announced. A leader that withholds one only makes
-    /// selections look incomplete.
-    pub(super) async fn read_retractions(
-        &self,
-        connection: &LeaderConnection<'_>,
-    ) -> Result<SignedRetractions, StepError> {
-        let mut shown: Vec<RetractionState> = Vec::new();
-        // Each retraction has at least one marker, so a leader cannot keep this loop going.
-        while shown.len() < connection.log().retraction_markers().len() {
-            let after = shown.last().map(|last| last.retraction.id());
-            let read = (self.member.shard, after);
-            let page = connection.link.call(calls::READ_RETRACTIONS, &read).await?;
-            if page.is_empty() {
-                break;
-            }
-            shown.extend(page);
-        }
-        Ok(SignedRetractions::verify(shown, &self.member.trust))
     }
 
     /// Raises an alarm if the comparison failed, because a record that is indexed but not selected

@@ -120,6 +120,8 @@ pub(crate) fn positions_in_period(
         }
     }
     let mut search = Search::new(store, shard)?;
+    // A hold keeps retracted records too, because their retraction may be undone.
+    search.retracted = Retracted::default();
     for line in &with_preserved(store, &present)? {
         search.select_line(period, line)?;
     }

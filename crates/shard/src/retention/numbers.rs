@@ -44,6 +44,7 @@ pub(crate) struct Clock {
     ends: BTreeMap<Place, NumberEnd>,
     /// The minute of the next confirmation, for each record that only repeats its number.
     repeated: BTreeMap<Place, Minute>,
+    counts_from_end: bool,
 }
 
 impl Clock {
@@ -64,6 +65,7 @@ impl Clock {
     ) -> Result<Self, StoreError> {
         let mut clock = Self::default();
         if terms.keeps_numbers_in_use {
+            clock.counts_from_end = true;
             for phone in number_records_as_of(store, &number_periods(store)?, subject, arrived)? {
                 let place = (phone.period, phone.position);
                 clock.ends.insert(place, phone.span.end);
@@ -73,6 +75,11 @@ impl Clock {
             }
         }
         Ok(clock)
+    }
+
+    /// Returns whether a phone record's retention counts from an end that its account's history lacks.
+    pub(crate) fn lacks(&self, place: Place) -> bool {
+        self.counts_from_end && !self.ends.contains_key(&place)
     }
 
     /// Returns the minute from which `max_days` counts for a record of `minute`, or `None` if the

@@ -13,7 +13,7 @@ use bailiwick_envelope::retraction::{
 use bailiwick_envelope::schedule::DAY;
 use bailiwick_types::limits::HEADER_CLOCK_SKEW;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Digest, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Digest, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::guard::Guard;
@@ -25,6 +25,7 @@ use crate::keys::certificates;
 use crate::keys::erasures::is_dropped;
 use crate::machine::{Machine, Stop};
 use crate::records::indexes;
+use crate::records::numbers::{checks, number_periods, number_records};
 use crate::records::removal_budget::Removal;
 use crate::records::retracted::Retracted;
 use crate::state::PAGE;
@@ -119,22 +120,17 @@ pub fn count(store: &dyn ReadStore, retraction: &Retraction) -> Result<Retracted
     Ok(count)
 }
 
-/// Schedules the deletion of a retraction's records for seven days after it took effect in this group.
+/// Schedules the deletion of a retraction's records for seven days after `since`.
 pub(crate) fn schedule(
     machine: &mut Machine<'_>,
-    state: &RetractionState,
+    id: Digest,
+    since: Timestamp,
 ) -> Result<(), StoreError> {
-    let effective_at = state.effective_at.unwrap_or(machine.stamp);
     let pass = PassRow {
-        due: effective_at.plus(RETRACTION_DELAY),
+        due: since.plus(RETRACTION_DELAY),
         ..PassRow::default()
     };
-    write(
-        machine.store,
-        RETRACTION_PASSES,
-        &state.retraction.id().0,
-        &pass,
-    )
+    write(machine.store, RETRACTION_PASSES, &id.0, &pass)
 }
 
 pub(crate) fn cancel(machine: &mut Machine<'_>, state: &RetractionState) -> Result<(), StoreError> {
@@ -159,7 +155,8 @@ pub fn next_due(store: &dyn ReadStore, now: Timestamp) -> Result<Option<Digest>,
 }
 
 /// Continues the pass over a retraction's records, and returns how many it deleted.
-pub(crate) fn step(machine: &mut Machine<'_>, retraction: &Retraction) -> Result<u32, Stop> {
+pub(crate) fn step(machine: &mut Machine<'_>, state: &RetractionState) -> Result<u32, Stop> {
+    let retraction = &state.retraction;
     let terms = known_terms(machine.reader(), machine.stamp)??;
     note_open_requests(machine)?;
     let id = retraction.id();
@@ -181,7 +178,12 @@ pub(crate) fn step(machine: &mut Machine<'_>, retraction: &Retraction) -> Result
     let mut gone = Vec::new();
     for (position, record) in covered {
         let days = terms.map_or(0, |terms| terms.of(record.category).min);
-        if now < record.minute.start().plus(DAY * days) || guard.keeps(&record)? {
+        // Where the minimum counts from a number's end, the retraction stands for that end.
+        let counts_from_end = record.category == Category::Phone
+            && terms.is_some_and(|terms| terms.keeps_numbers_in_use);
+        let end = state.effective_at.filter(|_| counts_from_end);
+        let start = record.minute.start().max(end.unwrap_or_default());
+        if now < start.plus(DAY * days) || guard.keeps(&record)? {
             pass.has_kept = true;
         } else {
             gone.push((position, record));
@@ -230,6 +232,15 @@ fn delete(machine: &mut Machine<'_>, period: u32, gone: &[PlacedRecord]) -> Resu
     machine.log(LeafContent::Swept { kid, records })?;
     for (subject, entries) in by_subject.keys().zip(indexed) {
         indexes::log_tombstones(machine, subject, entries)?;
+    }
+    // A check for former numbers names one record of its account, which may be among the deleted ones.
+    if checks::are_used(machine.reader())? {
+        let periods = number_periods(machine.reader())?;
+        for subject in by_subject.keys() {
+            if let Some(first) = number_records(machine.reader(), &periods, subject)?.first() {
+                checks::schedule(machine, first.minute, (first.period, first.position))?;
+            }
+        }
     }
     Ok(())
 }

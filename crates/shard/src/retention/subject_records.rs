@@ -134,6 +134,10 @@ impl Lifetimes {
         match self.terms.map(|terms| terms.of(record.category).min) {
             None => Timestamp(0),
             Some(0) => record.minute.start(),
+            // Nobody knows when a retracted number ended, so only its retraction deletes it.
+            Some(_) if record.category == Category::Phone && self.clock.lacks(record.place()) => {
+                NEVER
+            }
             Some(days) => self
                 .clock
                 .start(record.place(), record.minute)
