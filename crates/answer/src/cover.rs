@@ -57,6 +57,9 @@ pub struct Cover {
     /// The number of selected records that did not open, and that the answer therefore lacks.
     #[serde(default)]
     pub unreadable_records: usize,
+    /// Whether the answer must say that it leaves out retracted records.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_retractions: bool,
     /// The times of storage whose data may be lost, as far as they can affect the answer.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub losses: Vec<Period>,

@@ -14,6 +14,8 @@ use crate::unsearched;
 
 /// The reservation in every answer whose records were selected between a theft and its declaration.
 pub const MAY_LACK_RECORDS: Text = crate::texts::letter::MAY_LACK_RECORDS;
+/// The sentence in every answer whose kinds and dates a retraction of wrong records concerns.
+pub const RETRACTED: Text = crate::texts::letter::RETRACTED;
 
 /// The type and contents of a letter to an authority.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -33,6 +33,7 @@
 //! comparison      the second person whom a "no data" letter needs
 //! reading         the wait for the approvers' assessments of a request without records
 //! losses          what a restore may have lost, as far as it affects a result
+//! retractions     which results a retraction of wrong records affects
 //! last_address    where and when an account last used an IP address
 //! answer_limits   the retention and the gaps of a search, as far as they affect a result
 //! letter          refusing an order, or asking about it
@@ -82,6 +83,7 @@ pub mod profile;
 pub mod reading;
 pub mod register;
 pub mod report;
+pub mod retractions;
 pub mod review;
 pub mod same_case;
 pub mod search;

@@ -25,6 +25,7 @@ use crate::gate::{Facts, Notes};
 use crate::losses;
 use crate::profile::Profile;
 use crate::reading::wait_for_reading;
+use crate::retractions::{AnswerFacts, Retractions};
 use crate::same_case::{may_share_order, refusing_places, silent_places};
 use crate::standing::{Obstacle, PartStanding, Standing, standing};
 use crate::whole_order::{DoubtfulEvents, OrderRequest, find_whereabouts, look_up};
@@ -74,10 +75,29 @@ impl Sources<'_> {
     ) -> Result<Facts, CallFailure> {
         let served = self.cluster.describe().await?.jurisdictions();
         let leads = Leads::new(self.policies.iter().copied(), served);
-        Ok(Facts {
+        let mut facts = Facts {
             unrelated: unrelated(self.order, &self.keys, &requests, entries),
             ..Facts::new(&self.order.targets, requests, &leads, now())
-        })
+        };
+        let is_search = |view: &RequestView| view.request.purpose == Purpose::Search;
+        let answer = AnswerFacts {
+            sent_at: None,
+            follows_search: facts.requests.iter().any(is_search),
+        };
+        for view in facts
+            .requests
+            .iter()
+            .filter(|view| losses::has_result(view))
+        {
+            let retractions = Retractions::read(self.cluster, view.request.jurisdiction).await?;
+            if retractions.outdated_at(view, answer).is_some() {
+                facts.outdated.push(view.id);
+            }
+            if retractions.must_mention(view) {
+                facts.with_retractions.push(view.id);
+            }
+        }
+        Ok(facts)
     }
 
     /// Reads the facts for a letter about `view`. It does without the `dispensable` jurisdictions and

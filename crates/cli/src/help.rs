@@ -11,7 +11,14 @@ pub(crate) const GROUPS: [(&str, &[&str]); 8] = [
     ("For backend engineers", &["record", "openapi"]),
     (
         "For clerks and recipients",
-        &["order", "request", "hold", "erase", "disclose"],
+        &[
+            "order",
+            "request",
+            "hold",
+            "erase",
+            "retraction",
+            "disclose",
+        ],
     ),
     ("For reviewers", &["review", "panel"]),
     ("For policy authors", &["policy", "authority"]),

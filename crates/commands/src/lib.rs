@@ -48,6 +48,7 @@ pub mod record;
 pub mod repeated {}
 pub mod report;
 pub mod request;
+pub mod retraction;
 pub mod review;
 pub mod roster;
 pub mod serving;

@@ -255,6 +255,11 @@ pub(super) fn submission_problem(error: SubmissionError) -> Problem {
                 Problem::input(field, "ambiguous", &reason)
             }
         }
+        SubmissionError::RetractedLink => {
+            let reason =
+                "a record that the search found has been retracted: enter the search again";
+            Problem::input("found", "retracted", reason)
+        }
         SubmissionError::TooManySpellings => {
             let reason = "with both letter cases of its UUIDs, the order names more than 256 accounts: enter it in parts";
             Problem::input("subjects", "length", reason)

@@ -51,6 +51,19 @@ pub(super) async fn nobody_found(
     Ok(statement.into_letter())
 }
 
+pub(super) async fn correction(desk: Call<Desk>, asked: OfRequest) -> Result<LetterText, Problem> {
+    desk.home_shard(asked.jurisdiction).await?;
+    let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
+    let order = desk.order_said(asked).await?;
+    let policies: Vec<&Policy> = desk.policies.values().map(|file| &file.policy).collect();
+    let sources = desk.sources(&policies, &order);
+    let known = Box::pin(read_facts(&desk, &sources, asked)).await?;
+    let language = desk.letter_language(None, &order, &view)?;
+    let heading = desk.heading(&view);
+    let statement = say(&known.facts, Ask::Correction(&heading, language, &view));
+    Ok(statement.map_err(refusal)?.into_letter())
+}
+
 pub(super) async fn statement(
     desk: Call<Desk>,
     asked: OfArrival,
@@ -273,7 +286,9 @@ pub(super) fn refusal(obstacle: Obstacle) -> Problem {
             ": enter it there, or write only about that request",
         ),
         Obstacle::UnreadMail => ("unread_mail", ": a clerk reads it on the case's page"),
-        Obstacle::Unchecked => ("no_letter", ": enter it again as the next generation"),
+        Obstacle::Unchecked | Obstacle::Retracted => {
+            ("no_letter", ": enter it again as the next generation")
+        }
         Obstacle::Undecided
         | Obstacle::Refused
         | Obstacle::Unread

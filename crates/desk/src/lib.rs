@@ -15,9 +15,9 @@
 //! ```text
 //! service   openapi reload routes
 //! tasks     announcements backup order_book reminders
-//! calls     accounts arrivals assignments authorities call_backs cases erasures found holds letters
-//!           mail missing_parts objections office order_case orders pending preservations reports
-//!           requests scans signers todo user_notice yearly_report
+//! calls     accounts arrivals assignments authorities call_backs cases corrections erasures found
+//!           holds letters mail missing_parts objections office order_case orders pending
+//!           preservations reports requests scans signers todo user_notice yearly_report
 //! shared    access entry_reply inbox_keys last_views others_requests own_register voided
 //! store     inbox
 //! case      case part
@@ -36,6 +36,7 @@ mod case;
 mod cases;
 mod compat;
 pub mod config;
+mod corrections;
 mod entry_reply;
 mod erasures;
 mod found;

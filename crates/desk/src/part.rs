@@ -35,6 +35,9 @@ pub(super) struct Part {
     /// The program that entered the request in a clerk's name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) typed_by: Option<Name>,
+    /// The time up to which retractions have not affected the answer, or have been reported to its authority.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) corrected_at: Option<Timestamp>,
 }
 
 impl Part {
@@ -49,6 +52,7 @@ impl Part {
             unasked: Unasked::default(),
             needs: BTreeSet::new(),
             typed_by: None,
+            corrected_at: None,
         }
     }
 
@@ -92,6 +96,7 @@ impl Part {
             self.unasked.clone_from(&other.unasked);
         }
         self.needs.extend(&other.needs);
+        self.corrected_at = self.corrected_at.max(other.corrected_at);
         self.typed_by = self.typed_by.take().or(other.typed_by.clone());
         // Facts without a type of case came from the vaults, which can supply them again.
         let worth = |part: &Self| part.facts.as_ref().map(|facts| facts.case_type.is_some());

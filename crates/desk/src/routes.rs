@@ -473,6 +473,18 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "Draft the letter which says that a search has found nobody, and names what it could not search.",
             letters::nobody_found,
         ),
+        get(
+            "/v1/corrections/{jurisdiction}/{request}",
+            "writeCorrection",
+            "Draft the letter which says that an earlier answer may be wrong.",
+            letters::correction,
+        ),
+        post(
+            "/v1/corrections/{jurisdiction}/{request}/sent",
+            "markCorrectionSent",
+            "Record that this letter was sent. The answer then leaves the list of corrections.",
+            super::corrections::mark_sent,
+        ),
         post(
             "/v1/erasures/{jurisdiction}",
             "eraseAccount",

@@ -19,9 +19,10 @@ use bailiwick_api::edge::{
     BATCH_RECORDS, CustodyBasis, FieldError, FieldErrorCode, RecordInput, RecordResult,
     RecordStatus,
 };
+use bailiwick_client::normalise::parse_instant;
 use bailiwick_daemon::failure::{Failure, FailureKind};
 use bailiwick_daemon::terminal::note;
-use bailiwick_types::{Digest, Jurisdiction};
+use bailiwick_types::{Digest, Jurisdiction, Timestamp};
 use serde::Serialize;
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::Instant;
@@ -91,6 +92,9 @@ pub struct Summary {
     pub fallback: u64,
     /// Why rows were refused.
     pub reasons: Vec<Reason>,
+    /// The earliest and the latest date of the rows that were stored.
+    #[serde(skip)]
+    pub dates: Option<(Timestamp, Timestamp)>,
 }
 
 /// Returns whether a record goes to the jurisdiction that the edge's configuration calls `unknown`.
@@ -149,6 +153,10 @@ impl Summary {
         self.duplicate += batch.duplicate;
         self.unknown += batch.unknown;
         self.fallback += batch.fallback;
+        for date in &batch.dates {
+            let (first, last) = self.dates.unwrap_or((*date, *date));
+            self.dates = Some((first.min(*date), last.max(*date)));
+        }
         for (jurisdiction, count) in &batch.places.0 {
             *self.places.0.entry(jurisdiction.clone()).or_default() += count;
         }
@@ -210,6 +218,8 @@ struct BatchResults {
     unknown: u64,
     places: Places,
     fallback: u64,
+    /// The dates of the rows that were stored.
+    dates: Vec<Timestamp>,
 }
 
 /// Sends the rows of a file to the edge, except those that an interrupted import has already
@@ -563,6 +573,9 @@ impl Batch {
             match result.status {
                 RecordStatus::Stored => {
                     self.answered.stored += 1;
+                    let date =
+                        time_of(&mut row.record).and_then(|(_, text)| parse_instant(text).ok());
+                    self.answered.dates.extend(date);
                     self.answered.withheld += u64::from(result.id.is_none());
                 }
                 RecordStatus::Duplicate => self.answered.duplicate += 1,

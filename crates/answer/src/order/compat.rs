@@ -24,6 +24,8 @@ pub(super) struct OutlineFile {
     parts: Vec<Part>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     may_lack_records: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_retractions: bool,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     losses: Vec<Period>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -59,6 +61,7 @@ impl From<Outline> for OutlineFile {
             targets: outline.targets,
             parts: outline.parts,
             may_lack_records: outline.may_lack_records,
+            has_retractions: outline.has_retractions,
             losses: outline.losses,
             unsearched_before: outline.unsearched_before,
             leaves_out_places: outline.leaves_out_places,
@@ -88,6 +91,7 @@ impl From<OutlineFile> for Outline {
             targets: file.targets,
             parts: file.parts,
             may_lack_records: file.may_lack_records,
+            has_retractions: file.has_retractions,
             losses: file.losses,
             unsearched_before: file.unsearched_before,
             leaves_out_places: file.leaves_out_places,

@@ -66,6 +66,8 @@ pub struct Outline {
     /// Whether a thief may have hidden records from one of the requests. It is written only if it is
     /// set, so an earlier release refuses only the outlines that it would print wrongly.
     pub may_lack_records: bool,
+    /// Whether the letter must say that it leaves out retracted records. It too is written only if it is set.
+    pub has_retractions: bool,
     /// The times of storage whose data may be lost, as far as they can affect a result. The list too is
     /// written only if it has entries.
     pub losses: Vec<Period>,

@@ -131,6 +131,13 @@ impl OrderLetter<'_> {
         if self.outline.may_lack_records || sources.iter().any(is_hidden) {
             reservations.push(self.say(MAY_LACK_RECORDS).to_owned());
         }
+        let leaves_out = |(number, _): &(usize, &Part)| {
+            let enclosure = self.enclosure(*number);
+            enclosure.is_some_and(|enclosure| enclosure.cover.has_retractions)
+        };
+        if self.outline.has_retractions || sources.iter().any(leaves_out) {
+            reservations.push(self.say(crate::letter::RETRACTED).to_owned());
+        }
         let is_lossy = |(number, _): &(usize, &Part)| {
             let enclosure = self.enclosure(*number);
             enclosure.is_some_and(|enclosure| !enclosure.cover.losses.is_empty())

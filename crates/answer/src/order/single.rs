@@ -53,6 +53,7 @@ pub(super) fn describe(
         targets,
         parts: part.into_iter().collect(),
         may_lack_records: false,
+        has_retractions: false,
         losses: Vec::new(),
         unsearched_before: cover.unsearched_before,
         leaves_out_places: false,

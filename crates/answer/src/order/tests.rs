@@ -42,6 +42,7 @@ fn outline(parts: Vec<Part>) -> Outline {
         ],
         parts,
         may_lack_records: false,
+        has_retractions: false,
         losses: Vec::new(),
         unsearched_before: None,
         leaves_out_places: false,

@@ -17,6 +17,8 @@ mod office;
 #[cfg(any(feature = "full", not(keyholder_build)))]
 mod other_work;
 #[cfg(any(feature = "full", not(keyholder_build)))]
+mod retractions;
+#[cfg(any(feature = "full", not(keyholder_build)))]
 mod user_notices;
 
 use bailiwick_envelope::request::Purpose;
@@ -55,6 +57,8 @@ pub use other_work::{
     OfQuarter, Pending, PendingChange, QuarterReport, RegisterDetail, RegisterRange, ReportFile,
     SignedErasure,
 };
+#[cfg(any(feature = "full", not(keyholder_build)))]
+pub use retractions::{CorrectionTask, OfRetraction, RetractionCase};
 #[cfg(any(feature = "full", not(keyholder_build)))]
 pub use user_notices::{
     CancelExtension, ConfirmNotice, ExtendSecrecy, NoticeCase, NoticeDelivery, NoticeStage,

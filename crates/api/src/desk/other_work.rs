@@ -4,7 +4,10 @@
 use bailiwick_types::{Jurisdiction, Name, RequestId};
 use serde::{Deserialize, Serialize};
 
-use super::{AskedElsewhere, ChangeDetail, HoldDetail, NoticeTask, redacted_debug};
+use super::{
+    AskedElsewhere, ChangeDetail, CorrectionTask, HoldDetail, NoticeTask, RetractionCase,
+    redacted_debug,
+};
 use crate::moment::Moment;
 use crate::schema::shapes;
 
@@ -65,6 +68,12 @@ shapes! {
         /// For a clerk: the most urgent notices to users.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub notices: Vec<NoticeTask>,
+        /// For a clerk or a reviewer: the retractions of wrong records.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub retractions: Vec<RetractionCase>,
+        /// For a clerk: the sent answers that a retraction has put in doubt.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub corrections: Vec<CorrectionTask>,
         /// The jurisdictions in which the caller works.
         pub jurisdictions: Vec<Jurisdiction>,
         /// The jurisdictions whose holds or changes could not be read.

@@ -40,6 +40,7 @@ pub(super) async fn pending_work(console: Call<Console>, _: Nothing) -> Result<P
     pending.holds = urgent.holds;
     pending.missing = urgent.missing;
     pending.jurisdictions = console.jurisdictions();
+    super::retractions::add_to(&console, &mut pending).await?;
     Ok(pending)
 }
 

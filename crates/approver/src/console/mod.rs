@@ -7,6 +7,7 @@ mod decisions;
 mod finding;
 mod holds;
 mod key_holder;
+mod retractions;
 mod routes;
 mod second_look;
 #[cfg(test)]

@@ -10,7 +10,7 @@ use bailiwick_keyholder::reviewers::protocol::Question;
 use bailiwick_service::http::{Call, Problem, Route, get, post};
 use bailiwick_types::Name;
 
-use super::{Console, case, decisions, finding, holds, second_look};
+use super::{Console, case, decisions, finding, holds, retractions, second_look};
 
 /// Returns all routes.
 pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
@@ -50,6 +50,12 @@ pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
             "handInHoldDecision",
             "Hand in a decision about a preservation that a reviewer signed with a passkey.",
             holds::submit_hold_decision,
+        ),
+        post(
+            "/v1/retractions/{jurisdiction}/{retraction}/decisions",
+            "handInRetractionDecision",
+            "Hand in a decision about a retraction that a reviewer signed with a passkey.",
+            retractions::submit_decision,
         ),
         get(
             "/v1/queue",

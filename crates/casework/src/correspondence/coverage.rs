@@ -42,6 +42,8 @@ pub struct Coverage {
     pub has_unchecked_places: bool,
     /// Whether a thief may have hidden records from the request.
     pub may_lack_records: bool,
+    /// Whether the letter must say that it leaves out retracted records.
+    pub has_retractions: bool,
     /// The times of storage whose data may be lost, as far as they can make a denial of records false.
     pub losses: Vec<Period>,
     /// The jurisdictions that could not be asked for the last address. The vaults do not know them.

@@ -46,6 +46,7 @@ use crate::keys::draw;
 use crate::link_notes::LinkNotes;
 use crate::losses::Inquiry;
 use crate::profile::{Profile, recipient_key};
+use crate::retractions::Retractions;
 
 pub use kept::Kept;
 pub use options::AnswerOptions;
@@ -135,6 +136,8 @@ impl Answer {
         let hides_numbers = may_hide_numbers(cluster, view, &declared).await;
         answer.set_thefts(declared, view);
         answer.cover.may_lack_records |= hides_numbers;
+        let retractions = Retractions::for_answer(cluster, view, answer.is_found).await?;
+        answer.cover.has_retractions = retractions.must_mention(view);
         let inquiry = answer.inquiry(view);
         answer.cover.losses = inquiry
             .losses(cluster, view.request.jurisdiction)
@@ -314,6 +317,7 @@ impl Answer {
                 retention: note.limits.retention,
                 may_lack_records: false,
                 unreadable_records: 0,
+                has_retractions: false,
                 losses: Vec::new(),
                 unsearched_before: note.limits.unsearched_before,
                 forum: Some(view.request.forum),

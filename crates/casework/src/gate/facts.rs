@@ -33,6 +33,10 @@ pub struct Facts {
     pub unrelated: Vec<RequestId>,
     /// Those of `requests` whose order the approvers have yet to [read](crate::reading).
     pub unread: Vec<RequestId>,
+    /// Those of `requests` whose result a retraction of records has outdated.
+    pub outdated: Vec<RequestId>,
+    /// Those of `requests` whose result must say that it leaves out retracted records.
+    pub with_retractions: Vec<RequestId>,
     /// The lead of the order's accounts, unless it names none.
     pub lead: Option<Jurisdiction>,
     /// The lead of the order's searches, if it has any.
@@ -223,9 +227,21 @@ impl Facts {
         (!is_cleared).then_some((lead, needs_search))
     }
 
-    /// Checks that a letter may say that `view` has found nothing. The notes come last, because only
-    /// a denial that nothing else forbids is worth their logged look-ups.
-    pub(super) fn check_denial(&self, view: &RequestView) -> Result<(), Obstacle> {
+    /// Checks that a request has a result which the authority may have been told.
+    pub(super) fn check_answered(&self, view: &RequestView) -> Result<(), Obstacle> {
+        self.check_heard(view)?;
+        if !is_released(view) {
+            self.check_cleared(view)?;
+        }
+        Ok(())
+    }
+
+    /// Checks that the order has come as far as a denial for `view` needs. Returns its standing, and that of
+    /// the order's other parts.
+    fn check_cleared(
+        &self,
+        view: &RequestView,
+    ) -> Result<(PartStanding, Vec<PartStanding>), Obstacle> {
         let mut others = self.requests.clone();
         others.retain(|other| other.id != view.id);
         let parts = PartStanding::of_others(&others, &self.targets, self.now);
@@ -244,6 +260,16 @@ impl Facts {
                 return Err(Obstacle::Lead(lead));
             }
         }
+        Ok((own, parts))
+    }
+
+    /// Checks that a letter may say that `view` has found nothing. The notes come last, because only
+    /// a denial that nothing else forbids is worth their logged look-ups.
+    pub(super) fn check_denial(&self, view: &RequestView) -> Result<(), Obstacle> {
+        let (own, parts) = self.check_cleared(view)?;
+        if self.outdated.contains(&view.id) {
+            return Err(Obstacle::Retracted);
+        }
         let notes = self.notes()?;
         notes.contradiction.map_or(Ok(()), Err)?;
         Standing::new(parts, notes.missing.clone(), notes.has_unread_mail).check_denial(Some(own))
@@ -260,13 +286,22 @@ impl Facts {
             _ => part.has_no_records(),
         };
         let unknown = self.notes.is_none().then_some(Status::Open);
-        if let Some(status) = refusal.or(unknown) {
-            for part in outline.parts.iter_mut().filter(only_denies) {
-                part.status = status.clone();
+        let withheld = refusal.or(unknown);
+        for part in outline.parts.iter_mut().filter(only_denies) {
+            let outdated = self
+                .outdated
+                .contains(&part.request)
+                .then_some(Status::Open);
+            if let Some(status) = withheld.clone().or(outdated) {
+                part.status = status;
                 (part.searched_at, part.last_address) = (None, None);
                 part.retention.clear();
             }
         }
+        outline.has_retractions = outline.parts.iter().any(|part| {
+            let has_result = !matches!(part.status, Status::Open | Status::Refused(_));
+            has_result && !part.is_unmentioned && self.with_retractions.contains(&part.request)
+        });
         let missing = self.notes.iter().flat_map(|notes| notes.missing.clone());
         let entered = outline.parts.len();
         Standing::new(Vec::new(), missing.collect(), false).complete(outline);

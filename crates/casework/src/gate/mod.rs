@@ -24,6 +24,7 @@ use bailiwick_answer::order::{Enclosure, Outline, print};
 use bailiwick_answer::package::{AnswerRecord, Package, PackageError};
 use bailiwick_answer::{Heading, Language};
 use bailiwick_api::desk::LetterText;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_types::Digest;
 
 use crate::letter::{Content, Draft};
@@ -49,6 +50,8 @@ pub enum Ask<'a> {
     Answer(&'a Outline),
     /// The outline of that letter, to which the recipient adds the records.
     Outline(&'a Outline),
+    /// The letter which says that the answer to a request may be wrong, and nothing about its records.
+    Correction(&'a Heading, Language, &'a RequestView),
 }
 
 /// What an authority may be sent, with the names and the number of its files. It has at least one.
@@ -67,6 +70,13 @@ pub fn say(facts: &Facts, ask: Ask<'_>) -> Result<Statement, Obstacle> {
     match ask {
         Ask::Acknowledgement(mail) => Ok(Statement::of_letter("message", mail.write())),
         Ask::Plain(heading, body) => Ok(Statement::of_letter("letter", body.write(&heading)?)),
+        Ask::Correction(heading, language, view) => {
+            facts.check_answered(view)?;
+            Ok(Statement::of_letter(
+                "correction",
+                plain::correction(heading, language),
+            ))
+        }
         Ask::Letter(content) => letter(facts, content),
         Ask::Letters(contents) => letters(facts, contents),
         Ask::Answer(outline) => {
@@ -114,6 +124,7 @@ fn letter(facts: &Facts, content: Content<'_>) -> Result<Statement, Obstacle> {
     if let Some(view) = draft.view {
         facts.check_heard(view)?;
         coverage.other_parts = facts.other_parts(view);
+        coverage.has_retractions = draft.is_denial() && facts.with_retractions.contains(&view.id);
     }
     let is_denial = draft.is_denial();
     if is_denial {

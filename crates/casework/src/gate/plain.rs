@@ -1,7 +1,8 @@
 //! Writes the letters that need no request. Their inputs have no field for a count or a look-up.
 
-use bailiwick_answer::Language;
 use bailiwick_answer::heading::PlainLetter;
+use bailiwick_answer::language::Text;
+use bailiwick_answer::{Heading, Language};
 use bailiwick_api::desk::LetterText;
 use bailiwick_types::{Category, Timestamp};
 
@@ -118,23 +119,45 @@ impl PlainBody<'_> {
                 (SUBJECT, confirmation.paragraphs(kinds, language))
             }
         };
-        let labelled = |label, number: &str| format!("{} {number}", say(label));
-        let theirs = heading
+        Ok(heading.letter(subject, &body))
+    }
+}
+
+/// Writes that an earlier answer may be wrong. The words are the same for every answer.
+pub(super) fn correction(heading: &Heading, language: Language) -> LetterText {
+    let plain = PlainHeading {
+        sender: &heading.sender,
+        signatory: &heading.signatory,
+        addressee: &heading.authority,
+        reference: Some(&heading.reference),
+        case: &heading.case,
+        written_at: heading.written_at,
+        language,
+    };
+    let body = [text::CORRECTION_FAULT, text::CORRECTION_NEXT].map(|it| language.of(it).to_owned());
+    plain.letter(text::CORRECTION_SUBJECT, &body)
+}
+
+impl PlainHeading<'_> {
+    fn letter(&self, subject: Text, body: &[String]) -> LetterText {
+        let language = self.language;
+        let labelled = |label, number: &str| format!("{} {number}", language.of(label));
+        let theirs = self
             .reference
             .map(|number| labelled(text::YOUR_REFERENCE, number));
-        let ours = labelled(text::OUR_CASE, heading.case);
+        let ours = labelled(text::OUR_CASE, self.case);
         let letter = PlainLetter {
-            sender: heading.sender,
-            addressee: heading.addressee,
-            written_at: heading.written_at,
+            sender: self.sender,
+            addressee: self.addressee,
+            written_at: self.written_at,
             references: &Vec::from_iter(theirs.into_iter().chain([ours])),
             subject: language.of(subject),
-            body: &body,
-            signatory: heading.signatory,
+            body,
+            signatory: self.signatory,
         };
-        Ok(LetterText {
-            subject: say(subject),
+        LetterText {
+            subject: language.of(subject).to_owned(),
             text: letter.write(language),
-        })
+        }
     }
 }

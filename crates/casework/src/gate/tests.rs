@@ -164,6 +164,41 @@ fn a_missing_fact_blocks_a_denial() {
 }
 
 #[test]
+fn a_denial_mentions_an_earlier_retraction_and_is_withheld_after_a_later_one() {
+    let views = [part("DE", NoData)];
+    let mentions = |facts: &Facts| {
+        let letter = letter_about(facts, &views[0]).unwrap();
+        let outline = outline_of(facts, Language::English);
+        [letter.contains("retracted"), outline.has_retractions]
+    };
+    let mut facts = facts(&views);
+    assert_eq!(mentions(&facts), [false; 2]);
+    facts.with_retractions = vec![views[0].id];
+    assert_eq!(mentions(&facts), [true; 2]);
+    facts.outdated = vec![views[0].id];
+    assert_eq!(letter_about(&facts, &views[0]), Err(Obstacle::Retracted));
+    assert_eq!(said(&facts), [Outcome::Open]);
+}
+
+#[test]
+fn a_correction_has_the_same_words_with_and_without_records() {
+    for language in Language::ALL {
+        let correct = |state| {
+            let views = [part("DE", state)];
+            let heading = heading();
+            say(
+                &facts(&views),
+                Ask::Correction(&heading, language, &views[0]),
+            )
+        };
+        assert_eq!(correct(NoData).unwrap(), correct(Delivered).unwrap());
+        for unanswered in [Refused, Escalated, Incomplete] {
+            assert!(correct(unanswered).is_err(), "{unanswered:?}");
+        }
+    }
+}
+
+#[test]
 fn without_its_lead_an_order_is_refused_but_not_denied() {
     let refused = [part("FR", Refused)];
     assert!(letter_about(&facts(&refused), &refused[0]).is_ok());

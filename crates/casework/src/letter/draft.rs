@@ -3,7 +3,7 @@
 use bailiwick_answer::caveats::Denials;
 use bailiwick_answer::grounds::Grounds;
 use bailiwick_answer::impossibility::Certificate;
-use bailiwick_answer::letter::MAY_LACK_RECORDS;
+use bailiwick_answer::letter::{MAY_LACK_RECORDS, RETRACTED};
 use bailiwick_answer::reply::is_unsearchable;
 use bailiwick_answer::{Heading, Language, Reply, loss, unsearched};
 use bailiwick_api::desk::LetterText;
@@ -133,6 +133,11 @@ impl<'a> Draft<'a> {
         reservations
             .into_iter()
             .chain(self.coverage.may_lack_records.then_some(hidden))
+            .chain(
+                self.coverage
+                    .has_retractions
+                    .then(|| self.language.of(RETRACTED).to_owned()),
+            )
             .chain(loss::reservation(&self.coverage.losses, self.language))
             .collect()
     }

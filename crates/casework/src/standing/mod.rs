@@ -50,6 +50,11 @@ pub enum Obstacle {
     /// See [`Stage::Unchecked`].
     #[error("the request ended before its order had passed all checks")]
     Unchecked,
+    /// A retraction has outdated the request's result.
+    #[error(
+        "since the request was entered, records that it may concern have been retracted or restored"
+    )]
+    Retracted,
     /// See [`Stage::Uncompared`].
     #[error("{NOT_COMPARED}")]
     Uncompared,

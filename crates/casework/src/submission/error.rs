@@ -17,6 +17,8 @@ pub enum SubmissionError {
     Namesake(Failure),
     /// With the other letter cases of its UUIDs, the request has too many scope lines.
     TooManySpellings,
+    /// A record that links one of the order's numbers or addresses to an account has been retracted.
+    RetractedLink,
     /// The proofs of who used the order's phone numbers and IP addresses are larger than 1 MiB.
     ProofsTooLarge,
     /// The order has no officer's signature, the policy accepts no call-back, and no file is small enough for the
@@ -82,6 +84,11 @@ impl From<SubmissionError> for Failure {
                 failure.to_failure("could not find out whether the order was entered before")
             }
             SubmissionError::Namesake(failure) => failure,
+            SubmissionError::RetractedLink => Self::refused(
+                "nothing was entered",
+                "a record that the search found has been retracted",
+                "enter the search again: `bailiwick request search --again`",
+            ),
             SubmissionError::TooManySpellings => Self::refused(
                 "nothing was entered",
                 "with both letter cases of its UUIDs and all pseudonym keys, the order names more than 256 accounts",

@@ -43,6 +43,7 @@ use crate::entry::Entered;
 use crate::intake_notes::send_note;
 use crate::last_address::{self, FitError, fit_request};
 use crate::letter_case::cover_other_cases;
+use crate::retractions::Retractions;
 use crate::same_case::panel_refusals;
 use attachments::{SealedAttachments, missing_files_warning};
 
@@ -158,7 +159,16 @@ pub fn submit<'a>(
         let unasked = entered.limits.unasked.clone();
         let confirmations = lookup.for_request(&entered).await;
         let mut thefts = Vec::new();
-        if entered.found.is_some() {
+        if let Some(found) = &entered.found {
+            let retractions = Retractions::read(cluster, jurisdiction).await;
+            let retractions = retractions.map_err(SubmissionError::Lookup)?;
+            if found
+                .records
+                .iter()
+                .any(|(_, link)| retractions.covers(link))
+            {
+                return Err(SubmissionError::RetractedLink);
+            }
             let declared = ask_partition(cluster, ShardId::home(jurisdiction)).await;
             thefts = declared.map_err(SubmissionError::Lookup)?;
         }

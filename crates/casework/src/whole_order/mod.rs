@@ -257,6 +257,7 @@ impl WholeOrder<'_> {
             losses,
             unsearched_before: scope.and_then(|scope| scope.unsearched_before()),
             leaves_out_places: false,
+            has_retractions: false,
             parts,
             targets,
         }

@@ -30,6 +30,7 @@ use bailiwick_commands::receipt::ReceiptVerb;
 use bailiwick_commands::record::RecordVerb;
 use bailiwick_commands::report::ReportVerb;
 use bailiwick_commands::request::RequestVerb;
+use bailiwick_commands::retraction::{self, RetractionVerb};
 use bailiwick_commands::review::ReviewVerb;
 use bailiwick_commands::roster::RosterVerb;
 use bailiwick_commands::serving::ServiceOptions;
@@ -179,6 +180,11 @@ pub enum Verb {
     /// Erase a user's records, and show which keys are due.
     #[command(subcommand)]
     Erase(EraseVerb),
+    /// Take wrong records out of answers, and delete them.
+    ///
+    /// A reviewer of each committee must agree.
+    #[command(subcommand)]
+    Retraction(RetractionVerb),
     /// Replace approvers that have left a committee.
     ///
     /// Also shows what their keys can still open.
@@ -244,6 +250,7 @@ pub fn run(arguments: &Arguments) -> Result<(), Failure> {
         Verb::Dispute(verb) => dispute::run(verb, global),
         Verb::Authority(verb) => authority::run(verb, global),
         Verb::Hold(verb) => hold::run(verb, global),
+        Verb::Retraction(verb) => retraction::run(verb, global),
         Verb::Erase(verb) => erase::run(verb, global),
         Verb::Roster(verb) => roster::run(verb, global),
         Verb::ManualPages { folder } => manual_pages::run(folder),

@@ -14,6 +14,7 @@ use bailiwick_casework::disclose::thefts::read_declared;
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::found::Searched;
 use bailiwick_casework::losses::Inquiry;
+use bailiwick_casework::retractions::Retractions;
 use bailiwick_client::Cluster;
 use bailiwick_client::named::RequestName;
 use bailiwick_client::recipient::Recipient;
@@ -83,6 +84,7 @@ pub(super) async fn search(
         .number_spans(&result.view.request, labels)
         .await
         .or_fail("could not read when the accounts had the number")?;
+    Retractions::for_answer(cluster, view, false).await?;
     let thefts = read_declared(cluster, view).await?;
     let found = FoundFile::new(&result)
         .with_spans(&result, &spans)

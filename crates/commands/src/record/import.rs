@@ -21,7 +21,7 @@ use bailiwick_import::text::encoding;
 use bailiwick_import::times::TimeOptions;
 use bailiwick_import::transfer::{FIRST_PATIENCE, Pace, Summary, journal_failed, transfer};
 use bailiwick_service::failure::calls::edge_failure;
-use bailiwick_types::{Category, Digest, Jurisdiction};
+use bailiwick_types::{Category, Digest, Jurisdiction, Timestamp};
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
@@ -261,7 +261,7 @@ pub(super) async fn run(
     for shown in survey.times.shown() {
         output::note(&format!("{shown}; --dates can say otherwise"));
     }
-    let begun = Instant::now();
+    let (begun, stored_from) = (Instant::now(), bailiwick_client::now());
     let mut progress = Progress::new(survey.rows);
     let pace = Pace {
         in_flight: usize::from(options.in_flight),
@@ -278,9 +278,14 @@ pub(super) async fn run(
     let moved = transfer(sink, source, survey.digest, kept, pace, watch).await;
     progress.end();
     let summary = moved?;
-    output.document(&ImportSummary::new(&summary, begun.elapsed()), || {
-        summary_text(&summary, options.numbers)
-    });
+    let mut document = ImportSummary::new(&summary, begun.elapsed());
+    document.selection = selection(&summary, &survey, stored_from);
+    output.document(&document, || summary_text(&summary, options.numbers));
+    if let Some(selection) = document.selection.as_ref().filter(|_| !output.is_json()) {
+        output::note(&format!(
+            "if these records turn out to be wrong, `bailiwick retraction enter` selects them with: {selection}"
+        ));
+    }
     note_fallback(summary.fallback, "went");
     if summary.unknown > 0 {
         return Err(Failure::new(
@@ -464,6 +469,9 @@ struct ImportSummary<'a> {
     summary: &'a Summary,
     seconds: f64,
     records_per_second: u64,
+    /// The options of `retraction enter` that select the records which this run has stored.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    selection: Option<String>,
 }
 
 impl<'a> ImportSummary<'a> {
@@ -472,6 +480,7 @@ impl<'a> ImportSummary<'a> {
         Self {
             summary,
             seconds,
+            selection: None,
             records_per_second: (summary.stored as f64 / seconds.max(0.001)) as u64,
         }
     }
@@ -484,6 +493,20 @@ fn past_retention(summary: &Summary) -> String {
         0 => String::new(),
         rows => format!(" ({rows} past retention)"),
     }
+}
+
+/// Returns the options with which a retraction selects the records that were stored since `stored_from`.
+fn selection(summary: &Summary, survey: &Survey, stored_from: Timestamp) -> Option<String> {
+    let (from, to) = summary.dates?;
+    let kind = match (survey.has_numbers, survey.has_addresses) {
+        (true, true) => "",
+        (false, true) => " --kind ip",
+        (_, false) => " --kind phone",
+    };
+    let now = bailiwick_client::now();
+    Some(format!(
+        "--stored-from {stored_from} --stored-until {now} --from {from} --to {to}{kind}"
+    ))
 }
 
 fn summary_text(summary: &Summary, has_numbers: bool) -> String {

@@ -154,7 +154,7 @@ pub(super) fn explain(obstacle: Obstacle, view: Option<&RequestView>) -> Failure
             NOT_YET,
             format!("`bailiwick request show {id}` says what it waits for"),
         ),
-        Obstacle::Unchecked => (
+        Obstacle::Unchecked | Obstacle::Retracted => (
             NOT_YET,
             format!(
                 "enter it again with --generation {}",

@@ -18,7 +18,7 @@ pub(crate) fn section_of(path: &str) -> &'static str {
         "" => "/",
         "cases" | "requests" => "/cases",
         "orders" => "/orders",
-        "holds" | "moderation" => "/holds",
+        "holds" | "moderation" | "retractions" => "/holds",
         "erasure" => "/erasure",
         "authorities" | "register" | "changes" => "/authorities",
         "report" => "/report",

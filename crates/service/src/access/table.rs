@@ -120,6 +120,8 @@ table! {
     "POST /v1/letters/{jurisdiction}/{request}", Program | Clerk, Jurisdiction, "write-letter";
     "POST /v1/letters/{jurisdiction}/{request}/sent", Program | Clerk, Jurisdiction, "mark-sent";
     "POST /v1/letters/{jurisdiction}/{request}/nobody-found", Clerk, Jurisdiction, "write-letter";
+    "GET /v1/corrections/{jurisdiction}/{request}", Clerk, Jurisdiction, "write-letter";
+    "POST /v1/corrections/{jurisdiction}/{request}/sent", Clerk, Jurisdiction, "mark-corrected";
     "GET /v1/holds/{jurisdiction}", Program | Clerk, Jurisdiction;
     "POST /v1/holds/{jurisdiction}", Program | Clerk, Jurisdiction, "place-hold";
     "GET /v1/holds/{jurisdiction}/{hold}", Program | Clerk, Jurisdiction;
@@ -159,6 +161,7 @@ table! {
     "GET /v1/preservations", Reviewer, Jurisdiction, "list-holds";
     "GET /v1/preservations/{jurisdiction}/{hold}", Reviewer, Jurisdiction, "read-hold";
     "POST /v1/preservations/{jurisdiction}/{hold}/decisions", Reviewer, Jurisdiction, "decide-hold";
+    "POST /v1/retractions/{jurisdiction}/{retraction}/decisions", Reviewer, Jurisdiction, "decide-retraction";
 }
 
 table! {
@@ -205,6 +208,10 @@ table! {
     "GET /holds/{jurisdiction}/{hold}", Reviewer, Jurisdiction;
     "POST /holds/{jurisdiction}/{hold}/review", Reviewer, Jurisdiction;
     "POST /holds/{jurisdiction}/{hold}/decide", Reviewer, Jurisdiction;
+    "GET /retractions", Reviewer, Jurisdiction;
+    "GET /retractions/{jurisdiction}/{retraction}", Reviewer, Jurisdiction;
+    "POST /retractions/{jurisdiction}/{retraction}/review", Reviewer, Jurisdiction;
+    "POST /retractions/{jurisdiction}/{retraction}/decide", Reviewer, Jurisdiction;
 }
 
 table! {
@@ -272,6 +279,10 @@ table! {
     "GET /holds/{jurisdiction}/{hold}", Clerk, Jurisdiction;
     "POST /holds/{jurisdiction}/{hold}/link", Clerk, Jurisdiction;
     "POST /holds/{jurisdiction}/{hold}/cancel", Clerk, Jurisdiction;
+    "GET /retractions", Clerk, Jurisdiction;
+    "GET /retractions/{jurisdiction}/{retraction}", Clerk, Jurisdiction;
+    "GET /corrections/{jurisdiction}/{request}", Clerk, Jurisdiction;
+    "POST /corrections/{jurisdiction}/{request}/sent", Clerk, Jurisdiction;
     "GET /moderation", Clerk, Jurisdiction;
     "POST /moderation", Clerk, Jurisdiction;
     "GET /authorities", Clerk | Panel, Jurisdiction;

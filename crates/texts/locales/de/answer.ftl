@@ -298,6 +298,7 @@ impossibility-colon = :
 letter-covered = Diese Antwort umfasst die Daten, die wir in folgendem Rechtsraum aufbewahren:
 letter-shared-address = Bei einigen IPv4-Adressen ist der Quellport nicht bekannt. Andere Personen können dieselbe Adresse zur selben Zeit benutzt haben.
 letter-may-lack-records = Zum Zeitpunkt unserer Suche hatten Unbefugte möglicherweise Datensätze entfernt oder verborgen. Diese Antwort kann deshalb unvollständig sein. Wo sie erklärt, dass keine Daten gespeichert sind oder gefunden wurden, beweist das nicht, dass es keine gibt.
+letter-retracted = Wir haben einige gespeicherte Datensätze der angefragten Arten zurückgenommen, weil sie sich als falsch erwiesen haben. Diese Antwort lässt solche Datensätze aus. Das bedeutet nicht, dass einer von ihnen Ihre Anordnung betraf.
 letter-reason = Begründung:
 letter-records-enclosed = Anzahl der Datensätze in der beigefügten Antwort: { $records }. Alle Zeiten sind in UTC angegeben.
 letter-concerns-only-part-order = Das betrifft nur einen Teil Ihrer Anordnung. Den übrigen Teil beantworten wir gesondert.

@@ -1887,6 +1887,40 @@ report-complete-since = Anordnungen können fehlen bei Eingang vor dem
 report-small-numbers = Die Tabelle nennt genaue Zahlen, auch wenn eine Richtlinie sie im Quartalsbericht verbirgt. Eine Zeile mit wenigen Anordnungen kann einen geheimen Fall verraten. Lassen Sie die Tabelle vor der Veröffentlichung juristisch prüfen.
 report-download-sheet = Tabelle herunterladen
 
+## retractions
+
+retractions-retractions = Rücknahmen falscher Datensätze
+retractions-retraction = Rücknahme falscher Datensätze
+retractions-intro = Eine Rücknahme entfernt falsche Datensätze aus allen Antworten. Die Sachbearbeitung erfasst sie in der Befehlszeile, und aus jedem Ausschuss muss ein Mitglied zustimmen.
+retractions-waiting = Wartet auf die Ausschüsse
+retractions-waiting-means = Die Datensätze erscheinen noch in Antworten. Die Rücknahme verfällt sieben Tage nach ihrer Erfassung.
+retractions-in-effect = Wirksam
+retractions-in-effect-means = Antworten lassen die Datensätze aus. Sieben Tage lang können das je ein Mitglied beider Ausschüsse gemeinsam rückgängig machen.
+retractions-final = Endgültig
+retractions-final-means = Die Datensätze werden gelöscht, sobald keine Sicherung, kein Ersuchen und kein Gesetz sie mehr schützt.
+retractions-ended = Ohne Wirkung
+retractions-ended-means = Die Rücknahme wurde abgelehnt oder rückgängig gemacht oder ist verfallen. Ihre Datensätze gelten.
+retractions-agree = Der Rücknahme zustimmen
+retractions-agree-effect = Sobald aus jedem Ausschuss ein Mitglied zugestimmt hat, lassen Antworten diese Datensätze aus. Nach sieben Tagen werden sie gelöscht. Prüfen Sie, ob ihre Anzahl zur Begründung passt.
+retractions-refuse = Die Rücknahme ablehnen
+retractions-refuse-effect = Die Rücknahme wird nie wirksam. Dafür genügt Ihre Unterschrift.
+retractions-undo = Die Rücknahme rückgängig machen
+retractions-undo-effect = Sobald aus jedem Ausschuss ein Mitglied unterschrieben hat, erscheinen die Datensätze wieder in Antworten und werden nicht gelöscht.
+retractions-reason = Warum die Datensätze falsch sind
+retractions-records = Anzahl der Datensätze
+retractions-accounts = Pseudonyme von Konten
+retractions-all-accounts = Alle Konten
+retractions-stored-from = Gespeichert ab
+retractions-stored-until = Gespeichert bis
+retractions-dated-from = Datiert ab
+retractions-dated-before = Datiert vor
+retractions-agreed-by = Zugestimmt haben
+retractions-opposed-by = Abgelehnt oder rückgängig gemacht von
+retractions-to-decide = Über die Rücknahme entscheiden
+retractions-to-correct = Der Behörde mitteilen, dass eine Antwort falsch sein kann
+retractions-correction-hint = Senden Sie dieses Schreiben an den registrierten Kontakt der Behörde. Ergänzen Sie nichts zu den Datensätzen, denn dafür braucht es eine neue Anordnung.
+retractions-mark-sent = Das Schreiben wurde versandt
+
 ## rules: The plain-language descriptions of the policy rules and of their outcomes.
 
 rules-demand-r01 = Wir kennen die Behörde, und sie darf sich an uns wenden.

@@ -396,6 +396,7 @@ letter-shared-address = For some IPv4 addresses the source port is not known. Ot
 
 # The reservation in every answer whose records were selected between a theft and its declaration.
 letter-may-lack-records = At the time of our search, an unauthorised person may have removed or hidden records. This answer may therefore be incomplete. Where it says that we hold or found no data, that does not prove that there are none.
+letter-retracted = We have retracted some stored records of the requested kinds, because we found them to be wrong. This answer leaves such records out. That does not mean that any of them concerned your order.
 
 letter-reason = Reason:
 

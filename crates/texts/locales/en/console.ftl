@@ -2273,6 +2273,40 @@ report-complete-since = Orders may be missing if they arrived before
 report-small-numbers = The sheet shows exact numbers, even where a policy hides them in the quarterly report. A row with few orders can reveal a secret case, so have your lawyer read the sheet before you publish it.
 report-download-sheet = Download the sheet
 
+## retractions: The pages about retractions of wrong records.
+
+retractions-retractions = Retractions of wrong records
+retractions-retraction = Retraction of wrong records
+retractions-intro = A retraction takes wrong records out of all answers. A clerk enters it on the command line, and a reviewer of each committee must agree.
+retractions-waiting = Waiting for reviewers
+retractions-waiting-means = The records still appear in answers. The retraction lapses seven days after its entry.
+retractions-in-effect = In effect
+retractions-in-effect-means = Answers leave the records out. For seven days, a reviewer of each committee can undo that.
+retractions-final = Final
+retractions-final-means = The records are deleted as soon as no hold, request or law keeps them.
+retractions-ended = Without effect
+retractions-ended-means = The retraction was refused or undone, or has lapsed. Its records count.
+retractions-agree = Agree to the retraction
+retractions-agree-effect = Once a reviewer of each committee has agreed, answers leave these records out. They are deleted after seven days. Check that the number of records fits the reason.
+retractions-refuse = Refuse the retraction
+retractions-refuse-effect = The retraction never takes effect. Your signature alone decides that.
+retractions-undo = Undo the retraction
+retractions-undo-effect = Once a reviewer of each committee has signed, the records appear in answers again, and are not deleted.
+retractions-reason = Why the records are wrong
+retractions-records = Number of records
+retractions-accounts = Pseudonyms of accounts
+retractions-all-accounts = All accounts
+retractions-stored-from = Stored from
+retractions-stored-until = Stored until
+retractions-dated-from = Dated from
+retractions-dated-before = Dated before
+retractions-agreed-by = Agreed by
+retractions-opposed-by = Refused or undone by
+retractions-to-decide = Decide on the retraction
+retractions-to-correct = Tell the authority that an answer may be wrong
+retractions-correction-hint = Send this letter to the authority's registered contact. Add nothing about the records: only a new order can disclose that.
+retractions-mark-sent = The letter has been sent
+
 ## rules: The plain-language descriptions of the policy rules and of their outcomes.
 
 rules-demand-r01 = We know the authority, and it may send us orders.

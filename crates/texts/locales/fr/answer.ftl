@@ -302,6 +302,7 @@ impossibility-colon = {" "}:
 letter-covered = Cette réponse porte sur les données que nous conservons dans le ressort suivant :
 letter-shared-address = Pour certaines adresses IPv4, le port source n'est pas connu. D'autres personnes ont pu utiliser la même adresse au même moment.
 letter-may-lack-records = Au moment de notre recherche, une personne non autorisée avait peut-être supprimé ou masqué des données. Cette réponse peut donc être incomplète. Lorsqu'elle indique que nous ne détenons ou n'avons trouvé aucune donnée, cela ne prouve pas qu'il n'en existe aucune.
+letter-retracted = Nous avons retiré certaines données enregistrées des types demandés, parce qu'elles se sont révélées erronées. Cette réponse omet de telles données. Cela ne signifie pas que l'une d'elles concernait votre injonction.
 letter-reason = Motif :
 letter-records-enclosed = Nombre de données dans la réponse ci-jointe : { $records }. Toutes les heures sont indiquées en UTC.
 letter-concerns-only-part-order = Cela ne concerne qu'une partie de votre injonction. Nous répondons séparément pour le reste.

@@ -1883,6 +1883,40 @@ report-complete-since = Des injonctions peuvent manquer si elles sont arrivées 
 report-small-numbers = Le tableau donne des nombres exacts, même si une politique les masque dans le rapport trimestriel. Une ligne comptant peu d'injonctions peut révéler une affaire secrète : faites-le relire par votre juriste avant de le publier.
 report-download-sheet = Télécharger le tableau
 
+## retractions
+
+retractions-retractions = Retraits de données erronées
+retractions-retraction = Retrait de données erronées
+retractions-intro = Un retrait exclut des données erronées de toutes les réponses. Un gestionnaire le saisit en ligne de commande, et un membre de chaque comité doit l'approuver.
+retractions-waiting = En attente des comités
+retractions-waiting-means = Les données figurent encore dans les réponses. Le retrait devient caduc sept jours après sa saisie.
+retractions-in-effect = En vigueur
+retractions-in-effect-means = Les réponses omettent ces données. Pendant sept jours, un membre de chaque comité peut annuler le retrait.
+retractions-final = Définitif
+retractions-final-means = Les données sont supprimées dès qu'aucune conservation, demande ou loi ne les retient.
+retractions-ended = Sans effet
+retractions-ended-means = Le retrait a été refusé ou annulé, ou est devenu caduc. Ses données restent valables.
+retractions-agree = Approuver le retrait
+retractions-agree-effect = Dès qu'un membre de chaque comité a donné son accord, les réponses omettent ces données. Elles sont supprimées après sept jours. Vérifiez que leur nombre correspond au motif.
+retractions-refuse = Refuser le retrait
+retractions-refuse-effect = Le retrait ne prendra jamais effet. Votre signature suffit.
+retractions-undo = Annuler le retrait
+retractions-undo-effect = Dès qu'un membre de chaque comité a signé, les données figurent de nouveau dans les réponses et ne sont pas supprimées.
+retractions-reason = Pourquoi les données sont erronées
+retractions-records = Nombre de données
+retractions-accounts = Pseudonymes de comptes
+retractions-all-accounts = Tous les comptes
+retractions-stored-from = Enregistrées à partir du
+retractions-stored-until = Enregistrées jusqu'au
+retractions-dated-from = Datées à partir du
+retractions-dated-before = Datées d'avant le
+retractions-agreed-by = Approuvé par
+retractions-opposed-by = Refusé ou annulé par
+retractions-to-decide = Décider du retrait
+retractions-to-correct = Informer l'autorité qu'une réponse peut être erronée
+retractions-correction-hint = Envoyez cette lettre au contact enregistré de l'autorité. N'ajoutez rien sur les données, car seule une nouvelle injonction permet de les communiquer.
+retractions-mark-sent = La lettre a été envoyée
+
 ## rules: The plain-language descriptions of the policy rules and of their outcomes.
 
 rules-demand-r01 = L'autorité nous est connue et peut s'adresser à nous.

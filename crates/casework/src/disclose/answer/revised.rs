@@ -22,6 +22,7 @@ use crate::declared_thefts::{may_have_hidden, read_declared};
 use crate::disclose::encryption::AuthorityCertificate;
 use crate::disclose::findings::{FINDINGS, Findings, RECORDS};
 use crate::disclose::thefts::Thefts;
+use crate::retractions::Retractions;
 
 /// The further facts that are needed to write a kept package again.
 #[derive(Clone, Serialize, Deserialize)]
@@ -136,6 +137,10 @@ pub async fn current_package(
     view: &RequestView,
     kept: &Path,
 ) -> Result<PathBuf, Failure> {
+    let findings = optional(std::fs::read(kept.join(FINDINGS))).for_file(kept)?;
+    let findings = findings.and_then(|bytes| serde_json::from_slice::<Findings>(&bytes).ok());
+    let follows_search = findings.is_some_and(|found| !found.cover.links.records.is_empty());
+    Retractions::for_answer(cluster, view, follows_search).await?;
     let declared = read_declared(cluster, view).await?;
     let Some(revision) = Revision::read(kept, view, declared)? else {
         return Ok(kept.to_owned());

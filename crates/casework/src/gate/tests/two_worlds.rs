@@ -77,10 +77,11 @@ fn outlet(ask: &Ask<'_>) -> &'static str {
         Ask::Letters(_) => "letters",
         Ask::Answer(_) => "answer",
         Ask::Outline(_) => "outline",
+        Ask::Correction(..) => "correction",
     }
 }
 
-/// The number of names that [`outlet`] returns.
+/// The number of names that [`outlet`] returns, without the correction. Only a cleared order gets that.
 const OUTLETS: usize = 9;
 
 /// The name and the contents of each file that one outlet gives.
@@ -294,6 +295,7 @@ impl World<'_> {
             kinds: &[Category::Ip],
             coverage: &held,
         };
+        let letterhead = heading();
         let mut asks = vec![
             Ask::Acknowledgement(acknowledgement),
             Ask::Plain(plain, PlainBody::Questions(vec!["Which offence?"])),
@@ -307,6 +309,7 @@ impl World<'_> {
             if facts.unrelated.contains(&named.id) {
                 continue;
             }
+            asks.push(Ask::Correction(&letterhead, language, named));
             let own = Reply::about(named, language);
             all.extend(own.map(|reply| content(&order, named, &coverage, reply, language)));
             // A clerk can also ask the gate without the lead's substitute, or give a reason of her own.

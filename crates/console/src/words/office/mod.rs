@@ -5,4 +5,6 @@ pub(crate) mod order_case;
 pub(crate) mod register;
 pub(crate) mod user_notice;
 
-pub(crate) use crate::texts::{accounts, erasure, forms, holds, report, search, waiting};
+pub(crate) use crate::texts::{
+    accounts, erasure, forms, holds, report, retractions, search, waiting,
+};

@@ -23,7 +23,7 @@ use crate::pages::jurisdiction_sentence;
 use crate::visit::{Fields, PathParameters, Visit};
 use crate::words::Text;
 use crate::words::desk::tables;
-use crate::words::office::{forms, holds as w};
+use crate::words::office::{forms, holds as w, retractions};
 use crate::words::{codes, queue};
 
 /// The maximum number of holds in the list.
@@ -139,6 +139,8 @@ pub(super) async fn list(
             rows,
         );
     }
+    let title = visit.say(retractions::RETRACTIONS);
+    sheet.add(Part::Links(vec![link(&visit, "/retractions", title)]));
     Ok(sheet.show())
 }
 
@@ -385,7 +387,7 @@ fn add_clerks_forms(visit: &Visit, case: &HoldCase, typed: &FormInput, sheet: &m
 /// The button that a reviewer has pressed.
 #[derive(Deserialize)]
 pub(super) struct ActionForm {
-    action: String,
+    pub(super) action: String,
 }
 
 /// `POST /holds/{jurisdiction}/{hold}/review`: describes a decision, and asks for the signature.

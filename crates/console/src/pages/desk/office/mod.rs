@@ -32,6 +32,7 @@ mod register;
 pub(crate) mod reminders;
 mod report;
 mod restored;
+mod retractions;
 pub(super) mod search;
 mod signing;
 pub(super) mod user_notice;
@@ -56,6 +57,8 @@ use super::upload::DISCARDED;
 use crate::Console;
 
 const HOLD: &str = "/holds/{jurisdiction}/{hold}";
+const RETRACTION: &str = "/retractions/{jurisdiction}/{retraction}";
+const CORRECTION: &str = "/corrections/{jurisdiction}/{request}";
 const CHANGE: &str = "/changes/{jurisdiction}/{change}";
 
 /// Returns the routes that a desk's console has for this work.
@@ -65,6 +68,13 @@ pub(super) fn routes() -> Router<Arc<Console>> {
         .route(HOLD, get(holds::show))
         .route(&format!("{HOLD}/link"), post(holds::link_request))
         .route(&format!("{HOLD}/cancel"), post(holds::cancel))
+        .route("/retractions", get(retractions::list))
+        .route(RETRACTION, get(retractions::show))
+        .route(CORRECTION, get(retractions::show_correction))
+        .route(
+            &format!("{CORRECTION}/sent"),
+            post(retractions::mark_corrected),
+        )
         .route("/moderation", get(moderation::show).post(moderation::enter))
         .route("/authorities", get(register::list))
         .route(
@@ -140,11 +150,15 @@ pub(super) fn routes() -> Router<Arc<Console>> {
         )
 }
 
-/// Returns the routes on which reviewers decide on holds.
+/// Returns the routes on which reviewers decide on holds and retractions.
 pub(crate) fn reviewer_routes() -> Router<Arc<Console>> {
     Router::new()
         .route("/holds", get(holds::list))
         .route(HOLD, get(holds::show))
         .route(&format!("{HOLD}/review"), post(holds::review))
         .route(&format!("{HOLD}/decide"), post(signing::decide))
+        .route("/retractions", get(retractions::list))
+        .route(RETRACTION, get(retractions::show))
+        .route(&format!("{RETRACTION}/review"), post(retractions::review))
+        .route(&format!("{RETRACTION}/decide"), post(signing::decide))
 }

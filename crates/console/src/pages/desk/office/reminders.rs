@@ -1,4 +1,4 @@
-//! Finds the holds and the changes to a register that belong on a user's list of things to do.
+//! Finds the holds, the retractions and the changes to a register that belong on a user's list of things to do.
 
 use std::time::Duration;
 
@@ -7,10 +7,11 @@ use bailiwick_daemon::clock;
 use bailiwick_types::{Jurisdiction, Timestamp};
 
 use super::holds::{WAITING, asked_by, is_active, offers, path};
+use super::retractions;
 use crate::Serves;
 use crate::visit::Visit;
 use crate::words::Text;
-use crate::words::office::{holds as w, register};
+use crate::words::office::{holds as w, register, retractions as retraction_words};
 use crate::words::{cases, desk};
 
 /// How long before its end a hold is listed.
@@ -100,7 +101,36 @@ pub(crate) async fn reminders(visit: &Visit) -> (Vec<Reminder>, Option<String>) 
                 due: proposal.change.due.0,
             })
         });
-    let mut reminders: Vec<Reminder> = holds.chain(changes).collect();
+    let awaited = pending
+        .retractions
+        .iter()
+        .filter(|case| retractions::is_awaited(case));
+    let decisions = awaited.map(|case| Reminder {
+        link: console.address(&retractions::path(case)),
+        authority: visit.say(retraction_words::RETRACTION).to_owned(),
+        reference: case.reason.clone(),
+        jurisdiction: case.jurisdiction,
+        task: visit.say(retraction_words::TO_DECIDE),
+        in_charge: visit.say(w::FOR_REVIEWERS).to_owned(),
+        due: case.entered_at.0.plus(PATIENCE),
+    });
+    let letters = pending.corrections.iter().map(|task| Reminder {
+        link: console.address(&format!(
+            "/corrections/{}/{}",
+            task.jurisdiction, task.request
+        )),
+        authority: console.authority(&task.authority),
+        reference: task.reference.clone(),
+        jurisdiction: task.jurisdiction,
+        task: visit.say(retraction_words::TO_CORRECT),
+        in_charge: visit.say(cases::ANY_CLERK).to_owned(),
+        due: task.due.0,
+    });
+    let mut reminders: Vec<Reminder> = holds
+        .chain(changes)
+        .chain(decisions)
+        .chain(letters)
+        .collect();
     reminders.sort_by_key(|reminder| reminder.due);
     let missing: Vec<&str> = pending
         .missing

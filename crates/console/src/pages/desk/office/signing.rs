@@ -1,8 +1,8 @@
-//! Has a user sign a decision about a hold, a change to the register or an erasure with their own
+//! Has a user sign a decision about a hold or a retraction, a change to the register or an erasure with their own
 //! passkey. The console only forwards the signature: the desk or the vaults decide whether it counts.
 
 use axum::response::{IntoResponse, Redirect, Response};
-use bailiwick_api::desk::{ChangeTaken, HoldCase, ProposedChange, SignedObject};
+use bailiwick_api::desk::{ChangeTaken, HoldCase, Nothing, ProposedChange, SignedObject};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::consent::PasskeyConsent;
 use bailiwick_envelope::hold::SignedHoldDecision;
@@ -33,6 +33,7 @@ pub(crate) struct OfficeTickets {
 /// Something that a user can sign on these pages.
 pub(super) enum SignableItem {
     Hold(Jurisdiction, SignedHoldDecision),
+    Retraction(Jurisdiction, SignedHoldDecision),
     Proposal(Change, PasskeyConsent),
     /// The second person's consent to a change of the named authority.
     Confirmation(PasskeyConsent, Name),
@@ -49,7 +50,7 @@ struct PendingSignature {
 impl SignableItem {
     fn challenge(&self) -> Digest {
         match self {
-            Self::Hold(_, decision) => decision.challenge(),
+            Self::Hold(_, decision) | Self::Retraction(_, decision) => decision.challenge(),
             Self::Proposal(_, consent) | Self::Confirmation(consent, _) => consent.challenge(),
             Self::Erasure(erasure) => bailiwick_casework::erasure::challenge(&erasure.request),
         }
@@ -119,6 +120,16 @@ pub(super) async fn decide(
                 &visit.path,
                 [holds::DECIDED, holds::DECIDED_HINT],
             ))
+        }
+        SignableItem::Retraction(jurisdiction, decision) => {
+            let path = format!(
+                "/v1/retractions/{jurisdiction}/{}/decisions",
+                decision.statement.root
+            );
+            let signed = hex::encode(decision.by_passkey(assertion).to_bytes());
+            let _: Nothing = send(&visit, &path, &SignedObject { signed }).await?;
+            let banner = [holds::DECIDED, holds::DECIDED_HINT];
+            Ok(redirect_with_banner(&visit, &visit.path, banner))
         }
         SignableItem::Proposal(change, consent) => {
             let jurisdiction = consent.jurisdiction;

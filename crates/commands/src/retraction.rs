@@ -1,0 +1,380 @@
+//! `bailiwick retraction`: takes wrong records out of answers, and then deletes them. A clerk enters a
+//! retraction, and a reviewer of each committee signs it on their own device.
+
+use std::path::PathBuf;
+
+use bailiwick_casework::correspondence::OrderSaid;
+use bailiwick_casework::custody::own_keys;
+use bailiwick_casework::gate::{Ask, say};
+use bailiwick_casework::profile::{policies_for, pseudonym_key};
+use bailiwick_casework::retractions::Retractions;
+use bailiwick_casework::sources::Sources;
+use bailiwick_client::named::RequestName;
+use bailiwick_client::{calls, now};
+use bailiwick_daemon::failure::Failure;
+use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::hold::{HoldDecision, SignedHoldDecision};
+use bailiwick_envelope::letter_case::all_spellings;
+use bailiwick_envelope::retraction::{
+    AccountHash, RETRACTED_ACCOUNTS, RETRACTION_DELAY, RecordFilter, Retraction, RetractionAction,
+    RetractionState,
+};
+use bailiwick_service::failure::OrFail;
+use bailiwick_threshold::pseudonym;
+use bailiwick_types::{Category, Jurisdiction, Minute, ShardId};
+use clap::{Args, Subcommand};
+use serde::Serialize;
+
+use crate::caller::Caller;
+use crate::confirmation::{ConfirmOptions, confirm_or_fail};
+use crate::lookup::read_named;
+use crate::options::{GlobalOptions, instant};
+use crate::output::Column;
+
+/// `bailiwick retraction`.
+#[derive(Debug, Subcommand)]
+pub enum RetractionVerb {
+    /// Enter a retraction, and count its records; it has no effect until reviewers have agreed.
+    Enter(Box<EnterRetraction>),
+    /// Agree to a retraction, and sign that on this device.
+    Agree(RetractionDecision),
+    /// Refuse a retraction that is waiting, and sign that on this device.
+    Refuse(RetractionDecision),
+    /// Sign that the records of a retraction count again; this is possible for seven days.
+    Undo(RetractionDecision),
+    /// List retractions.
+    List {
+        /// The custody jurisdiction; defaults to the one in the profile.
+        #[arg(long)]
+        jurisdiction: Option<Jurisdiction>,
+    },
+    /// Show a retraction and everybody who signed it.
+    Show(RetractionName),
+    /// List the requests whose results may be wrong because of a retraction.
+    Answers(RetractionName),
+    /// Write the letter which says that an earlier answer may be wrong.
+    Letter {
+        /// The request's id, at least 8 digits of it, or the case reference of its order.
+        request: RequestName,
+        /// The custody jurisdiction; defaults to the one that has the request.
+        #[arg(long)]
+        jurisdiction: Option<Jurisdiction>,
+    },
+}
+
+/// An existing retraction.
+#[derive(Clone, Debug, Args)]
+pub struct RetractionName {
+    /// The retraction's id, or at least 8 digits of it.
+    pub retraction: String,
+    /// The custody jurisdiction; defaults to the one in the profile.
+    #[arg(long)]
+    pub jurisdiction: Option<Jurisdiction>,
+}
+
+/// A reviewer's decision about a retraction.
+#[derive(Clone, Debug, Args)]
+pub struct RetractionDecision {
+    /// Which retraction.
+    #[command(flatten)]
+    pub name: RetractionName,
+    /// Whether to ask first.
+    #[command(flatten)]
+    pub confirm: ConfirmOptions,
+}
+
+/// `bailiwick retraction enter`.
+#[derive(Clone, Debug, Args)]
+pub struct EnterRetraction {
+    /// The earliest time at which the records were stored (RFC 3339).
+    #[arg(long, value_name = "TIME")]
+    pub stored_from: String,
+    /// The latest time at which they were stored (RFC 3339); it must not be in the future.
+    #[arg(long, value_name = "TIME")]
+    pub stored_until: String,
+    /// The earliest of the records' own dates (RFC 3339); by default there is no limit.
+    #[arg(long, value_name = "TIME")]
+    pub from: Option<String>,
+    /// The latest of their own dates (RFC 3339), with the rest of its minute; by default there is no limit.
+    #[arg(long, value_name = "TIME")]
+    pub to: Option<String>,
+    /// A kind of record, `phone` or `ip`; may be repeated; defaults to all kinds.
+    #[arg(long = "kind")]
+    pub kinds: Vec<Category>,
+    /// A file with one account id on each line; by default the records of all accounts are meant.
+    #[arg(long, value_name = "FILE")]
+    pub accounts: Option<PathBuf>,
+    /// Why the records are wrong. The reviewers read this, and it is kept, so name no user in it.
+    #[arg(long)]
+    pub reason: String,
+    /// The custody jurisdiction; defaults to the one in the profile.
+    #[arg(long)]
+    pub jurisdiction: Option<Jurisdiction>,
+}
+
+/// Runs `bailiwick retraction`.
+///
+/// # Errors
+/// [`Failure`] when an input is wrong, the user does not confirm, or the cluster refuses or does
+/// not answer.
+pub fn run(verb: &RetractionVerb, global: &GlobalOptions) -> Result<(), Failure> {
+    global.with_caller(async |caller| {
+        let state = match verb {
+            RetractionVerb::Enter(options) => enter(caller, options).await?,
+            RetractionVerb::Agree(of) => return decide(caller, of, RetractionAction::Agree).await,
+            RetractionVerb::Refuse(of) => {
+                return decide(caller, of, RetractionAction::Refuse).await;
+            }
+            RetractionVerb::Undo(of) => return decide(caller, of, RetractionAction::Undo).await,
+            RetractionVerb::Show(name) => find(caller, name).await?,
+            RetractionVerb::List { jurisdiction } => return list(caller, *jurisdiction).await,
+            RetractionVerb::Answers(name) => return answers(caller, name).await,
+            RetractionVerb::Letter {
+                request,
+                jurisdiction,
+            } => {
+                let view = read_named(caller, request, *jurisdiction).await?;
+                return Box::pin(letter(caller, view)).await;
+            }
+        };
+        caller.output.fields(&fields(&state));
+        Ok(())
+    })
+}
+
+async fn enter(caller: &Caller, options: &EnterRetraction) -> Result<RetractionState, Failure> {
+    let profile = &caller.profile;
+    let jurisdiction = profile.jurisdiction_or(options.jurisdiction)?;
+    let mut filter = RecordFilter::new(
+        instant("stored-from", &options.stored_from)?,
+        instant("stored-until", &options.stored_until)?,
+    );
+    if let Some(from) = &options.from {
+        filter.from = instant("from", from)?.minute();
+    }
+    if let Some(to) = &options.to {
+        filter.to = Minute(instant("to", to)?.minute().0.saturating_add(1));
+    }
+    if !options.kinds.is_empty() {
+        filter.kinds = options.kinds.iter().copied().collect();
+    }
+    let (reason, clerk) = (options.reason.clone(), profile.name.clone());
+    let mut retraction = Retraction::new(jurisdiction, filter, reason, clerk, now());
+    if let Some(file) = &options.accounts {
+        let text = std::fs::read_to_string(file).map_err(|error| Failure::file(file, &error))?;
+        let key = pseudonym_key(profile, jurisdiction)?;
+        retraction.accounts = text
+            .trim_start_matches('\u{feff}')
+            .lines()
+            .filter(|line| !line.trim().is_empty())
+            .flat_map(all_spellings)
+            .flat_map(|account| key.all_pseudonyms(pseudonym(&key, &account)))
+            .map(|subject| AccountHash::of(&subject))
+            .collect();
+        // An empty list would mean all accounts.
+        if !(1..=RETRACTED_ACCOUNTS).contains(&retraction.accounts.len()) {
+            return Err(Failure::usage(
+                format!("invalid list of accounts in {}", file.display()),
+                format!(
+                    "it must have 1 to {RETRACTED_ACCOUNTS} accounts, and an account counts once for each \
+                     letter case of a UUID and for each pseudonym key"
+                ),
+                "enter the retraction in parts, or leave --accounts out",
+            ));
+        }
+    }
+    let home = ShardId::home(jurisdiction);
+    let message = (home, retraction);
+    let entered = caller.cluster.send(home, calls::ENTER_RETRACTION, &message);
+    entered.await.or_fail("could not enter the retraction")
+}
+
+async fn decide(
+    caller: &Caller,
+    options: &RetractionDecision,
+    action: RetractionAction,
+) -> Result<(), Failure> {
+    let (section, key) = caller.profile.reviewer()?;
+    let state = find(caller, &options.name).await?;
+    let consequences = match action {
+        RetractionAction::Agree => {
+            "Once a reviewer of each committee has agreed, answers leave these records out, and they are \
+             deleted after seven days"
+        }
+        RetractionAction::Undo => "Once a reviewer of each committee has signed, they count again",
+        _ => "The retraction then never takes effect",
+    };
+    let facts: Vec<String> = fields(&state)
+        .into_iter()
+        .map(|(name, value)| format!("{name}: {}", crate::output::printable(&value)))
+        .collect();
+    let (person, verb) = (&section.person, action.as_str());
+    let question = format!(
+        "{person} signs `{verb}` ({}). {consequences}",
+        facts.join("; ")
+    );
+    if !confirm_or_fail(options.confirm, &question, caller.output)? {
+        return Ok(());
+    }
+    let statement = state.retraction.statement(action);
+    let decision = HoldDecision::sign(statement, section.role, section.slot, &key);
+    let home = ShardId::home(state.retraction.jurisdiction);
+    let message = (home, SignedHoldDecision::from(decision));
+    let decided = caller
+        .cluster
+        .send(home, calls::DECIDE_RETRACTION, &message);
+    let state = decided.await.or_fail("could not record the decision")?;
+    caller.output.fields(&fields(&state));
+    Ok(())
+}
+
+async fn read(caller: &Caller, named: Option<Jurisdiction>) -> Result<Retractions, Failure> {
+    let jurisdiction = caller.profile.jurisdiction_or(named)?;
+    Retractions::read(&caller.cluster, jurisdiction)
+        .await
+        .or_fail(format!("could not read the retractions of {jurisdiction}"))
+}
+
+/// Finds a retraction by the id that its own content gives, because people sign what they were shown.
+async fn find(caller: &Caller, name: &RetractionName) -> Result<RetractionState, Failure> {
+    let start = name.retraction.to_ascii_lowercase();
+    let mut found = read(caller, name.jurisdiction).await?.0;
+    found.retain(|state| start.len() >= 8 && state.retraction.id().to_string().starts_with(&start));
+    found.pop().filter(|_| found.is_empty()).ok_or_else(|| {
+        Failure::usage(
+            format!("could not find retraction {}", name.retraction),
+            "exactly one id must begin with these digits, and at least 8 are needed",
+            "see `bailiwick retraction list`, and check --jurisdiction",
+        )
+    })
+}
+
+fn fields(state: &RetractionState) -> Vec<(&'static str, String)> {
+    let retraction = &state.retraction;
+    let filter = &retraction.filter;
+    let kinds: Vec<String> = filter.kinds.iter().map(ToString::to_string).collect();
+    let signed: Vec<String> = state
+        .decisions
+        .iter()
+        .filter_map(|(decision, by)| {
+            let action = retraction.action_of(decision)?.as_str();
+            Some(format!("{by} ({}): {action}", decision.role))
+        })
+        .collect();
+    let limit = |minute: Minute, none: u32| {
+        if minute.0 == none {
+            "no limit".to_owned()
+        } else {
+            minute.start().to_string()
+        }
+    };
+    let at_least = if state.count.has_more {
+        "at least "
+    } else {
+        ""
+    };
+    let mut fields = vec![
+        ("retraction", retraction.id().to_string()),
+        ("jurisdiction", retraction.jurisdiction.to_string()),
+        ("state", state.phase_at(now()).as_str().to_owned()),
+        ("records", format!("{at_least}{}", state.count.records)),
+        ("stored_from", filter.stored_from.to_string()),
+        ("stored_until", filter.stored_until.to_string()),
+        ("dated_from", limit(filter.from, 0)),
+        ("dated_before", limit(filter.to, u32::MAX)),
+        ("kinds", kinds.join(", ")),
+        (
+            "accounts",
+            match retraction.accounts.len() {
+                0 => "all".to_owned(),
+                count => format!("{count} pseudonyms"),
+            },
+        ),
+        ("reason", retraction.reason.clone()),
+        ("entered_by", retraction.entered_by.to_string()),
+        ("signed", signed.join(", ")),
+    ];
+    let effective_at = state.effective_at.filter(|_| state.phase.hides_records());
+    fields.extend(effective_at.map(|at| ("deleted_from", at.plus(RETRACTION_DELAY).to_string())));
+    fields
+}
+
+/// One line of a list. `about` is a retraction's reason, or a request's authority and reference.
+#[derive(Serialize)]
+struct Line {
+    id: String,
+    state: String,
+    entered_at: String,
+    about: String,
+}
+
+const COLUMNS: [Column<Line>; 4] = [
+    ("ID", |line| line.id[..8].to_owned()),
+    ("STATE", |line| line.state.clone()),
+    ("ENTERED", |line| line.entered_at.clone()),
+    ("ABOUT", |line| line.about.clone()),
+];
+
+async fn list(caller: &Caller, jurisdiction: Option<Jurisdiction>) -> Result<(), Failure> {
+    let line = |state: &RetractionState| Line {
+        id: state.retraction.id().to_string(),
+        state: state.phase_at(now()).as_str().to_owned(),
+        entered_at: state.retraction.entered_at.to_string(),
+        about: state.retraction.reason.clone(),
+    };
+    let lines: Vec<Line> = read(caller, jurisdiction)
+        .await?
+        .0
+        .iter()
+        .map(line)
+        .collect();
+    caller.output.list(&lines, &COLUMNS);
+    Ok(())
+}
+
+async fn answers(caller: &Caller, name: &RetractionName) -> Result<(), Failure> {
+    let state = find(caller, name).await?;
+    let jurisdiction = state.retraction.jurisdiction;
+    let outdated = Retractions(vec![state])
+        .outdated_requests(&caller.cluster, jurisdiction)
+        .await
+        .or_fail(format!("could not read the requests of {jurisdiction}"))?;
+    let line = |view: &RequestView| Line {
+        id: view.id.to_string(),
+        state: view.state.to_string(),
+        entered_at: view.logged_at.to_string(),
+        about: format!("{}, {}", view.request.authority, view.request.reference),
+    };
+    let lines: Vec<Line> = outdated.iter().map(line).collect();
+    caller.output.list(&lines, &COLUMNS);
+    Ok(())
+}
+
+async fn letter(caller: &Caller, view: RequestView) -> Result<(), Failure> {
+    let (profile, order) = (&caller.profile, OrderSaid::default());
+    let policies = policies_for(profile, view.request.forum);
+    let keys = own_keys(profile);
+    let sources = Sources {
+        cluster: &caller.cluster,
+        policies: &Vec::from_iter(&policies),
+        keys: keys.iter().map(|(place, key)| (*place, key)).collect(),
+        order: &order,
+    };
+    let known = sources
+        .for_letter(view.clone(), &[], None)
+        .await
+        .or_fail("could not read the order's other requests")?;
+    let heading = order.heading(profile, Some(&view))?;
+    let language = order.letter_language(profile, None, Some(&view))?;
+    let statement =
+        say(&known.facts, Ask::Correction(&heading, language, &view)).map_err(|why| {
+            let remedy = "only an answer that the authority has received needs this letter";
+            Failure::refused("no letter was written", why.to_string(), remedy)
+        })?;
+    let text = statement.into_letter().text;
+    let document = serde_json::json!({ "letter": text });
+    caller
+        .output
+        .document(&document, || text.trim_end().to_owned());
+    Ok(())
+}
