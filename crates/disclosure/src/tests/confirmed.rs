@@ -50,7 +50,7 @@ fn assert_waits_when_second_voter_finds(count: impl Fn(u32) -> u32) {
     assert!(refused.may_pass_later());
 }
 
-fn trust_also(world: &mut World, voter: &str, seed: u8) {
+pub(super) fn trust_also(world: &mut World, voter: &str, seed: u8) {
     let key = SigningKey::from_bytes(&[seed; 32]).verifying_key();
     let verifier = NoteVerifier::ed25519(voter, key).unwrap();
     world.trust.voters.push(verifier);

@@ -16,12 +16,13 @@ use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::roster::Roster;
 use bailiwick_threshold::{HoldKey, open_capsule};
 use bailiwick_tlog::MerkleTree;
-use bailiwick_types::{Digest, HoldId, KeyId, Role, SlotMask, Timestamp};
+use bailiwick_types::{Digest, HoldId, KeyId, Minute, Role, SlotMask, Timestamp};
 
+use super::retractions::agreed;
 use super::succession::replace_member;
 use super::world::{Case, NOON, World, france, name, seat, subject};
 use crate::capsules::KeptCapsules;
-use crate::checks::ReleaseLoggedRefusal;
+use crate::checks::{ReleaseLoggedRefusal, SignedRetractions};
 use crate::held::{HeldRecords, HeldRefusal, LoggedHold};
 use crate::key_lifecycle::KeyLifecycle;
 use crate::release::{ApprovableRelease, ReleaseError, StoredMaterial};
@@ -648,5 +649,20 @@ fn a_hold_keeps_earlier_numbers_of_one_minute_only() {
         let held_records =
             HeldRecords::verify(&logged, &world.trust, certificates, closed, &listed.pages);
         assert_eq!(held_records.map(drop), expected, "{minutes:?}");
+
+        // A retracted number replaces none, and still gets a capsule.
+        let later = agreed(&world, |it| it.filter.from = Minute(NOON.minute().0 - 5000));
+        let (trust, pages) = (&world.trust, &listed.pages);
+        let signed = SignedRetractions::verify(vec![later], trust);
+        let both = HeldRecords::verify_after_retractions(
+            &logged,
+            trust,
+            certificates,
+            closed,
+            pages,
+            &[],
+            &signed,
+        );
+        assert_eq!(both.map(drop), Ok(()), "{minutes:?}");
     }
 }

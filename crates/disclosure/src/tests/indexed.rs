@@ -18,7 +18,7 @@ use crate::refusal::ReleaseRefusal;
 
 /// Returns an honest index of subject 1's IP addresses, and an honest vault's answer about that
 /// subject.
-fn honest_index(world: &World) -> (PeriodIndex, ShownSubject) {
+pub(super) fn honest_index(world: &World) -> (PeriodIndex, ShownSubject) {
     let case = world.find(&world.request(1));
     let records: Vec<_> = case
         .pages
@@ -71,7 +71,7 @@ fn indexed_record(label: &Label) -> IndexedRecord {
 }
 
 /// Logs and approves a selection from which all vaults have omitted one of subject 1's addresses.
-fn without_an_address(world: &mut World) -> Case {
+pub(super) fn without_an_address(world: &mut World) -> Case {
     let request = world.request(1);
     let last = last_record(&honest_index(world).1);
     let lacking = world.case_selecting(&request, |label| {
@@ -82,7 +82,7 @@ fn without_an_address(world: &mut World) -> Case {
     lacking
 }
 
-fn index_refusal(world: &mut World, case: &Case) -> Option<IndexRefusal> {
+pub(super) fn index_refusal(world: &mut World, case: &Case) -> Option<IndexRefusal> {
     match world.run_checks(case, seat(Role::Workflow, 1)) {
         Ok(_) => None,
         Err(ReleaseRefusal::Index(refusal)) => Some(refusal),

@@ -30,6 +30,7 @@ mod partitions;
 mod quorum;
 mod release;
 mod release_state;
+mod retractions;
 mod sealed;
 mod search;
 mod second_looks;

@@ -18,6 +18,7 @@ use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::order::{OrderDocument, SealedDocument, SealedFile};
 use bailiwick_envelope::record::{IpEvent, IpRecord, PhoneRecord, Plaintext, TransportProtocol};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, Recipient, ScopeLine};
+use bailiwick_envelope::retraction::RetractionState;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::{Canonical, SigningKey, sha256};
 use bailiwick_policy::{Policy, Register};
@@ -125,6 +126,8 @@ pub(crate) struct World {
     pub(crate) second_vault_page: Option<EvidencePage>,
     /// The leader's answers about the logged indexes.
     pub(crate) indexed: Vec<ShownSubject>,
+    /// The retractions that the leader shows.
+    pub(crate) retractions: Vec<RetractionState>,
     /// The grounds on which the approver finds records doubtful.
     pub(crate) doubtful: DoubtfulRecords,
 }
@@ -239,6 +242,7 @@ impl World {
             second_voter: SecondVoter::Agrees,
             second_vault_page: None,
             indexed: Vec::new(),
+            retractions: Vec::new(),
             doubtful: DoubtfulRecords::default(),
         };
         let origin = ORIGIN.to_owned();

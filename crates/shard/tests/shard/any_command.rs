@@ -344,6 +344,7 @@ fn stories() -> Vec<World> {
         crate::residency::history(),
         crate::extensions::history(),
         crate::home_proofs::history(),
+        crate::retractions::history(),
     ];
     worlds.extend(partitions());
     worlds.extend(crate::growth::histories());

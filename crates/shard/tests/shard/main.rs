@@ -60,6 +60,7 @@ mod requests;
 mod reserves;
 mod residency;
 mod retention;
+mod retractions;
 mod rosters;
 mod sealed;
 mod searches;

@@ -11,8 +11,8 @@ use super::{Case, SecondVoter, World, name};
 use crate::checks::{
     ConfirmedSelection, FoldedCheckpoint, IndexVerifier, LabelVerifier, ListComparison,
     ListedRecords, LoggedRequest, NotFrozen, OmittedRecord, OwnReviewerApproved, PolicyPassed,
-    QuorumCertificate, ReleaseLogged, TouchedPartitions, VerifiedLabels, VerifiedSelection,
-    VoterAnswer,
+    QuorumCertificate, ReleaseLogged, SignedRetractions, TouchedPartitions, VerifiedLabels,
+    VerifiedSelection, VoterAnswer,
 };
 use crate::evidence::EvidencePage;
 use crate::refusal::ReleaseRefusal;
@@ -76,7 +76,8 @@ impl World {
                 None => verifier.verify_page(page)?,
             }
         }
-        Ok(verifier.finish()?)
+        let retractions = SignedRetractions::verify(self.retractions.clone(), trust);
+        Ok(verifier.finish()?.with_retractions(retractions))
     }
 
     /// Returns the logged selection, for comparison with another vault's list.
@@ -145,6 +146,9 @@ impl World {
             IndexVerifier::new((&checkpoint, follower), &request, &labels, own_sources, now)?;
         while !indexed.next_subjects().is_empty() {
             indexed.verify_page(&self.indexed)?;
+        }
+        while !indexed.next_retracted().is_empty() {
+            indexed.verify_retracted(&self.find(&case.request).pages[0], trust)?;
         }
         let compared = (&confirmed, &indexed.finish()?);
         let selection =

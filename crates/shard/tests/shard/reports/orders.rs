@@ -8,6 +8,7 @@ use bailiwick_envelope::assessment::{AssessedDisposition as Says, Assessment};
 use bailiwick_envelope::block::SealedRecord;
 use bailiwick_envelope::hold::HoldAction;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
+use bailiwick_envelope::retraction::RetractionAction;
 use bailiwick_envelope::search::TOKEN_BYTES;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
@@ -23,10 +24,10 @@ use rand::{RngExt, SeedableRng};
 
 use super::Run;
 use super::model::{Fact, Model, STATES, YearlyOrder};
-use crate::holds;
 use crate::notices::send_note;
 use crate::orders::{ticket, validated};
 use crate::world::{DAY, World, edge_key, identity, name, slot, subject};
+use crate::{holds, retractions};
 
 const MINUTE: Duration = Duration::from_secs(60);
 const HOUR: Duration = Duration::from_secs(3600);
@@ -240,6 +241,48 @@ impl Script {
         for hold in 0..3 {
             let placed_at = start.plus(self.minutes(32 * 60));
             self.add_hold(placed_at, hold);
+        }
+        for agreed in 0..4 {
+            self.add_retraction(middle.minus(HOUR * (1 + agreed)), agreed);
+        }
+    }
+
+    /// Adds a retraction that covers no record. Of the three `steps`, two put it into effect, and the last
+    /// undoes it.
+    fn add_retraction(&mut self, entered_at: Timestamp, steps: u32) {
+        let retraction = retractions::since(entered_at, entered_at);
+        let entered = retraction.clone();
+        self.at(entered_at, move |run| {
+            retractions::enter(&mut run.world, &entered)
+        });
+        let story = [
+            (1, RetractionAction::Agree, &Role::ALL[..1], vec![]),
+            (
+                3,
+                RetractionAction::Agree,
+                &Role::ALL[1..],
+                vec![Fact::Event("approved"), Fact::TimeToDecide(3 * 3600)],
+            ),
+            (
+                50,
+                RetractionAction::Undo,
+                &Role::ALL[..],
+                vec![Fact::Event("recalled")],
+            ),
+        ];
+        for (hours, action, roles, facts) in story.into_iter().take(steps as usize) {
+            let (at, retraction, roles) = (
+                entered_at.plus(HOUR * hours),
+                retraction.clone(),
+                roles.to_vec(),
+            );
+            self.at(at, move |run| {
+                retractions::act(&mut run.world, &retraction, action, &roles)
+            });
+            let facts = facts
+                .into_iter()
+                .map(|fact| (at, "FR retraction  ".to_owned(), fact));
+            self.model.facts.extend(facts);
         }
     }
 

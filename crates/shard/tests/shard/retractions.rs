@@ -1,0 +1,512 @@
+//! Tests that reviewers can retract wrong records, what that hides and deletes, and what it never does.
+
+use bailiwick_envelope::certificate::kid;
+use bailiwick_envelope::ending::{Ending, EndingKind};
+use bailiwick_envelope::hold::{HoldAction, HoldDecision};
+use bailiwick_envelope::numbers::NumberEnd;
+use bailiwick_envelope::retraction::RetractionAction::{Agree, Refuse, Undo};
+use bailiwick_envelope::retraction::{
+    AccountHash, RecordFilter, RetractedCount, Retraction, RetractionAction, RetractionPhase,
+    RetractionState,
+};
+use bailiwick_shard::rejection::RetractionRejection;
+use bailiwick_shard::{CommandBody, Outcome, Rejection, RetractionStep, query};
+use bailiwick_types::{Category, Role, Timestamp};
+use rand::rngs::StdRng;
+use rand::seq::SliceRandom;
+use rand::{RngExt, SeedableRng};
+
+use crate::deletions::send;
+use crate::number_order::{event_time, report_all, store, store_for};
+use crate::numbers::{ago, enter_scope, ready, selected, spans, window};
+use crate::partitions::{COUNT, subject_in};
+use crate::retention::kept;
+use crate::searches::find_all_in;
+use crate::signed::{freeze, refused};
+use crate::world::*;
+use crate::{continuation, holds, numbers_in_use};
+
+/// Describes the retraction of everything that was stored from `since` until now.
+pub fn since(since: Timestamp, now: Timestamp) -> Retraction {
+    let reason = "the export had shifted rows".to_owned();
+    let filter = RecordFilter::new(since, now);
+    Retraction::new(jurisdiction(), filter, reason, name("intake-1"), now)
+}
+
+fn entry(retraction: &Retraction) -> CommandBody {
+    let retraction = Box::new(retraction.clone());
+    CommandBody::Retraction(RetractionStep::Enter(retraction, RetractedCount::default()))
+}
+
+fn signed(retraction: &Retraction, action: RetractionAction, role: Role) -> HoldDecision {
+    let key = reviewer(role, slot(1));
+    HoldDecision::sign(retraction.statement(action), role, slot(1), &key)
+}
+
+fn deciding(decision: HoldDecision) -> CommandBody {
+    CommandBody::Retraction(RetractionStep::Decide(Box::new(decision.into())))
+}
+
+pub fn enter(world: &mut World, retraction: &Retraction) {
+    assert_eq!(world.by("intake-1", entry(retraction)), Outcome::Accepted);
+}
+
+/// Has a reviewer of each of these committees take an action.
+pub fn act(world: &mut World, retraction: &Retraction, action: RetractionAction, roles: &[Role]) {
+    for role in roles {
+        let body = deciding(signed(retraction, action, *role));
+        assert_eq!(world.by("member", body), Outcome::Accepted);
+    }
+}
+
+/// Retracts everything that was stored from `from` until now, and lets a second pass.
+fn retract(world: &mut World, from: Timestamp) -> Retraction {
+    let retraction = since(from, world.now);
+    enter(world, &retraction);
+    act(world, &retraction, Agree, &Role::ALL);
+    world.wait(1);
+    retraction
+}
+
+fn state(world: &World, retraction: &Retraction) -> RetractionState {
+    let found = query::retraction(&world.store, retraction.id());
+    found.unwrap().unwrap()
+}
+
+/// Lets `days` pass, proposes steps for as long as a leader would, and returns the number of deleted records.
+fn delete_after(world: &mut World, days: u32) -> u32 {
+    world.now = world.now.plus(DAY * days);
+    world.catch_up();
+    let mut gone = 0;
+    while query::due_retraction(&world.store, world.now)
+        .unwrap()
+        .is_some()
+    {
+        match world.by("vault-1", CommandBody::Retraction(RetractionStep::Delete)) {
+            Outcome::Swept { deleted, .. } => gone += deleted,
+            other => panic!("{other:?}"),
+        }
+    }
+    gone
+}
+
+fn rejection(world: &mut World, by: &str, body: CommandBody) -> RetractionRejection {
+    match refused(world, by, body) {
+        Rejection::Retraction(rejection) => rejection,
+        other => panic!("{other:?}"),
+    }
+}
+
+fn logged_phases(world: &World) -> Vec<RetractionPhase> {
+    let leaves = query::leaves(&world.store, 0, 1000).unwrap();
+    let markers = leaves
+        .iter()
+        .filter_map(|leaf| leaf.content.retraction_marker());
+    markers.map(|marker| marker.phase).collect()
+}
+
+/// Returns a shard that has seen every step of a retraction.
+pub fn history() -> World {
+    let mut world = ready();
+    store(&mut world, Some(1), ago(40).start());
+    let undone = retract(&mut world, START);
+    act(&mut world, &undone, Undo, &Role::ALL);
+    let retraction = retract(&mut world, START);
+    let copy = RetractionStep::Copy(Box::new(state(&world, &retraction)));
+    world.by("vault-1", CommandBody::Retraction(copy));
+    assert_eq!(delete_after(&mut world, 7), 1);
+    world
+}
+
+/// A record, or an ending of whatever number its account had.
+#[derive(Clone, Copy, Debug)]
+struct Sent {
+    account: u8,
+    /// How many days ago it happened. This is even, and no two events share it.
+    day: u32,
+    kind: Category,
+    is_ending: bool,
+    stored_at: Timestamp,
+}
+
+/// The model's form of a retraction in effect.
+struct Taken {
+    stored: [Timestamp; 2],
+    older_than: u32,
+    kind: Option<Category>,
+    account: Option<u8>,
+    retraction: Retraction,
+}
+
+impl Taken {
+    fn covers(&self, sent: &Sent) -> bool {
+        (self.stored[0]..=self.stored[1]).contains(&sent.stored_at)
+            && sent.day > self.older_than
+            && self.kind.is_none_or(|kind| kind == sent.kind)
+            && self.account.is_none_or(|account| account == sent.account)
+    }
+
+    fn invent(rng: &mut StdRng, now: Timestamp) -> Self {
+        let mut stored = [(); 2].map(|()| Timestamp(rng.random_range(START.0 - 500_000..=now.0)));
+        stored.sort_unstable();
+        let older_than = [0, 31][rng.random_range(0..2)];
+        let kind = Category::ALL.get(rng.random_range(0..4_usize)).copied();
+        let account = Some(rng.random_range(1..5)).filter(|account| *account <= 2);
+        let mut retraction = since(stored[0], now);
+        retraction.filter.stored_until = stored[1];
+        retraction.filter.to = ago(older_than);
+        retraction
+            .filter
+            .kinds
+            .retain(|own| kind.is_none_or(|kind| kind == *own));
+        retraction
+            .accounts
+            .extend(account.map(|account| AccountHash::of(&subject(account))));
+        Self {
+            stored,
+            older_than,
+            kind,
+            account,
+            retraction,
+        }
+    }
+}
+
+/// Compares the records that a random window selects with those of a world in which the retracted events
+/// were never sent.
+fn compare(world: &World, rng: &mut StdRng, sent: &[Sent], taken: &[Taken], seed: u64) {
+    let account = rng.random_range(1..=2);
+    let from = 2 * rng.random_range(3..30) + 1;
+    let to = 2 * rng.random_range(0..from / 2) + 1;
+    let mut events = sent.to_vec();
+    events.retain(|it| it.account == account && !taken.iter().any(|taken| taken.covers(it)));
+    events.sort_by_key(|it| std::cmp::Reverse(it.day));
+    let carried = events
+        .iter()
+        .rfind(|it| it.day > from && it.kind == Category::Phone);
+    let inside = events.iter().filter(|it| (to..from).contains(&it.day));
+    let expected = carried.into_iter().chain(inside).filter(|it| !it.is_ending);
+    let expected: Vec<_> = expected.map(|it| ago(it.day)).collect();
+
+    let mut scope = window(from, to);
+    scope[0].subject = subject(account);
+    let labels = enter_scope(world, scope).1;
+    let found: Vec<_> = labels.iter().map(|label| label.minute).collect();
+    assert_eq!(found, expected, "seed {seed}, {from} to {to}: {events:?}");
+}
+
+#[test]
+fn answers_are_those_of_a_world_without_the_retracted_events() {
+    let (ready, mut all_deleted) = (ready(), 0);
+    for seed in 0..40 {
+        let mut rng = StdRng::seed_from_u64(seed);
+        let mut world = ready.clone();
+        let mut days: Vec<u32> = (5..30).map(|half| 2 * half).collect();
+        days.shuffle(&mut rng);
+        let (mut sent, mut taken) = (Vec::new(), Vec::<Taken>::new());
+        for day in days.into_iter().take(20) {
+            let (account, at) = (rng.random_range(1..=2), ago(day).start());
+            let mut event = Sent {
+                account,
+                day,
+                kind: Category::Phone,
+                is_ending: false,
+                stored_at: world.now,
+            };
+            match rng.random_range(0..10) {
+                0..4 => {
+                    store_for(&mut world, account, Some(rng.random_range(1..4)), at);
+                    sent.push(event);
+                }
+                4 => {
+                    store_for(&mut world, account, None, at);
+                    event.kind = Category::Ip;
+                    sent.push(event);
+                }
+                5 | 6 => {
+                    let ending =
+                        Ending::new(subject(account), event_time(at), EndingKind::AnyNumber);
+                    report_all(&mut world, vec![ending]);
+                    event.is_ending = true;
+                    sent.push(event);
+                }
+                7 if !taken.is_empty() => {
+                    let undone = taken.remove(rng.random_range(0..taken.len()));
+                    act(&mut world, &undone.retraction, Undo, &Role::ALL);
+                }
+                _ => {
+                    let new = Taken::invent(&mut rng, world.now);
+                    let covered = sent.iter().filter(|it| !it.is_ending && new.covers(it));
+                    let count = query::count_retracted(&world.store, &new.retraction).unwrap();
+                    assert_eq!(count.records, covered.count() as u64, "seed {seed}");
+                    enter(&mut world, &new.retraction);
+                    act(&mut world, &new.retraction, Agree, &Role::ALL);
+                    taken.push(new);
+                }
+            }
+            world.wait(1);
+            compare(&world, &mut rng, &sent, &taken, seed);
+        }
+        assert_eq!(delete_after(&mut world, 6), 0, "seed {seed}");
+        // The policy keeps every record for 30 days.
+        let is_due = |it: &&Sent| !it.is_ending && it.day + 7 > 30;
+        let due = sent.iter().filter(is_due);
+        let due = due
+            .filter(|it| taken.iter().any(|taken| taken.covers(it)))
+            .count();
+        assert_eq!(delete_after(&mut world, 1) as usize, due, "seed {seed}");
+        all_deleted += due;
+        world.certificate();
+        for _ in 0..4 {
+            compare(&world, &mut rng, &sent, &taken, seed);
+        }
+    }
+    assert!(all_deleted > 20, "{all_deleted}");
+}
+
+#[test]
+fn it_takes_a_reviewer_of_each_committee() {
+    let mut world = ready();
+    store(&mut world, Some(1), ago(40).start());
+    let retraction = since(START, world.now);
+    enter(&mut world, &retraction);
+    act(&mut world, &retraction, Agree, &[Role::Workflow; 2]);
+    let statement = retraction.statement(Agree);
+    let colleague = reviewer(Role::Workflow, slot(2));
+    let second = HoldDecision::sign(statement, Role::Workflow, slot(2), &colleague);
+    assert_eq!(world.by("member", deciding(second)), Outcome::Accepted);
+
+    let misplaced = HoldDecision::sign(statement, Role::LegalReview, slot(2), &colleague);
+    let mut forged = signed(&retraction, Refuse, Role::LegalReview);
+    forged.statement = statement;
+    let early = signed(&retraction, Undo, Role::LegalReview);
+    for (decision, expected) in [
+        (misplaced, RetractionRejection::NotReviewer),
+        (forged, RetractionRejection::Signature),
+        (early, RetractionRejection::Phase(RetractionPhase::Waiting)),
+    ] {
+        assert_eq!(
+            rejection(&mut world, "member", deciding(decision)),
+            expected
+        );
+    }
+    assert_eq!(selected(&world, 2, 1), [40]);
+
+    let last = deciding(signed(&retraction, Agree, Role::LegalReview));
+    let mut lapsed = world.clone();
+    assert_eq!(delete_after(&mut lapsed, 7), 0);
+    let expected = RetractionRejection::Phase(RetractionPhase::Lapsed);
+    assert_eq!(rejection(&mut lapsed, "member", last.clone()), expected);
+    let mut opposed = world.clone();
+    act(&mut opposed, &retraction, Refuse, &[Role::Workflow]);
+    let expected = RetractionRejection::Phase(RetractionPhase::Refused);
+    assert_eq!(rejection(&mut opposed, "member", last.clone()), expected);
+
+    assert_eq!(world.by("member", last), Outcome::Accepted);
+    assert_eq!(selected(&world, 2, 1), [0; 0]);
+    act(&mut world, &retraction, Undo, &[Role::Workflow]);
+    assert_eq!(selected(&world, 2, 1), [0; 0]);
+    act(&mut world, &retraction, Undo, &[Role::LegalReview]);
+    assert_eq!(selected(&world, 2, 1), [40]);
+    assert_eq!(delete_after(&mut world, 8), 0);
+    let mut phases = logged_phases(&world);
+    phases.dedup();
+    let expected = [
+        RetractionPhase::Waiting,
+        RetractionPhase::InEffect,
+        RetractionPhase::Undone,
+    ];
+    assert_eq!(phases, expected);
+}
+
+#[test]
+fn a_retraction_cannot_reach_into_the_future() {
+    let mut world = ready();
+    let mut retraction = since(START, world.now);
+    retraction.filter.stored_until = world.now.plus(DAY);
+    let expected = RetractionRejection::StoredUntil;
+    assert_eq!(
+        rejection(&mut world, "intake-1", entry(&retraction)),
+        expected
+    );
+    retraction.entered_at = world.now.plus(DAY);
+    let expected = RetractionRejection::Clock;
+    assert_eq!(
+        rejection(&mut world, "intake-1", entry(&retraction)),
+        expected
+    );
+}
+
+#[test]
+fn the_true_record_can_have_the_id_of_the_wrong_one() {
+    let mut world = ready();
+    store(&mut world, Some(1), ago(50).start());
+    world.wait(1);
+    let from = world.now;
+    store(&mut world, Some(2), ago(40).start());
+    retract(&mut world, from);
+    assert_eq!(spans(&world, 2, 1), [(ago(50), NumberEnd::Open)]);
+    // The second copy is a duplicate, also once the wrong record is gone.
+    store(&mut world, Some(3), ago(40).start());
+    store(&mut world, Some(3), ago(40).start());
+    assert_eq!(selected(&world, 45, 1), [50, 40]);
+    assert_eq!(delete_after(&mut world, 7), 1);
+    world.certificate();
+    assert_eq!(selected(&world, 45, 1), [50, 40]);
+}
+
+#[test]
+fn a_search_does_not_find_a_retracted_number() {
+    let mut world = ready();
+    store_for(&mut world, 1, Some(7), START.minus(DAY / 24));
+    world.wait(1);
+    let from = world.now;
+    store_for(&mut world, 2, Some(7), START.minus(DAY / 12));
+    let found = |world: &World| {
+        let labels = find_all_in(&mut world.clone(), Category::Phone, 7).1;
+        let mut subjects: Vec<_> = labels.iter().map(|label| label.subject).collect();
+        subjects.sort_unstable();
+        subjects
+    };
+    assert_eq!(found(&world), [subject(1), subject(2)]);
+    retract(&mut world, from);
+    assert_eq!(found(&world), [subject(1)]);
+}
+
+#[test]
+fn a_hold_keeps_retracted_records_and_their_capsules() {
+    let mut world = ready();
+    store(&mut world, Some(1), ago(40).start());
+    let mut hold = holds::order(&world, 1, 1);
+    hold.scope = window(45, 35);
+    holds::place(&mut world, &hold);
+    holds::agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
+    retract(&mut world, START);
+    let period = kid(&world.newest_certificate().certificate.body.id(), 0);
+    let held = query::held_evidence(&world.store, (hold.id(), period), 0, 10).unwrap();
+    assert_eq!(held.unwrap().records.len(), 1);
+    assert_eq!(delete_after(&mut world, 8), 0);
+    holds::agree(&mut world, hold.id(), HoldAction::Release, hold.expires_at);
+    assert_eq!(delete_after(&mut world, 1), 1);
+}
+
+#[test]
+fn an_open_request_keeps_retracted_records() {
+    let mut world = ready();
+    store(&mut world, Some(1), ago(40).start());
+    let mut request = world.request(1, 1);
+    (request.scope, request.not_after) = (window(45, 35), START.plus(DAY * 10));
+    let outcome = world.submit(&request);
+    assert!(matches!(outcome, Outcome::RequestLogged { count: 1, .. }));
+    retract(&mut world, START);
+    assert_eq!(delete_after(&mut world, 8), 0);
+    assert_eq!(delete_after(&mut world, 4), 1);
+}
+
+#[test]
+fn a_freeze_stops_the_deletion_but_not_an_undoing() {
+    let mut world = ready();
+    store(&mut world, Some(1), ago(40).start());
+    let retraction = retract(&mut world, START);
+    freeze(&mut world);
+    world.now = world.now.plus(DAY * 8);
+    let delete = CommandBody::Retraction(RetractionStep::Delete);
+    assert_eq!(refused(&mut world, "vault-1", delete), Rejection::Frozen);
+    act(&mut world, &retraction, Undo, &Role::ALL);
+    assert_eq!(kept(&world, 1), 1);
+}
+
+#[test]
+fn a_minimum_that_counts_from_a_numbers_end_counts_from_the_retraction() {
+    let mut world = numbers_in_use::ready();
+    store(&mut world, Some(1), ago(100).start());
+    retract(&mut world, START);
+    assert_eq!(delete_after(&mut world, 29), 0);
+    assert_eq!(delete_after(&mut world, 2), 1);
+}
+
+#[test]
+fn only_a_days_budget_of_records_is_deleted_in_a_day() {
+    let mut world = ready();
+    for _ in 0..11 {
+        let records = (0..1000).map(|_| world.record(1, ago(40))).collect();
+        send(&mut world, records);
+    }
+    let retraction = retract(&mut world, START);
+    assert_eq!(delete_after(&mut world, 7), 10_000);
+    let late = deciding(signed(&retraction, Undo, Role::Workflow));
+    let expected = RetractionRejection::Phase(RetractionPhase::Final);
+    assert_eq!(rejection(&mut world, "member", late), expected);
+    assert_eq!(delete_after(&mut world, 1), 1000);
+}
+
+#[test]
+fn after_a_restore_the_reviewers_have_seven_days_again() {
+    let mut world = ready();
+    store(&mut world, Some(1), ago(40).start());
+    retract(&mut world, START);
+    world.now = world.now.plus(DAY);
+    let next = continuation::ended(&mut world, "a fire");
+    for role in Role::ALL {
+        for number in 1..=2 {
+            continuation::sign(&mut world, &next, role, number);
+        }
+    }
+    assert_eq!(
+        world.by("operator", CommandBody::Unfreeze),
+        Outcome::Accepted
+    );
+    assert_eq!(logged_phases(&world), [RetractionPhase::InEffect]);
+    assert_eq!(delete_after(&mut world, 6), 0);
+    assert_eq!(delete_after(&mut world, 1), 1);
+}
+
+#[test]
+fn a_partition_checks_the_signatures_and_the_seven_days_itself() {
+    let mut home = World::partitioned(COUNT);
+    let mut further = World::further(&home, 1);
+    home.adopt();
+    further.adopt();
+    let account = subject_in(1);
+    let records = further.records_of(account, 3);
+    send(&mut further, records);
+    let copying = |state: &RetractionState, phase| {
+        let mut state = Box::new(state.clone());
+        state.phase = phase;
+        CommandBody::Retraction(RetractionStep::Copy(state))
+    };
+    let retraction = retract(&mut home, START);
+    let agreed = state(&home, &retraction);
+    let (mut half, mut wider) = (agreed.clone(), agreed.clone());
+    half.decisions.pop();
+    wider.retraction.filter.stored_from = Timestamp(0);
+    for (state, phase) in [
+        (&half, RetractionPhase::InEffect),
+        (&wider, RetractionPhase::InEffect),
+        (&agreed, RetractionPhase::Undone),
+    ] {
+        let rejected = rejection(&mut further, "vault-1", copying(state, phase));
+        assert_eq!(rejected, RetractionRejection::Unproven);
+    }
+    assert_eq!(kept(&further, account), 3);
+
+    further.by("vault-1", copying(&agreed, RetractionPhase::InEffect));
+    assert_eq!(kept(&further, account), 0);
+    assert_eq!(
+        delete_after(&mut further.clone(), 9),
+        0,
+        "the home group may have undone it"
+    );
+    let mut hurried = further.clone();
+    hurried.by("vault-1", copying(&agreed, RetractionPhase::Final));
+    assert_eq!(delete_after(&mut hurried, 6), 0);
+    assert_eq!(delete_after(&mut hurried, 1), 3);
+
+    act(&mut home, &retraction, Undo, &Role::ALL);
+    further.by(
+        "vault-1",
+        copying(&state(&home, &retraction), RetractionPhase::Undone),
+    );
+    further.by("vault-1", copying(&agreed, RetractionPhase::Final));
+    assert_eq!(kept(&further, account), 3);
+}
