@@ -39,6 +39,7 @@ mod timeline;
 mod today;
 mod two_worlds;
 mod world;
+mod wrong_import;
 
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
@@ -251,6 +252,7 @@ impl Run {
             .transpose()?;
         let changed_today = backend.act_today()?;
         begin(Stage::Late)?;
+        wrong_import::import_and_retract(&cluster, backend.story)?;
         backend.deliver(Stage::Late, None)?;
         backend.report_late_ends()?;
         begin(Stage::Theft)?;

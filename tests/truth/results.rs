@@ -14,6 +14,7 @@ use crate::tally::{Case, Class};
 use crate::time::{self, DAY, MINUTE, Time, iso, long_date, minute};
 use crate::timeline::Stage;
 use crate::world::{Account, End, Holding, KEPT_IN_DE, Place};
+use crate::wrong_import;
 
 /// What has been read of the table so far.
 #[derive(Default)]
@@ -32,6 +33,7 @@ pub(crate) struct Results {
     /// The facts of the phone numbers that the table quotes, with their accounts.
     numbers: Vec<(String, Fact)>,
     pub(crate) links: Links,
+    mentions_retraction: bool,
 }
 
 /// One row, and the jurisdiction, account, user and number or address that its latest sentences have introduced.
@@ -118,6 +120,7 @@ impl Results {
         };
         judge.check_target(is_true, Class::Outcome, target, &text);
         let sentences = self.notes.read(details)?;
+        self.mentions_retraction |= sentences.iter().any(|it| it.text == wrong_import::NOTE);
         let mut row = Row {
             judge,
             results: self,
@@ -210,6 +213,9 @@ impl Results {
                 judge.require(is_stated, Class::Withheld, &[&record.account], &text);
                 continue;
             };
+            let is_noted = self.mentions_retraction || record.place != "DE";
+            let text = "the letter does not say that it leaves out retracted records";
+            judge.require(is_noted, Class::Withheld, &[], text);
             let claim = match end {
                 StatedEnd::Doubtful {
                     cause: Doubt::Unconfirmed,

@@ -161,6 +161,7 @@ const RESERVATIONS: &[(&str, Claim)] = &[
     ("We could not {}. ", Claim::Failure),
     ("Our search may not have examined {}. ", Claim::Failure),
     ("If you can name the account, {}. ", Claim::Remark),
+    (crate::wrong_import::NOTE, Claim::Remark),
 ];
 
 #[derive(Clone, Debug)]
