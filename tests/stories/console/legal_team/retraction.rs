@@ -12,8 +12,8 @@ use super::super::{ADDRESSES, Story, said};
 use super::STATE;
 use super::user_notice::{ACCOUNT, REFERENCE};
 
-const RETRACTION: &str = "main a[href*='/retractions/DE/']";
-const CORRECTION: &str = "main a[href*='/corrections/DE/']";
+const RETRACTION: &str = "main a[href*='/retractions/FR/']";
+const CORRECTION: &str = "main a[href*='/corrections/FR/']";
 
 impl Story<'_> {
     /// Retracts the records of the account whose answer has been sent.
@@ -29,7 +29,7 @@ impl Story<'_> {
         let now = bailiwick_client::now();
         let (from, until) = (now.minus(Duration::from_secs(7200)), now);
         let command = format!(
-            "retraction enter --stored-from {from} --stored-until {until} --jurisdiction DE"
+            "retraction enter --stored-from {from} --stored-until {until} --jurisdiction FR"
         );
         let options = [
             "--accounts",
