@@ -18,9 +18,9 @@ use bailiwick_daemon::access::Post;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::statement::Stated;
-use bailiwick_envelope::ticket::TicketPriority;
-use bailiwick_policy::Policy;
+use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_policy::emergency::EmergencyEvidence;
+use bailiwick_policy::{AuthorityEntry, Policy};
 use bailiwick_service::access::forbidden;
 use bailiwick_service::http::Problem;
 use bailiwick_types::seal::SealFailure;
@@ -81,6 +81,18 @@ fn prefers_seal(
     terms.is_some_and(|terms| terms.accepts_seals) && !needs_call
 }
 
+/// Returns the seals of an order's authority, if it has any and the approvers would accept one.
+fn counting_seals(
+    forum: Option<&Policy>,
+    custody: Option<&Policy>,
+    ticket: Option<&OrderTicket>,
+    authority: Option<&AuthorityEntry>,
+) -> Option<BTreeSet<Digest>> {
+    let (ticket, seals) = (ticket?, &authority?.seals);
+    let counts = prefers_seal(forum?, custody?, &ticket.instrument, ticket.priority);
+    (counts && !seals.is_empty()).then(|| seals.clone())
+}
+
 /// Returns whether one of `files` has one of these `seals`. Blocks for at most [`SEAL_WAIT`].
 fn has_seal(
     files: &[Vec<u8>],
@@ -115,29 +127,17 @@ impl Desk {
         files: &[Vec<u8>],
     ) -> Result<bool, Problem> {
         let request = &entered.request;
-        let policies = self
-            .policies
-            .get(&request.forum)
-            .zip(self.policies.get(&request.jurisdiction));
-        let counts =
-            entered
-                .ticket
-                .as_ref()
-                .zip(policies)
-                .is_some_and(|(ticket, (forum, custody))| {
-                    prefers_seal(
-                        &forum.policy,
-                        &custody.policy,
-                        &ticket.instrument,
-                        ticket.priority,
-                    )
-                });
-        let register = self.register.get();
-        let authority = register.authority(&request.authority);
-        let Some(authority) = authority.filter(|entry| counts && !entry.seals.is_empty()) else {
+        let policy = |place| self.policies.get(&place).map(|file| &file.policy);
+        let seals = counting_seals(
+            policy(request.forum),
+            policy(request.jurisdiction),
+            entered.ticket.as_ref(),
+            self.register.get().authority(&request.authority),
+        );
+        let Some(seals) = seals else {
             return Ok(false);
         };
-        let (files, seals) = (small_files(entered, files), authority.seals.clone());
+        let files = small_files(entered, files);
         tokio::task::spawn_blocking(move || has_seal(&files, &seals, clock::now()))
             .await
             .unwrap_or(Err(SealFailure::Pending))
@@ -262,6 +262,42 @@ mod tests {
             let policy = Policy::parse(&text).expect("a policy");
             let prefers = prefers_seal(&policy, &policy, &instrument, priority);
             assert_eq!(prefers, expected, "{settings}");
+        }
+    }
+
+    #[test]
+    fn files_are_verified_only_for_a_registered_seal_that_the_policy_accepts() {
+        let heading = "[instruments.european-production-order]\n";
+        let sample = include_str!("../../../config/policies/EU.toml");
+        let accepting = sample.replacen(heading, &format!("{heading}accepts_seals = true\n"), 1);
+        let [accepting, plain] =
+            [&accepting[..], sample].map(|text| Policy::parse(text).expect("a policy"));
+        let name = |text: &str| text.parse::<Name>().expect("a name");
+        let ticket = OrderTicket {
+            forum: plain.jurisdiction(),
+            instrument: name("european-production-order"),
+            authority: name("amtsgericht-berlin"),
+            officer: name("not-listed"),
+            order: Digest([5; 32]),
+            priority: TicketPriority::Routine,
+            signature: None,
+        };
+        let register =
+            bailiwick_policy::Register::parse(include_str!("../../../config/register.toml"));
+        let mut entry = register
+            .expect("the sample")
+            .authority(&ticket.authority)
+            .expect("the court")
+            .clone();
+        for (policy, seals, counts) in [
+            (Some(&accepting), vec![Digest([1; 32])], true),
+            (Some(&accepting), vec![], false),
+            (Some(&plain), vec![Digest([1; 32])], false),
+            (None, vec![Digest([1; 32])], false),
+        ] {
+            entry.seals = seals.into_iter().collect();
+            let found = counting_seals(policy, policy, Some(&ticket), Some(&entry));
+            assert_eq!(found.as_ref(), counts.then_some(&entry.seals));
         }
     }
 

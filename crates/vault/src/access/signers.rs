@@ -40,7 +40,7 @@ impl Vault {
         shard: ShardId,
         statement: &CaseStatement,
     ) -> Result<Identity, Refusal> {
-        if peer.role != PeerRole::Intake || statement.by == peer.id {
+        if !is_forwarded(peer, &statement.by) {
             return Ok(peer.clone());
         }
         self.check_enrolled(peer, shard).await?;
@@ -48,10 +48,7 @@ impl Vault {
         let is_service = self
             .query(shard, move |store| query::is_service(store, &by))
             .await?;
-        refuse_unless(!is_service, RejectionCode::StatementPerson, || {
-            format!("statement.by: {} is a service, not a person", statement.by)
-        })?;
-        Ok(as_person(peer, statement.by.clone()))
+        forwarded_author(peer, &statement.by, is_service)
     }
 
     /// Returns the name of the rights panel's member who has this key, if any.
@@ -71,6 +68,19 @@ impl Vault {
     }
 }
 
+/// Returns whether a desk submits a statement in the name of somebody else.
+fn is_forwarded(peer: &Identity, by: &Name) -> bool {
+    peer.role == PeerRole::Intake && *by != peer.id
+}
+
+/// Returns the person `by` for whom a desk forwards a statement, unless that name is a service's.
+fn forwarded_author(desk: &Identity, by: &Name, is_service: bool) -> Result<Identity, Refusal> {
+    refuse_unless(!is_service, RejectionCode::StatementPerson, || {
+        format!("statement.by: {by} is a service, not a person")
+    })?;
+    Ok(as_person(desk, by.clone()))
+}
+
 pub(super) fn as_person(service: &Identity, id: Name) -> Identity {
     Identity {
         role: PeerRole::Reviewer,
@@ -85,4 +95,31 @@ fn name_of_key(key: &IdentityKey) -> Name {
     format!("key-{}", hex::encode(&key.0[..16]))
         .parse()
         .expect("lower-case letters, digits and a dash")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_desk_forwards_a_statement_and_only_a_persons() {
+        let name = |text: &str| text.parse::<Name>().expect("a name");
+        let peer = |role| Identity {
+            trust_domain: "bailiwick.example".parse().expect("a domain"),
+            role,
+            region: None,
+            id: name("intake-1"),
+        };
+        let (desk, clerk) = (peer(PeerRole::Intake), name("chloe"));
+        assert!(is_forwarded(&desk, &clerk));
+        assert!(!is_forwarded(&desk, &desk.id));
+        assert!(!is_forwarded(&peer(PeerRole::Reviewer), &clerk));
+        let author = forwarded_author(&desk, &clerk, false).expect("a person");
+        assert_eq!((author.role, author.id), (PeerRole::Reviewer, clerk));
+        let refusal = forwarded_author(&desk, &name("intake-2"), true).expect_err("a service");
+        assert!(
+            refusal.to_string().contains("intake-2 is a service"),
+            "{refusal}"
+        );
+    }
 }
