@@ -17,6 +17,7 @@ use rand::seq::SliceRandom;
 use rand::{RngExt, SeedableRng};
 
 use crate::deletions::send;
+use crate::kept::allow;
 use crate::number_order::{event_time, report_all, store, store_for};
 use crate::numbers::{ago, enter_scope, ready, selected, spans, window};
 use crate::partitions::{COUNT, subject_in};
@@ -357,7 +358,8 @@ fn the_true_record_can_have_the_id_of_the_wrong_one() {
 
 #[test]
 fn a_search_does_not_find_a_retracted_number() {
-    let mut world = ready();
+    let mut world = World::ready();
+    world.adopt();
     store_for(&mut world, 1, Some(7), START.minus(DAY / 24));
     world.wait(1);
     let from = world.now;
@@ -468,8 +470,15 @@ fn a_partition_checks_the_signatures_and_the_seven_days_itself() {
     home.adopt();
     further.adopt();
     let account = subject_in(1);
-    let records = further.records_of(account, 3);
+    let records = (0..3).map(|_| further.record(account, ago(40))).collect();
     send(&mut further, records);
+    // A partition deletes only with its home group's recent permission.
+    let delete_after = |world: &mut World, days: u32| {
+        world.now = world.now.plus(DAY * days);
+        let leaves = world.history.len() as u64;
+        allow(world, leaves, 365);
+        delete_after(world, 0)
+    };
     let copying = |state: &RetractionState, phase| {
         let mut state = Box::new(state.clone());
         state.phase = phase;
