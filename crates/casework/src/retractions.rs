@@ -11,10 +11,12 @@ use bailiwick_envelope::search::FoundRecord;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::limits::{HEADER_CLOCK_SKEW, SESSION_LIFETIME_CEILING};
 use bailiwick_types::{Category, Jurisdiction, ShardId, Timestamp};
+use futures::future::join_all;
+use tokio::time::timeout;
 
-use crate::losses::has_result;
+use crate::losses::{READ_TIMEOUT, has_result};
 
-/// The retractions of one jurisdiction, the oldest first.
+/// The retractions of one jurisdiction, the oldest first, and perhaps those of others.
 #[derive(Clone, Debug, Default)]
 pub struct Retractions(pub Vec<RetractionState>);
 
@@ -48,6 +50,23 @@ impl Retractions {
                 return Ok(Self(all));
             }
         }
+    }
+
+    /// Adds the retractions of other jurisdictions, in which an order may have no request only because of them.
+    /// Returns whether all of these have answered.
+    pub async fn add_others(&mut self, cluster: &Cluster, others: &[Jurisdiction]) -> bool {
+        let reads: Vec<_> = others
+            .iter()
+            .map(|place| timeout(READ_TIMEOUT, Self::read(cluster, *place)))
+            .collect();
+        let mut is_complete = true;
+        for reply in join_all(reads).await {
+            match reply {
+                Ok(Ok(other)) => self.0.extend(other.0),
+                _ => is_complete = false,
+            }
+        }
+        is_complete
     }
 
     /// Reads the retractions for a request whose records or search result are about to be used.
@@ -91,6 +110,11 @@ impl Retractions {
             .any(|state| lines().any(|line| overlaps(state, line)))
     }
 
+    /// Returns whether any retraction is in effect.
+    pub fn hide_records(&self) -> bool {
+        self.in_effect().next().is_some()
+    }
+
     /// Returns whether a record that a search has found has been retracted since.
     pub fn covers(&self, record: &FoundRecord) -> bool {
         let (label, stored_at) = (&record.label, record.manifest.edge_time);
@@ -120,13 +144,16 @@ impl Retractions {
         let read_until = read_until.min(answer.sent_at.unwrap_or(read_until));
         let outdated_at = |state: &RetractionState| {
             let retraction = &state.retraction;
+            let is_abroad = retraction.jurisdiction != request.jurisdiction;
             // The stored records were wrong until the retraction, or incomplete until it was undone.
             let (from, until) = match state.undone_at {
                 Some(undone_at) => (state.effective_at?, undone_at),
+                None if is_abroad => return None,
                 None => (retraction.filter.stored_from, state.effective_at?),
             };
             let concerns = |line: &ScopeLine| {
-                if is_search {
+                // Another jurisdiction has other pseudonyms.
+                if is_search || is_abroad {
                     return overlaps(state, line);
                 }
                 retraction.names(&line.subject)
@@ -262,6 +289,20 @@ mod tests {
             .map(|on| undone.outdated_at(&entered(on, Category::Ip), AnswerFacts::default()));
         assert_eq!(outdated, [None, Some(day(23)), None]);
         assert!(!undone.must_mention(&entered(24, Category::Ip)));
+    }
+
+    #[test]
+    fn a_retraction_abroad_is_mentioned_and_only_its_undoing_outdates() {
+        let mut abroad = retracted(Category::Ip, &[SubjectPseudonym([9; 16])]);
+        abroad.0[0].retraction.jurisdiction = "FR".parse().unwrap();
+        let [earlier, later] = [15, 21].map(|on| entered(on, Category::Ip));
+        assert!(abroad.must_mention(&later));
+        assert_eq!(abroad.outdated_at(&earlier, AnswerFacts::default()), None);
+        (abroad.0[0].phase, abroad.0[0].undone_at) = (RetractionPhase::Undone, Some(day(23)));
+        assert_eq!(
+            abroad.outdated_at(&later, AnswerFacts::default()),
+            Some(day(23))
+        );
     }
 
     #[test]

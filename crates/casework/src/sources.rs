@@ -72,6 +72,7 @@ impl Sources<'_> {
         &self,
         requests: Vec<RequestView>,
         entries: Option<&[RequestId]>,
+        silent: &[Jurisdiction],
     ) -> Result<Facts, CallFailure> {
         let served = self.cluster.describe().await?.jurisdictions();
         let leads = Leads::new(self.policies.iter().copied(), served);
@@ -89,7 +90,11 @@ impl Sources<'_> {
             .iter()
             .filter(|view| losses::has_result(view))
         {
-            let retractions = Retractions::read(self.cluster, view.request.jurisdiction).await?;
+            let own = view.request.jurisdiction;
+            let mut retractions = Retractions::read(self.cluster, own).await?;
+            let mut others = Vec::from_iter(self.accepting(view));
+            others.retain(|place| *place != own && !silent.contains(place));
+            retractions.add_others(self.cluster, &others).await;
             if retractions.outdated_at(view, answer).is_some() {
                 facts.outdated.push(view.id);
             }
@@ -142,8 +147,8 @@ impl Sources<'_> {
         let mut facts = Facts {
             namesakes,
             unread: Vec::from_iter(is_unread.then_some(view.id)),
-            silent,
-            ..self.facts(requests, entries).await?
+            silent: silent.clone(),
+            ..self.facts(requests, entries, &silent).await?
         };
         facts.unrelated.retain(|id| *id != view.id);
         Ok(LetterFacts {
@@ -188,7 +193,7 @@ impl Sources<'_> {
         entries: Option<&[RequestId]>,
     ) -> Result<Facts, CallFailure> {
         let views = requests.iter().map(|it| it.view.clone()).collect();
-        let mut facts = self.facts(views, entries).await?;
+        let mut facts = self.facts(views, entries, &[]).await?;
         let unread = requests.iter().filter(|request| request.is_unread);
         facts.unread = unread.map(|request| request.view.id).collect();
         Ok(facts)

@@ -1,7 +1,8 @@
 //! `bailiwick retraction`: takes wrong records out of answers, and then deletes them. A clerk enters a
 //! retraction, and a reviewer of each committee signs it on their own device.
 
-use std::path::PathBuf;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::custody::own_keys;
@@ -49,7 +50,14 @@ pub enum RetractionVerb {
         jurisdiction: Option<Jurisdiction>,
     },
     /// Show a retraction and everybody who signed it.
-    Show(RetractionName),
+    Show {
+        /// Which retraction.
+        #[command(flatten)]
+        name: RetractionName,
+        /// Fail unless it names exactly the accounts in this file; this needs the pseudonym key.
+        #[arg(long, value_name = "FILE")]
+        accounts: Option<PathBuf>,
+    },
     /// List the requests whose results may be wrong because of a retraction.
     Answers(RetractionName),
     /// Write the letter which says that an earlier answer may be wrong.
@@ -126,7 +134,13 @@ pub fn run(verb: &RetractionVerb, global: &GlobalOptions) -> Result<(), Failure>
                 return decide(caller, of, RetractionAction::Refuse).await;
             }
             RetractionVerb::Undo(of) => return decide(caller, of, RetractionAction::Undo).await,
-            RetractionVerb::Show(name) => find(caller, name).await?,
+            RetractionVerb::Show { name, accounts } => {
+                let state = find(caller, name).await?;
+                if let Some(file) = accounts {
+                    check_accounts(caller, &state.retraction, file)?;
+                }
+                state
+            }
             RetractionVerb::List { jurisdiction } => return list(caller, *jurisdiction).await,
             RetractionVerb::Answers(name) => return answers(caller, name).await,
             RetractionVerb::Letter {
@@ -161,16 +175,7 @@ async fn enter(caller: &Caller, options: &EnterRetraction) -> Result<RetractionS
     let (reason, clerk) = (options.reason.clone(), profile.name.clone());
     let mut retraction = Retraction::new(jurisdiction, filter, reason, clerk, now());
     if let Some(file) = &options.accounts {
-        let text = std::fs::read_to_string(file).map_err(|error| Failure::file(file, &error))?;
-        let key = pseudonym_key(profile, jurisdiction)?;
-        retraction.accounts = text
-            .trim_start_matches('\u{feff}')
-            .lines()
-            .filter(|line| !line.trim().is_empty())
-            .flat_map(all_spellings)
-            .flat_map(|account| key.all_pseudonyms(pseudonym(&key, &account)))
-            .map(|subject| AccountHash::of(&subject))
-            .collect();
+        retraction.accounts = read_accounts(caller, jurisdiction, file)?;
         // An empty list would mean all accounts.
         if !(1..=RETRACTED_ACCOUNTS).contains(&retraction.accounts.len()) {
             return Err(Failure::usage(
@@ -187,6 +192,38 @@ async fn enter(caller: &Caller, options: &EnterRetraction) -> Result<RetractionS
     let message = (home, retraction);
     let entered = caller.cluster.send(home, calls::ENTER_RETRACTION, &message);
     entered.await.or_fail("could not enter the retraction")
+}
+
+fn read_accounts(
+    caller: &Caller,
+    jurisdiction: Jurisdiction,
+    file: &Path,
+) -> Result<BTreeSet<AccountHash>, Failure> {
+    let text = std::fs::read_to_string(file).map_err(|error| Failure::file(file, &error))?;
+    let key = pseudonym_key(&caller.profile, jurisdiction)?;
+    Ok(text
+        .trim_start_matches('\u{feff}')
+        .lines()
+        .filter(|line| !line.trim().is_empty())
+        .flat_map(all_spellings)
+        .flat_map(|account| key.all_pseudonyms(pseudonym(&key, &account)))
+        .map(|subject| AccountHash::of(&subject))
+        .collect())
+}
+
+fn check_accounts(caller: &Caller, retraction: &Retraction, file: &Path) -> Result<(), Failure> {
+    let listed = read_accounts(caller, retraction.jurisdiction, file)?;
+    if !listed.is_empty() && listed == retraction.accounts {
+        return Ok(());
+    }
+    Err(Failure::refused(
+        "the accounts differ",
+        format!(
+            "the retraction does not name exactly the accounts in {}",
+            file.display()
+        ),
+        "have a reviewer refuse it, unless the file is wrong",
+    ))
 }
 
 async fn decide(

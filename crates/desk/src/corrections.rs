@@ -6,6 +6,7 @@ use std::time::Duration;
 use bailiwick_api::desk::{CorrectionTask, Nothing, OfRequest, Pending, RetractionCase};
 use bailiwick_casework::losses::has_result;
 use bailiwick_casework::retractions::{AnswerFacts, Retractions};
+use bailiwick_casework::same_case::refusing_places;
 use bailiwick_client::intake::find_request;
 use bailiwick_client::related::was_answered;
 use bailiwick_daemon::clock;
@@ -22,20 +23,47 @@ const TELL_WITHIN: Duration = Duration::from_secs(5 * 24 * 3600);
 const ANSWERS_AT_ONCE: usize = 100;
 
 impl Desk {
-    /// Adds a jurisdiction's retractions, and the tasks that they have caused.
-    pub(super) async fn add_retractions(
-        &self,
-        jurisdiction: Jurisdiction,
-        pending: &mut Pending,
-    ) -> Result<(), Problem> {
-        let retractions = Retractions::read(&self.cluster, jurisdiction).await?;
+    /// Adds the retractions of a clerk's jurisdictions, and the tasks that any retraction has caused there.
+    pub(super) async fn add_retractions(&self, places: &[Jurisdiction], pending: &mut Pending) {
+        let mut retractions = Retractions::default();
+        for place in places {
+            if !pending.missing.contains(place)
+                && !retractions.add_others(&self.cluster, &[*place]).await
+            {
+                pending.missing.push(*place);
+            }
+        }
         let cases = retractions
             .0
             .iter()
             .map(|state| RetractionCase::new(state, clock::now()));
         pending.retractions.extend(cases);
-        let Some(changed_at) = retractions.changed_at() else {
-            return Ok(());
+        let mut others = Vec::from_iter(self.pseudonym_keys().into_keys());
+        others.retain(|place| !places.contains(place));
+        let is_complete =
+            retractions.add_others(&self.cluster, &others).await && pending.missing.is_empty();
+        for place in places {
+            if pending.missing.contains(place) {
+                continue;
+            }
+            match self.corrections(*place, &retractions, is_complete).await {
+                Ok(tasks) => pending.corrections.extend(tasks),
+                Err(_) => pending.missing.push(*place),
+            }
+        }
+    }
+
+    /// Returns a jurisdiction's tasks. An answer is noted as unaffected only if `retractions` are complete.
+    async fn corrections(
+        &self,
+        jurisdiction: Jurisdiction,
+        retractions: &Retractions,
+        is_complete: bool,
+    ) -> Result<Vec<CorrectionTask>, Problem> {
+        let mut tasks = Vec::new();
+        // A vault's time is not signed, and one in the future would hide every later retraction.
+        let Some(changed_at) = retractions.changed_at().map(|at| at.min(clock::now())) else {
+            return Ok(tasks);
         };
         let stored = retractions
             .0
@@ -64,16 +92,24 @@ impl Desk {
             let task = view?
                 .filter(|view| has_result(view) || was_answered(view))
                 .and_then(|view| {
-                    let at = retractions.outdated_at(&view, answer)?;
+                    let policies = self.policies.values().map(|file| &file.policy);
+                    let refusing = refusing_places(policies, &view);
+                    let mut relevant = retractions.clone();
+                    relevant.0.retain(|state| {
+                        let place = state.retraction.jurisdiction;
+                        place == jurisdiction || !refusing.contains(&place)
+                    });
+                    let at = relevant.outdated_at(&view, answer)?;
                     (corrected_at < Some(at))
                         .then(|| CorrectionTask::new(&view, at.plus(TELL_WITHIN)))
                 });
             match task {
-                Some(task) => pending.corrections.push(task),
-                None => self.note_corrected(request, changed_at).await?,
+                Some(task) => tasks.push(task),
+                None if is_complete => self.note_corrected(request, changed_at).await?,
+                None => {}
             }
         }
-        Ok(())
+        Ok(tasks)
     }
 
     async fn note_corrected(&self, request: RequestKey, at: Timestamp) -> Result<(), Problem> {
@@ -90,12 +126,9 @@ pub(super) async fn mark_sent(
 ) -> Result<Nothing, Problem> {
     desk.home_shard(asked.jurisdiction).await?;
     let request = (asked.jurisdiction, asked.request);
-    let changed_at = Retractions::read(&desk.cluster, asked.jurisdiction)
-        .await?
-        .changed_at();
-    let at = changed_at
-        .filter(|_| desk.inbox.sent(request).is_some())
-        .ok_or_else(|| Problem::missing("request", "no correction of its answer is due"))?;
-    desk.note_corrected(request, at).await?;
+    if desk.inbox.sent(request).is_none() {
+        return Err(Problem::missing("request", "no answer to it has been sent"));
+    }
+    desk.note_corrected(request, clock::now()).await?;
     Ok(Nothing {})
 }

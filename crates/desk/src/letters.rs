@@ -13,6 +13,7 @@ use bailiwick_api::desk::{LetterKind, LetterPart, LetterText, OfArrival, OfReque
 use bailiwick_casework::gate::{Ask, Notes, Statement, say};
 use bailiwick_casework::holds::coverage::Preserved;
 use bailiwick_casework::letter::{Content, Draft, Form};
+use bailiwick_casework::losses::has_result;
 use bailiwick_casework::sources::{LetterFacts, Sources};
 use bailiwick_casework::standing::{Cause, MissingPart, Obstacle, PartStanding};
 use bailiwick_client::holds::read_holds;
@@ -57,7 +58,10 @@ pub(super) async fn correction(desk: Call<Desk>, asked: OfRequest) -> Result<Let
     let order = desk.order_said(asked).await?;
     let policies: Vec<&Policy> = desk.policies.values().map(|file| &file.policy).collect();
     let sources = desk.sources(&policies, &order);
-    let known = Box::pin(read_facts(&desk, &sources, asked)).await?;
+    let mut known = Box::pin(read_facts(&desk, &sources, asked)).await?;
+    if desk.inbox.sent((asked.jurisdiction, view.id)).is_some() && has_result(&view) {
+        known.facts.sent.push(view.id);
+    }
     let language = desk.letter_language(None, &order, &view)?;
     let heading = desk.heading(&view);
     let statement = say(&known.facts, Ask::Correction(&heading, language, &view));

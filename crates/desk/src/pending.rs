@@ -45,16 +45,7 @@ pub(super) async fn read(desk: Call<Desk>, _: Nothing) -> Result<Pending, Proble
     let urgent = cases::list(&desk.cluster, &as_clerk, Listing::Urgent, cases::case).await;
     pending.holds = urgent.holds;
     pending.missing = urgent.missing;
-    for jurisdiction in &as_clerk {
-        if !pending.missing.contains(jurisdiction)
-            && desk
-                .add_retractions(*jurisdiction, &mut pending)
-                .await
-                .is_err()
-        {
-            pending.missing.push(*jurisdiction);
-        }
-    }
+    desk.add_retractions(&as_clerk, &mut pending).await;
     let viewer = Viewer::clerk(desk.reach(&desk.caller, Post::Clerk)?);
     let open = desk.open_cases(&viewer, []).cases;
     pending.notices = open

@@ -137,7 +137,8 @@ impl Answer {
         answer.set_thefts(declared, view);
         answer.cover.may_lack_records |= hides_numbers;
         let retractions = Retractions::for_answer(cluster, view, answer.is_found).await?;
-        answer.cover.has_retractions = retractions.must_mention(view);
+        answer.cover.has_retractions =
+            retractions.must_mention(view) || answer.is_found && retractions.hide_records();
         let inquiry = answer.inquiry(view);
         answer.cover.losses = inquiry
             .losses(cluster, view.request.jurisdiction)

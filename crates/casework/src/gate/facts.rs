@@ -37,6 +37,8 @@ pub struct Facts {
     pub outdated: Vec<RequestId>,
     /// Those of `requests` whose result must say that it leaves out retracted records.
     pub with_retractions: Vec<RequestId>,
+    /// Those of `requests` whose result a desk knows to have been sent.
+    pub sent: Vec<RequestId>,
     /// The lead of the order's accounts, unless it names none.
     pub lead: Option<Jurisdiction>,
     /// The lead of the order's searches, if it has any.
@@ -229,8 +231,8 @@ impl Facts {
 
     /// Checks that a request has a result which the authority may have been told.
     pub(super) fn check_answered(&self, view: &RequestView) -> Result<(), Obstacle> {
-        self.check_heard(view)?;
-        if !is_released(view) {
+        if !is_released(view) && !self.sent.contains(&view.id) {
+            self.check_heard(view)?;
             self.check_cleared(view)?;
         }
         Ok(())
@@ -281,18 +283,19 @@ impl Facts {
             let part = outline.parts.iter().find(|part| part.request == view.id)?;
             Some(part.status.clone()).filter(|_| !part.is_unmentioned)
         });
-        let only_denies = |part: &&mut Part| match &part.status {
+        let only_denies = |part: &Part| match &part.status {
             Status::Searched(report) => report.matches.values().all(|found| found.accounts == 0),
             _ => part.has_no_records(),
         };
         let unknown = self.notes.is_none().then_some(Status::Open);
         let withheld = refusal.or(unknown);
-        for part in outline.parts.iter_mut().filter(only_denies) {
-            let outdated = self
-                .outdated
-                .contains(&part.request)
-                .then_some(Status::Open);
-            if let Some(status) = withheld.clone().or(outdated) {
+        for part in &mut outline.parts {
+            let denies = only_denies(part);
+            // Outdated records are withheld when their package is made.
+            let is_outdated = self.outdated.contains(&part.request)
+                && (denies || matches!(part.status, Status::Searched(_)));
+            let withheld = withheld.clone().filter(|_| denies);
+            if let Some(status) = withheld.or(is_outdated.then_some(Status::Open)) {
                 part.status = status;
                 (part.searched_at, part.last_address) = (None, None);
                 part.retention.clear();

@@ -196,6 +196,18 @@ fn a_correction_has_the_same_words_with_and_without_records() {
             assert!(correct(unanswered).is_err(), "{unanswered:?}");
         }
     }
+    // A denial may have been sent before the order needed its lead.
+    let (views, heading) = ([part("FR", NoData)], heading());
+    let mut facts = facts(&views);
+    let correct = |facts: &Facts| {
+        say(
+            facts,
+            Ask::Correction(&heading, Language::English, &views[0]),
+        )
+    };
+    assert_eq!(correct(&facts), Err(Obstacle::Lead(code("DE"))));
+    facts.sent = vec![views[0].id];
+    assert!(correct(&facts).is_ok());
 }
 
 #[test]
