@@ -225,7 +225,8 @@ fn a_typed_order_with_a_lead_and_a_further_part_counts_once() {
         let mut parts = [1, 2].map(|number| {
             let mut ticket = ticket(TicketPriority::Routine);
             (ticket.order, ticket.signature) = (Digest([number; 32]), None);
-            let request = world.request(number, number);
+            let mut request = world.request(number, number);
+            request.reference = "one case".to_owned();
             let id = request.id();
             let order = Box::new(world.order_of(request, Some(ticket)));
             world.by("intake-1", CommandBody::Enter(Entry::Order(order)));
