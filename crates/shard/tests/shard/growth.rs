@@ -408,11 +408,9 @@ impl Model {
         };
         let partition = known.route(&record.subject, record.category, record.minute);
         let number = record.subject.0[0];
-        if self
-            .deleted
-            .get(&number)
-            .is_none_or(|last| *last < record.minute)
-        {
+        // The policy also keeps an address that arrives after its account's deletion.
+        let deleted = self.deleted.get(&number);
+        if record.category == Category::Ip || deleted.is_none_or(|last| *last < record.minute) {
             self.stored.insert((partition, record.record), number);
         }
         let group = self.groups.joined(partition);

@@ -6,11 +6,11 @@ use bailiwick_envelope::ending::{Ending, EndingKind};
 use bailiwick_envelope::hold::HoldAction;
 use bailiwick_envelope::numbers::NumberEnd;
 use bailiwick_shard::outcome::ERASED;
-use bailiwick_shard::{CommandBody, ENDINGS_A_DAY, Feature, query};
+use bailiwick_shard::{CommandBody, ENDINGS_A_DAY, Feature, Outcome, query};
 use bailiwick_types::Category;
 
 use crate::compat::version_before;
-use crate::deletions::{purge, send};
+use crate::deletions::purge;
 use crate::holds::{agree, order, place};
 use crate::number_order::{delete, event_time, report, report_all, store, tag, time};
 use crate::numbers::{ago, ready, selected, spans, window};
@@ -32,6 +32,22 @@ fn record(world: &mut World, subject_number: u8, category: Category, days: u32) 
         category,
         ciphertext: vec![1; SealedRecord::ciphertext_length(category)],
         ..world.record(subject_number, ago(days))
+    }
+}
+
+/// Sends records as a current edge does, whose ids are looked up in earlier key periods too. Returns the
+/// flagged indices of those that are not reported as stored.
+fn send(world: &mut World, records: Vec<SealedRecord>) -> Vec<u16> {
+    let session = world.open("edge-1", world.history.len() as u8);
+    let body = CommandBody::AppendRanked {
+        contents: vec![0; 4 * records.len()].into(),
+        block: session.block(world.now, records).to_wire().into(),
+        numbers: Vec::new(),
+        ranks: Vec::new(),
+    };
+    match world.by("edge-1", body) {
+        Outcome::BlockStored(stored) => stored.duplicates,
+        other => panic!("{other:?}"),
     }
 }
 
@@ -124,8 +140,10 @@ fn a_request_keeps_a_late_record_at_once() {
     let mut world = ready();
     delete(&mut world, time(35, 0), false);
     purge(&mut world);
-    let mut request = world.request(1, 1);
+    let policy = query::policy(&world.store).unwrap().unwrap().digest;
+    let mut request = world.request(1, 2);
     request.scope = window(50, 0);
+    (request.forum_policy, request.custody_policy) = (policy, policy);
     store(&mut world, None, time(1, 0));
     world.submit(&request);
     store(&mut world, None, time(40, 0));
