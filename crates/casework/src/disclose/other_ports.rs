@@ -39,7 +39,9 @@ pub(super) fn remove<'a>(
     for search in &mut cover.addresses {
         for account in std::mem::take(&mut search.accounts) {
             let is_opened = opened.contains(account.as_str()) || opens_all_matches(search.address);
-            if is_opened && search.rules_out(&account, records) {
+            // An unreadable login may have the ordered port too.
+            let is_complete = is_opened && cover.unreadable_records == 0;
+            if is_complete && search.rules_out(&account, records) {
                 let logins: Vec<AddressUse> = records
                     .iter()
                     .filter(|record| search.is_login_of(&account, record))

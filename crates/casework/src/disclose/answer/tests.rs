@@ -407,6 +407,8 @@ fn a_file_that_lacks_a_login_rules_nobody_out() {
         refused.why.contains("lacks some of the request's logins"),
         "{refused}"
     );
+    let [_, _, letter] = texts(&answer, &Kept::mark_unreadable(text, 1));
+    assert!(letter.contains("neighbour"), "{letter}");
 }
 
 #[test]
