@@ -92,6 +92,7 @@ fn due_records_go_in_steps_and_their_neighbours_stay_proven() {
     // Two thirds of the records are IP addresses, which are due after a year. Phone numbers are due
     // after two.
     world.now = START.plus(DAY * 366);
+    world.catch_up();
     let due = query::retention(&world.store, world.now).unwrap();
     assert_eq!((due.unswept, due.due_since.is_some()), (18, true));
     // The hold and the request ended long ago, so they no longer protect any records.
