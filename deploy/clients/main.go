@@ -40,7 +40,7 @@ func main() {
 
 	// NewNullableString(nil) says that the account no longer has a number.
 	number := edge.NewNullableString(edge.PtrString("+4915112345670"))
-	rows := edge.NewPutNumbers([]edge.NumberInput{*edge.NewNumberInput("account-4713", "DE", *number, time.Now())})
+	rows := edge.NewPutNumbers([]edge.NumberInput{*edge.NewNumberInput("account-4713", *number, "DE", time.Now())})
 	fmt.Println(reply(api.PutNumbers(background).PutNumbers(*rows).Execute()).Results[0].Status)
 
 	login := edge.NewIpRecord("account-4713", *edge.NewIpInput("192.0.2.7", "login", time.Now(), "tcp"))
