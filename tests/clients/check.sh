@@ -76,7 +76,7 @@ expect "accepted stored accepted" python python/main.py
 expect "accepted stored" node typescript/built/main.js
 expect "accepted stored" go/main
 for account in account-4713 account-4714; do
-    "$program" --profile bailiwick-dev/profiles/intake-1.toml --output json record list --subject $account >records.json
+    "$program" --profile bailiwick-dev/profiles/intake-1.toml --output json record list --jurisdiction DE --subject $account >records.json
     for kind in phone ip; do
         grep -q "\"$kind\"" records.json || { echo "clients: $account has no record of the kind $kind" >&2 && exit 1; }
     done
