@@ -39,7 +39,7 @@ fn store(world: &mut World, number: u8, days: u32) -> Vec<SealedRecord> {
 }
 
 /// Sends records in a new session, and returns the flagged indices of those that were dropped.
-fn send(world: &mut World, records: Vec<SealedRecord>) -> Vec<u16> {
+pub fn send(world: &mut World, records: Vec<SealedRecord>) -> Vec<u16> {
     let mut session = world.open("edge-1", world.history.len() as u8);
     world.append(&mut session, records)
 }
