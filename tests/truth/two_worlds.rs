@@ -118,10 +118,10 @@ impl Case<'_> {
         Ok(())
     }
 
-    fn enter_typed(&mut self) -> Result<()> {
+    fn enter_typed(&mut self, authority: &str) -> Result<()> {
         let mut mila = Browser::sign_in(self.cluster.console_port(), "mila")?;
         self.path = mila.drop_original(&format!("An invented order, {}", self.name))?;
-        mila.submit(&self.path, "", &[("authority", "amtsgericht-berlin")])?;
+        mila.submit(&self.path, "", &[("authority", authority)])?;
         let issued = iso(self.cluster.clock.now());
         let fields = [
             ("officer", "not-listed"),
@@ -197,10 +197,11 @@ impl Case<'_> {
         Ok(())
     }
 
-    /// Has the court deny its order, and e-mails the refusal. Returns whether a clerk was offered an e-mail
+    /// Has the authority deny its order, and e-mails the refusal. Returns whether a clerk was offered an e-mail
     /// before that, the words of the e-mail, and the number of PDFs in its archive.
     fn refuse_by_mail(&mut self) -> Result<(bool, Vec<String>, usize)> {
-        self.enter_typed()?;
+        // The register has an e-mail address only for the prosecutors.
+        self.enter_typed("staatsanwaltschaft-berlin")?;
         self.settle(&["incomplete"])?;
         let mut mila = self.page("mila")?;
         let (page, action) = (format!("{}/case", self.path), format!("{}/mail", self.path));
@@ -229,7 +230,7 @@ impl Case<'_> {
     /// Takes the order to its end, or until it is cleared.
     fn play(&mut self, fate: Fate) -> Result<()> {
         if self.way == Way::Console {
-            self.enter_typed()?;
+            self.enter_typed("amtsgericht-berlin")?;
             self.settle(&["incomplete"])?;
             self.state("mila", "transcribed")?;
             if fate == Fate::Doubtful {
