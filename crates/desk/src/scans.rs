@@ -276,7 +276,7 @@ mod tests {
         let ticket = OrderTicket {
             forum: plain.jurisdiction(),
             instrument: name("european-production-order"),
-            authority: name("amtsgericht-berlin"),
+            authority: name("tribunal-paris"),
             officer: name("not-listed"),
             order: Digest([5; 32]),
             priority: TicketPriority::Routine,
