@@ -72,7 +72,7 @@ async fn routine_orders_take_few_clicks() -> anyhow::Result<()> {
 async fn orders_in_two_jurisdictions_take_few_clicks() -> anyhow::Result<()> {
     let mut team = Team::start(&["--search-abroad"]).await?;
     let mut orders = [
-        (Order::for_user_abroad(), 37),
+        (Order::for_user_abroad(), 36),
         (Order::by_phone_number(2), 71),
     ];
     for (order, _) in &mut orders {

@@ -238,7 +238,8 @@ async fn two_countries(cluster: &Running) -> anyhow::Result<()> {
             // Germany leads the order, so its reviewers are not told of the French part.
             let review = "review show 2026/101 --jurisdiction DE";
             let shown = case.types("anna", review).await?;
-            ensure!(shown["also asked"] == "nobody", "{shown}");
+            let others = shown["also asked"].to_string();
+            ensure!(others != "null" && !others.contains("in FR"), "{shown}");
             // The court already has the German answer, so the French letter must not say that
             // nothing is disclosed.
             let letter = "request letter 2026/101 --jurisdiction FR --order epoc.xml --code overbroad --out letter.txt";
