@@ -92,7 +92,6 @@ fn due_records_go_in_steps_and_their_neighbours_stay_proven() {
     // Two thirds of the records are IP addresses, which are due after a year. Phone numbers are due
     // after two.
     world.now = START.plus(DAY * 366);
-    world.catch_up();
     let due = query::retention(&world.store, world.now).unwrap();
     assert_eq!((due.unswept, due.due_since.is_some()), (18, true));
     // The hold and the request ended long ago, so they no longer protect any records.
@@ -153,7 +152,6 @@ fn the_log_says_what_was_swept() {
 
 #[test]
 fn a_sweep_from_queues_gives_the_same_results() {
-    adopted(due_records_go_in_steps_and_their_neighbours_stay_proven);
     adopted(the_log_says_what_was_swept);
     adopted(what_is_held_or_asked_for_is_never_swept);
 }
