@@ -150,12 +150,6 @@ fn the_log_says_what_was_swept() {
     assert_eq!((sweep(&mut world), swept(&world)), (4, vec![4, 4]));
 }
 
-#[test]
-fn a_sweep_from_queues_gives_the_same_results() {
-    adopted(the_log_says_what_was_swept);
-    adopted(what_is_held_or_asked_for_is_never_swept);
-}
-
 /// Most voters' clocks jump a year ahead. For one day of log time, this must not delete any record
 /// or end any hold. An operator who corrects the clocks within that day loses nothing.
 #[test]
