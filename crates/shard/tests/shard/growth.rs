@@ -10,7 +10,7 @@ use bailiwick_envelope::proposal::Change;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::theft::Sender;
 use bailiwick_shard::rejection::{PartitionRejection, SignerRejection};
-use bailiwick_shard::{CommandBody, ERASURES_A_DAY, Outcome, Rejection, query};
+use bailiwick_shard::{CommandBody, ERASURES_A_DAY, Feature, Outcome, Rejection, query};
 use bailiwick_types::{Category, Minute, RecordId, Role, SubjectPseudonym};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -408,9 +408,12 @@ impl Model {
         };
         let partition = known.route(&record.subject, record.category, record.minute);
         let number = record.subject.0[0];
-        // The policy also keeps an address that arrives after its account's deletion.
+        // The policy also keeps an address that arrives after its account's deletion. The added groups of
+        // this test adopt no version, so they still drop it.
+        let adopted = query::adopted_version(&self.groups.joined(partition).store).unwrap();
+        let is_kept_late = record.category == Category::Ip && Feature::LateRecords.is_in(adopted);
         let deleted = self.deleted.get(&number);
-        if record.category == Category::Ip || deleted.is_none_or(|last| *last < record.minute) {
+        if is_kept_late || deleted.is_none_or(|last| *last < record.minute) {
             self.stored.insert((partition, record.record), number);
         }
         let group = self.groups.joined(partition);
