@@ -207,7 +207,7 @@ fn page_of(path: &str) -> String {
     match parts[..] {
         [
             "",
-            of @ ("cases" | "requests" | "holds" | "changes"),
+            of @ ("cases" | "requests" | "holds" | "changes" | "retractions"),
             jurisdiction,
             id,
             ..,
