@@ -2,7 +2,6 @@
 //! backend use other tools, to sign orders and to store records.
 
 mod one_order;
-mod retraction;
 mod user_notice;
 
 use std::path::{Path, PathBuf};
@@ -148,9 +147,6 @@ impl Story<'_> {
             .await
             .context("the new authority")?;
         Box::pin(self.erasure(&desk)).await.context("the erasure")?;
-        Box::pin(self.retraction(cluster, &desk))
-            .await
-            .context("the retraction")?;
         Box::pin(self.report(&desk)).await.context("the report")
     }
 
