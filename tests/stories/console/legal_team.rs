@@ -2,6 +2,7 @@
 //! backend use other tools, to sign orders and to store records.
 
 mod one_order;
+mod retraction;
 mod user_notice;
 
 use std::path::{Path, PathBuf};
@@ -147,7 +148,10 @@ impl Story<'_> {
             .await
             .context("the new authority")?;
         Box::pin(self.erasure(&desk)).await.context("the erasure")?;
-        Box::pin(self.report(&desk)).await.context("the report")
+        Box::pin(self.report(&desk)).await.context("the report")?;
+        Box::pin(self.retraction(cluster, &desk))
+            .await
+            .context("the retraction")
     }
 
     /// The police ask for records to be preserved, and the clerk corrects the hold. A reviewer agrees and later extends the hold, and

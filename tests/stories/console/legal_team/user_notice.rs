@@ -19,8 +19,8 @@ use super::super::mailed::FILL_IN;
 use super::super::{ADDRESSES, Story, said};
 use super::{Court, ERRORS, STATE, page_of};
 
-const ACCOUNT: &str = "example-told";
-const REFERENCE: &str = "26/0808";
+pub(super) const ACCOUNT: &str = "example-told";
+pub(super) const REFERENCE: &str = "26/0808";
 const TO_NOTICE: &str = "main a[href$='/notice']";
 const CONFIRM: &str = "form[action$='/notice'] button";
 const EXTEND: &str = "form:has(#basis) button";

@@ -1,0 +1,70 @@
+//! Reviewers agree to a retraction with their passkeys, and the clerk tells the court that an answer may
+//! be wrong.
+
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use bailiwick_devcluster::layout::INTAKE;
+use bailiwick_tests::development::Development;
+use serde_json::json;
+
+use super::super::{ADDRESSES, Story, said};
+use super::STATE;
+use super::user_notice::{ACCOUNT, REFERENCE};
+
+const RETRACTION: &str = "main a[href*='/retractions/FR/']";
+const CORRECTION: &str = "main a[href*='/corrections/FR/']";
+
+impl Story<'_> {
+    /// Retracts the records of the account whose answer has been sent.
+    pub(super) async fn retraction(
+        &mut self,
+        cluster: &Development,
+        desk: &str,
+    ) -> anyhow::Result<()> {
+        let accounts = cluster.layout.root().join("wrong-accounts.txt");
+        std::fs::write(&accounts, ACCOUNT)?;
+        let [profile, accounts] =
+            [cluster.layout.profile(INTAKE), accounts].map(|path| path.display().to_string());
+        let now = bailiwick_client::now();
+        let (from, until) = (now.minus(Duration::from_secs(7200)), now);
+        let command = format!(
+            "retraction enter --stored-from {from} --stored-until {until} --jurisdiction FR"
+        );
+        let options = [
+            "--accounts",
+            &accounts,
+            "--reason",
+            "A join was wrong",
+            "--profile",
+            &profile,
+        ];
+        let entered = said(command.split(' ').chain(options)).await?;
+        ensure!(entered["records"] != "0", "{entered}");
+
+        for (reviewer, state) in [("anna", "Waiting for reviewers"), ("dora", "In effect")] {
+            self.open_home(reviewer, desk).await?;
+            self.click(RETRACTION).await?;
+            self.browser.find("button[value='places']").await?;
+            self.inspect("retraction for a reviewer").await?;
+            self.click("button[value='places']").await?;
+            self.sign_here().await?;
+            self.is_in(STATE, state).await?;
+        }
+
+        self.browser.open(desk).await?;
+        self.browser.find(CORRECTION).await?;
+        ensure!(self.corrections().await? == 1, "other answers are in doubt");
+        self.submit(CORRECTION).await?;
+        self.is_in("main", REFERENCE).await?;
+        self.inspect("correction of an answer").await?;
+        self.submit("form[action$='/sent'] button").await?;
+        ensure!(self.corrections().await? == 0, "the task is still open");
+        Ok(())
+    }
+
+    async fn corrections(&self) -> anyhow::Result<usize> {
+        let links = self.browser.script(ADDRESSES, json!([CORRECTION])).await?;
+        Ok(links.as_array().context("addresses")?.len())
+    }
+}
