@@ -15,6 +15,7 @@ use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::signers::{Grant, Right};
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::TicketPriority;
+use bailiwick_policy::vocabulary::IssuerKind;
 use bailiwick_shard::rejection::DecisionRejection;
 use bailiwick_shard::{
     CommandBody, CommandVersion, Entry, Feature, OrderWithFiles, Outcome, RequestState as State,
@@ -24,10 +25,9 @@ use bailiwick_types::{Category, Digest, RequestId, Role};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
-use crate::changes::{change, enrolment, entry};
 use crate::compat::version_before;
 use crate::holds;
-use crate::orders::{person, ticket};
+use crate::orders::{person, stock_among, ticket};
 use crate::searches::{record, send};
 use crate::signed::{staff, trust};
 use crate::world::*;
@@ -344,13 +344,13 @@ fn the_two_worlds_differ_where_an_empty_request_ends_at_its_entry() {
 
 /// Returns a shard in which a court may ask for holds, with or without the target's records.
 fn shard_for_holds(version: CommandVersion, has_records: bool) -> World {
-    let mut world = World::governed();
-    let enrolled = enrolment(&world, &entry("tribunal-paris", "martin"));
-    world.now = change(&mut world, &enrolled);
-    world.by("vault-1", CommandBody::Settle);
+    let mut world = World::blank();
+    world.genesis();
+    world.by("operator", CommandBody::StatePolicy(policy(1, 365)));
+    let mut world = stock_among(world, &[("tribunal-paris", IssuerKind::Judge)]);
     world.adopt_version(version);
     world.by("vault-1", CommandBody::OpenReportPeriod);
-    let mut session = world.open("edge-1", 1);
+    let mut session = world.open("edge-1", 2);
     let records = world.records_of(if has_records { TARGET } else { 1 }, 2);
     world.append(&mut session, records);
     world
