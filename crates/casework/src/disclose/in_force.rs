@@ -130,18 +130,17 @@ fn in_force(
         });
         let mut shown = Vec::new();
         for minute in numbers.chunk_by(|(a, _), (b, _)| a.label.minute == b.label.minute) {
-            let last_sound = minute
-                .iter()
-                .rfind(|(record, _)| !suspects.contains(&record.index));
             shown.extend(minute.iter().copied().filter(|(record, phone)| {
                 let Some(window) = carried_into(record) else {
                     return true;
                 };
                 let end = spans.of(&record.label).map(|span| span.end);
-                let is_last = last_sound.is_none_or(|(_, last)| {
-                    phone.digits == last.digits || phone.confirmed_at >= last.confirmed_at
+                let is_replaced = minute.iter().any(|(other, later)| {
+                    phone.confirmed_at < later.confirmed_at
+                        && phone.digits != later.digits
+                        && !suspects.contains(&other.index)
                 });
-                is_last && !matches!(end, Some(NumberEnd::At(end)) if end < window)
+                !is_replaced && !matches!(end, Some(NumberEnd::At(end)) if end < window)
             }));
         }
         found.extend(runs(&shown, spans, suspects));
@@ -308,6 +307,19 @@ mod tests {
             after_theft[1],
             (1, span(2, NumberEnd::NotBefore(Minute(5))))
         );
+    }
+
+    /// The vaults cannot compare concealed numbers, so they give only lower bounds.
+    #[test]
+    fn a_number_replaced_and_taken_again_in_a_minute_before_the_window_is_shown_once() {
+        let unsure = NumberEnd::NotBefore(Minute(5));
+        let records = [
+            ("1", 327, 5, unsure),
+            ("2", 329, 5, unsure),
+            ("3", 331, 5, unsure),
+            ("2", 333, 5, NumberEnd::Open),
+        ];
+        assert_eq!(shown(&records), [(3, span(5, NumberEnd::Open))]);
     }
 
     #[test]
