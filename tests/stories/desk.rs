@@ -279,8 +279,10 @@ async fn entered_where_the_records_are(cluster: &Running) -> anyhow::Result<()> 
     enter_signed(cluster, &order, Vec::new()).await?;
     let anna = cluster.stage.cluster("anna").map_err(failed)?;
     let typed = "CASE 2026-0815".parse()?;
-    let found = find_request(&anna, &typed, None, Some(home())).await?;
-    ensure!(found.0.as_str() == "DE", "{found:?}");
+    // France leads the order, so it has a request without records too.
+    let lead = find_request(&anna, &typed, Some(home()), None).await?;
+    let found = find_request(&anna, &typed, Some("DE".parse()?), None).await?;
+    ensure!(found.0.as_str() == "DE" && found.1 != lead.1, "{found:?}");
     let id = found.1.into();
     let same = find_request(&anna, &id, None, Some(home())).await?;
     ensure!(same == found, "{same:?}");
