@@ -233,12 +233,7 @@ impl Sources<'_> {
         let silent = omissions.silent.iter();
         parts.extend(silent.map(|place| PartStanding::missing(*place, false)));
         let standing = standing(&whereabouts, &parts, false);
-        // The policies alone decide whether the letter is partial, so its heading shows no records.
-        for policy in self.policies {
-            if !policy.reach().forums.contains(&view.request.forum) {
-                left_out.remove(&policy.jurisdiction());
-            }
-        }
+        // A jurisdiction that refuses the order stays left out, because it may have records too.
         if order.targets.is_empty() {
             left_out.extend(self.accepting(view));
         } else if requests

@@ -153,11 +153,9 @@ impl Desk {
     pub(super) fn notes(&self, id: Digest, case: &Case, views: &[RequestView]) -> Notes {
         let mut standing = case.standing();
         standing.add_taken_back(&case.taken_back(views));
-        let places = &case.mail.versions.whereabouts;
         Notes {
             missing: standing.missing().to_vec(),
-            // A jurisdiction that refuses the order can be left out only if it has records.
-            left_out: &places.left_out - &places.refusing,
+            left_out: case.mail.versions.whereabouts.left_out.clone(),
             contradiction: None,
             has_unread_mail: self.inbox.is_held_by_mail(id),
         }

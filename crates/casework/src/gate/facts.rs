@@ -57,7 +57,7 @@ pub struct Facts {
 pub struct Notes {
     /// The requests that have yet to be entered.
     pub missing: Vec<MissingPart>,
-    /// The jurisdictions that accept the order, and that the statement does not answer for.
+    /// The jurisdictions that the statement does not answer for.
     pub left_out: BTreeSet<Jurisdiction>,
     /// Why a denial would be false, if a search or a look-up has shown that.
     pub contradiction: Option<Obstacle>,
