@@ -23,11 +23,12 @@ const PAGES: [&str; 11] = [
     "runbooks.md",
 ];
 
-const OTHER_PROGRAMS: [&str; 6] = [
+const OTHER_PROGRAMS: [&str; 7] = [
     "cargo ",
     "curl ",
     "docker build ",
     "journalctl ",
+    "openapi-generator-cli ",
     "pip install ",
     "systemctl ",
 ];
