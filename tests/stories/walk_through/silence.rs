@@ -316,11 +316,12 @@ async fn with_records_abroad(cluster: &Running) -> anyhow::Result<()> {
     abroad.settle(&["US"]).await?;
     ensure!(abroad.is_final(&entered).await?);
     let whole = "request letter 2026/193 --order order-signed.json --whole-order --jurisdiction DE --language en";
-    abroad
-        .case
+    let signed = [("order-signed.json", abroad.case.text("order-signed.json")?)];
+    let colleague = Case::open(cluster, "2026/193", &signed)?;
+    colleague
         .types(INTAKE, &format!("{whole} --out part.pdf"))
         .await?;
-    let by_command = std::fs::read(abroad.case.folder().join("part.pdf"))?;
+    let by_command = std::fs::read(colleague.folder().join("part.pdf"))?;
     for letter in [by_command, printed(&abroad.outline().await?)] {
         let letter = text(&letter)?;
         ensure!(
