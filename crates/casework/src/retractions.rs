@@ -226,7 +226,11 @@ mod tests {
 
     /// Returns a request that was entered on this day, about one kind of record of days 1 to 5.
     fn entered(on: u64, kind: Category) -> RequestView {
-        let mut view = request("DE".parse().unwrap(), "ada", RequestState::Delivered);
+        let mut view = request(
+            "DE".parse().expect("a code"),
+            "ada",
+            RequestState::Delivered,
+        );
         let line = &mut view.request.scope[0];
         (line.from, line.to) = (day(1).minute(), day(5).minute());
         line.categories = vec![kind];
@@ -241,7 +245,7 @@ mod tests {
     fn retracted(kind: Category, accounts: &[SubjectPseudonym]) -> Retractions {
         let mut filter = RecordFilter::new(day(10), day(11));
         filter.kinds = [kind].into();
-        let (place, reason) = ("DE".parse().unwrap(), "a faulty export".to_owned());
+        let (place, reason) = ("DE".parse().expect("a code"), "a faulty export".to_owned());
         let mut retraction = Retraction::new(place, filter, reason, name("clerk"), day(19));
         retraction.accounts = accounts.iter().map(AccountHash::of).collect();
         let mut state = RetractionState::new(retraction, RetractedCount::default());
@@ -294,7 +298,7 @@ mod tests {
     #[test]
     fn a_retraction_abroad_is_mentioned_and_only_its_undoing_outdates() {
         let mut abroad = retracted(Category::Ip, &[SubjectPseudonym([9; 16])]);
-        abroad.0[0].retraction.jurisdiction = "FR".parse().unwrap();
+        abroad.0[0].retraction.jurisdiction = "FR".parse().expect("a code");
         let [earlier, later] = [15, 21].map(|on| entered(on, Category::Ip));
         assert!(abroad.must_mention(&later));
         assert_eq!(abroad.outdated_at(&earlier, AnswerFacts::default()), None);
