@@ -27,7 +27,7 @@ use crate::profile::Profile;
 use crate::reading::wait_for_reading;
 use crate::retractions::{AnswerFacts, Retractions};
 use crate::same_case::{may_share_order, refusing_places, silent_places};
-use crate::standing::{Obstacle, PartStanding, Standing, standing};
+use crate::standing::{Cause, Obstacle, PartStanding, Standing, standing};
 use crate::whole_order::{DoubtfulEvents, OrderRequest, find_whereabouts, look_up};
 
 type Keys<'a> = BTreeMap<Jurisdiction, &'a PseudonymKey>;
@@ -233,7 +233,17 @@ impl Sources<'_> {
         let silent = omissions.silent.iter();
         parts.extend(silent.map(|place| PartStanding::missing(*place, false)));
         let standing = standing(&whereabouts, &parts, false);
-        // A jurisdiction that refuses the order stays left out, because it may have records too.
+        // A jurisdiction that refuses the order makes the result partial only if it has records.
+        for policy in self.policies {
+            let place = policy.jurisdiction();
+            let has_records = standing
+                .left_out()
+                .iter()
+                .any(|part| part.jurisdiction == place && matches!(part.cause, Cause::Records));
+            if !has_records && !policy.reach().forums.contains(&view.request.forum) {
+                left_out.remove(&place);
+            }
+        }
         if order.targets.is_empty() {
             left_out.extend(self.accepting(view));
         } else if requests
