@@ -9,6 +9,7 @@
 //! target_line     an address with its port and time, as courts write it
 //! time_zone       the zones of an order's times
 //! plan            deciding which searches, requests and holds to enter, and where
+//! entry_plan      all requests of one entry, and the periods into which they are divided
 //! entry           turning an order into a request
 //! submission      entering that request at the vaults
 //! entered_before  recognising an order that was entered already
@@ -59,6 +60,7 @@ pub mod disclose;
 pub mod display_name;
 pub mod entered_before;
 pub mod entry;
+pub mod entry_plan;
 pub mod erasure;
 pub mod files;
 pub mod form_times;

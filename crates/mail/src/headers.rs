@@ -115,11 +115,21 @@ impl<'a> Headers<'a> {
                         .starts_with(b"failed")
             })
         };
-        let is_report = self.all("content-type").any(|value| {
-            value.trim().starts_with("multipart/report") && value.contains("delivery-status")
-        });
+        let is_report = self.is_report_of("delivery-status");
         self.all("x-failed-recipients").next().is_some()
             || (is_report && self.body.split(|byte| *byte == b'\n').any(says_failed))
+    }
+
+    /// Returns whether the e-mail reports a delay, a delivery, or that another e-mail has been displayed.
+    pub(crate) fn is_harmless_report(&self) -> bool {
+        !self.is_bounce()
+            && (self.is_report_of("delivery-status")
+                || self.is_report_of("disposition-notification"))
+    }
+
+    fn is_report_of(&self, kind: &str) -> bool {
+        self.all("content-type")
+            .any(|value| value.trim().starts_with("multipart/report") && value.contains(kind))
     }
 
     /// Returns whether the sender has given the e-mail a high priority.

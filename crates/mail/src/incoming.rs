@@ -71,7 +71,8 @@ fn parse(file: &[u8], written: Timestamp, server: Option<&str>) -> Option<Incomi
     let address = address.trim_end_matches('>').to_ascii_lowercase();
     let is_authenticated = server.is_some_and(|server| headers.is_authenticated(server, &address));
     let is_bounce = headers.is_bounce();
-    let is_automatic = is_bounce || headers.is_automatic();
+    let is_report = headers.is_harmless_report();
+    let is_automatic = is_bounce || is_report || headers.is_automatic();
 
     // Mail programs add headers and change line ends, so neither is part of the fingerprint. A forged
     // copy that arrives first must not stand in for the authenticated one.
@@ -119,6 +120,7 @@ fn parse(file: &[u8], written: Timestamp, server: Option<&str>) -> Option<Incomi
             && mail.attachments.is_empty()
             && mail.left_out == 0,
         is_bounce,
+        is_report,
         is_urgent: headers.has_priority()
             || lower_subject
                 .split(|letter: char| !letter.is_alphabetic())

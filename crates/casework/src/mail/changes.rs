@@ -1,22 +1,36 @@
-//! The one question that a clerk answers for each verified e-mail: does it change or withdraw any order?
+//! The one question that a clerk answers for each e-mail: is it a new order, a change to an order, both, or neither?
 
 use bailiwick_types::{Digest, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
-/// The answer to the question.
+/// What an e-mail contains.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Content {
+    /// A new order, and no change.
+    NewOrder,
+    /// A correction or a withdrawal, or something that may be one.
+    Change,
+    /// A new order and a change.
+    Both,
+    /// Neither of them.
+    Neither,
+}
+
+/// How far the clerks have come with an e-mail.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ChangeAnswer {
     /// No clerk has answered yet.
     #[default]
     Open,
-    /// The e-mail changes no order.
+    /// The e-mail is closed. It changes no order, or its changes have been made.
     No,
-    /// The e-mail changes an order, or the clerk is not sure.
+    /// The e-mail may change an order, and is open until a clerk is done with it.
     Yes(ChangeNote),
 }
 
-/// The clerks' summary of what an e-mail changes.
+/// The clerks' summary of what an e-mail changes. Only desks of release 1.5.0 store one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangeNote {
     /// The change, with the references, dates and targets of the orders. The text only ever grows.
@@ -31,26 +45,31 @@ pub struct ChangeNote {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "changes", rename_all = "kebab-case", deny_unknown_fields)]
 pub enum ChangeStatement {
-    /// Answers No.
+    /// Answers the question.
+    Read {
+        /// The answer.
+        content: Content,
+    },
+    /// Closes an unread e-mail, and leaves it where it is.
     No,
-    /// Answers Yes, or adds to the note and opens it again.
+    /// Opens the e-mail as a change, and leaves it where it is.
     Yes {
-        /// The text for the note.
+        /// A comment.
         note: String,
     },
-    /// Says which cases the note is about.
+    /// Says which orders an open e-mail is about.
     Mark {
         /// The cases that it may be about. The e-mail becomes unread in them.
         changed: Vec<Digest>,
-        /// The [`clearance`](super::messages::EarlierCase::clearance) of each case that it is not about.
+        /// The [`clearance`](super::messages::Conversation::clearance) of each case that it is not about.
         cleared: Vec<Digest>,
     },
-    /// Closes the note, because all its orders are found or explained.
+    /// Closes a change, because each order that it names has been corrected or withdrawn.
     Close {
-        /// The authority's explanation, or an empty string.
+        /// A comment, which is needed if no order was changed.
         note: String,
     },
-    /// Agrees to close a note that the authority does not explain.
+    /// Agrees to close a change without a reason. That takes two clerks.
     GiveUp,
 }
 

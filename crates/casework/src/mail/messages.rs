@@ -37,21 +37,61 @@ pub struct Conversation {
     /// Whether an unread message about the arrival is damaged, and so is not among `messages`.
     #[serde(default)]
     pub has_damaged_message: bool,
-    /// The authority's other e-mails that may change the case, because no clerk has ruled that out.
+    /// The oldest of the sender's open e-mails that no clerk has compared with the order.
     #[serde(default)]
     pub later: Vec<Message>,
-    /// Whether the order was entered as an emergency, and so waits only for those of `later` that name it.
+    /// Whether the order was entered as an emergency.
     #[serde(default)]
     pub is_emergency: bool,
     /// The authority's reference for the order, once it has been typed.
     #[serde(default)]
     pub reference: String,
-    /// The authority's cases that this e-mail could change.
+    /// The sender's orders that this open change is most likely to be about.
     #[serde(default)]
     pub earlier: Vec<EarlierCase>,
-    /// Whether this e-mail changes any order. Only a registered authority's verified e-mail is asked.
+    /// How far the clerks have come with this arrival, if it is an e-mail.
     #[serde(default)]
     pub answer: Option<ChangeAnswer>,
+    /// The value with which a clerk says that an e-mail is not about this version of the entered order.
+    #[serde(default)]
+    pub clearance: Option<Digest>,
+    /// The subjects of the order, as they were entered or typed.
+    #[serde(default)]
+    pub subjects: String,
+    /// The cases that this e-mail has corrected or withdrawn.
+    #[serde(default)]
+    pub changed: Vec<Digest>,
+    /// The oldest of the sender's arrivals that must be read or typed before this change can be closed.
+    #[serde(default)]
+    pub untyped: Vec<Message>,
+    /// The clerks' comments, oldest first.
+    #[serde(default)]
+    pub comments: Vec<Comment>,
+    /// The clerks who have given an answer's passphrase, each with the time.
+    #[serde(default)]
+    pub passphrase_calls: Vec<(Name, Timestamp)>,
+    /// Whether the desk has yet to enter some of the order's planned requests.
+    #[serde(default)]
+    pub is_entering: bool,
+}
+
+/// A clerk's remark on a case. It never leaves the desk.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Comment {
+    /// The clerk.
+    pub by: Name,
+    /// The time.
+    pub at: Timestamp,
+    /// The text.
+    pub text: String,
+}
+
+/// A comment that a clerk adds.
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct NewComment {
+    /// The text.
+    pub text: String,
 }
 
 /// A case that an e-mail of its authority could correct or withdraw.
@@ -67,15 +107,18 @@ pub struct EarlierCase {
     pub is_open: bool,
     /// Whether a clerk has confirmed that the e-mail does not change it.
     pub is_compared: bool,
-    /// Whether the e-mail or its note has the case's reference or number.
+    /// Whether the e-mail's text has the case's reference or number.
     #[serde(default)]
     pub is_named: bool,
-    /// The JSON of each entered version of the order, oldest first, if the e-mail has a note.
+    /// The JSON of each entered version of the order, oldest first.
     #[serde(default)]
     pub orders: Vec<String>,
-    /// The value that clears the entered case of the note. It changes with the order and with the note.
+    /// See [`Conversation::clearance`].
     #[serde(default)]
     pub clearance: Option<Digest>,
+    /// See [`Conversation::subjects`].
+    #[serde(default)]
+    pub subjects: String,
 }
 
 /// An e-mail or an upload.
@@ -104,7 +147,7 @@ pub struct Message {
     /// Whether it is an automatic reply without an attachment, which holds no case back.
     #[serde(default)]
     pub is_auto_reply: bool,
-    /// Whether a clerk has yet to compare it with the earlier cases of its authority.
+    /// Whether it is an e-mail that no clerk has read.
     #[serde(default)]
     pub is_unexplained: bool,
     /// Whether it also has a case of its own.
@@ -113,7 +156,7 @@ pub struct Message {
     /// Whether the case's records wait for it, if it is one of [`Conversation::later`].
     #[serde(default)]
     pub is_holding: bool,
-    /// The text of its note, if a clerk has said that it may change an order.
+    /// The latest comment on it.
     #[serde(default)]
     pub note: Option<String>,
 }
@@ -219,7 +262,7 @@ pub enum FilingAction {
     Withdraw,
     /// Start one more case with the same files, for a further order among them.
     FurtherOrder,
-    /// Make it unread in the cases that it changes, and release the others that were shown.
+    /// Make it unread in the cases that it changes, and say that it is not about the others that were shown.
     Compare,
 }
 

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! messages    a case's messages and versions, and what a clerk can do with them
-//! changes     the question whether an e-mail changes an order
+//! changes     the question what an e-mail contains
 //! note        what the desk tells reviewers about them
 //! service     the messages between a desk and the mail service
 //! parcel      an answer, encrypted for the journey
@@ -24,7 +24,7 @@ use serde_json::Value;
 
 pub use bailiwick_intake::superseded;
 use changes::ChangeStatement;
-use messages::{Conversation, Filing, FilingResult};
+use messages::{Conversation, Filing, FilingResult, NewComment};
 use note::MailNote;
 
 /// The maximum size of a file that is mailed. It grows by a third in an e-mail, and many mail
@@ -217,7 +217,7 @@ macro_rules! described_for_the_console {
 }
 described_for_the_console!(CaseMail, Mailbox, Sorting, NewMail, Stationery);
 described_for_the_console!(Conversation, Filing, FilingResult, MailNote);
-described_for_the_console!(ChangeStatement);
+described_for_the_console!(ChangeStatement, NewComment);
 
 /// Returns whether a text is a plain e-mail address, which is safe in a header and as an argument.
 pub fn is_address(text: &str) -> bool {

@@ -33,6 +33,9 @@ pub struct Incoming {
     pub is_auto_reply: bool,
     /// Whether the e-mail reports that another one cannot be delivered.
     pub is_bounce: bool,
+    /// Whether the e-mail reports a delay, a delivery or that another one has been displayed.
+    #[serde(default)]
+    pub is_report: bool,
     /// Whether the sender calls the e-mail urgent.
     pub is_urgent: bool,
     /// The e-mail's `Message-ID`, if it is safe to repeat in a header.

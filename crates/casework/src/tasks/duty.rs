@@ -27,7 +27,7 @@ macro_rules! listed {
 listed! {
     /// Something that must happen before a case is finished.
     Duty {
-        /// A clerk reads a message about the case. No records go out before that.
+        /// A clerk reads an e-mail, or a message about the case. No records go out before that.
         ReadMessage,
         /// A clerk checks a case that was restored from a backup.
         CheckRestored,
@@ -89,6 +89,34 @@ listed! {
         ChaseNotice,
         /// A clerk states that the users have been told.
         SettleNotice,
+        /// A clerk gives the authority the passphrase of its answer. Programs are not shown this duty.
+        GivePassphrase,
+    }
+}
+
+listed! {
+    /// How far a case has come. It is computed, and never stored.
+    Phase {
+        /// No clerk has said what the e-mail contains.
+        Unread,
+        /// The arrival is no order.
+        Message,
+        /// The order or its correction has yet to be entered.
+        ToType,
+        /// Some of the order's requests have yet to be entered.
+        Entering,
+        /// The order waits for checks, calls or decisions.
+        Checking,
+        /// Records have been released, and wait to be opened.
+        Cleared,
+        /// Only the answer, its passphrase or a confirmation remains.
+        ToSend,
+        /// The authority has its answer.
+        Sent,
+        /// The authority has withdrawn the order.
+        Withdrawn,
+        /// A clerk has closed the case without a request.
+        Closed,
     }
 }
 
@@ -180,7 +208,7 @@ impl Duty {
             Self::ReadMessage => 0,
             Self::CheckRestored => 1,
             Self::MailFailed => 2,
-            Self::Send | Self::Letter => 4,
+            Self::Send | Self::Letter | Self::GivePassphrase => 4,
             Self::Clearance | Self::Validation => 5,
             Self::TellUsers | Self::ChaseNotice | Self::SettleNotice => 6,
             _ if self.actor() == Actor::Clerk => 3,

@@ -8,7 +8,7 @@ use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::{Actor, CaseStanding, Duty, Urgency, case_tasks};
+use super::{Actor, CaseStanding, Duty, Phase, Urgency, case_tasks};
 
 /// Declares a message, and describes its fields in the desk's OpenAPI document. A field after
 /// `unsent` is not part of the JSON.
@@ -83,6 +83,8 @@ message! {
         received_at: Moment,
         /// The legal deadline, for as long as the authority waits.
         due: Option<Moment>,
+        /// How far the case has come. Earlier releases omit it.
+        phase: Option<Phase>,
         /// The urgency of the most urgent task.
         urgency: Urgency,
         /// The clerk who has taken the case.
@@ -144,6 +146,7 @@ impl CaseTasks {
             typed_reference: None,
             received_at,
             due: None,
+            phase: None,
             urgency: Urgency::Routine,
             assignee: None,
             tasks: Vec::new(),

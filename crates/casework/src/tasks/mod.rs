@@ -13,12 +13,16 @@ use std::time::Duration;
 use bailiwick_api::desk::NoticeStage;
 use bailiwick_types::{Digest, RequestId, Timestamp};
 
-pub use duty::{Actor, Duty, Urgency};
+pub use duty::{Actor, Duty, Phase, Urgency};
 pub use list::{CaseTask, CaseTasks, TodoList};
 pub use request::{RequestStanding, open_rules, request_tasks};
 
 /// The time for dealing with an e-mail about a case that has no deadline any more.
 const MAIL_TIME: Duration = Duration::from_secs(24 * 3600);
+/// The time for reading an e-mail. Any e-mail may be an emergency order, which has eight hours.
+pub const READING_TIME: Duration = Duration::from_secs(4 * 3600);
+/// The maximum number of its sender's open e-mails that are listed for a case.
+pub const LISTED_MAILS: usize = 20;
 
 /// The facts from which a case's tasks follow.
 #[derive(Clone, Debug, Default)]
@@ -98,23 +102,20 @@ pub fn case_tasks(case: &CaseStanding, now: Timestamp) -> Vec<CaseTask> {
     let deadline = case.deadline(now);
     let urgency = deadline.map_or(Urgency::Routine, |(urgency, _)| urgency);
     let due = deadline.map(|(_, due)| due);
-    let about_mail = |duty, urgency, at: Timestamp| {
-        CaseTask::new(duty, urgency, due.or(Some(at.plus(MAIL_TIME))))
-    };
-    let unread = case.unread.iter().map(|message| CaseTask {
-        message: Some(message.id),
-        ..about_mail(
-            Duty::ReadMessage,
-            urgency.min(message.urgency),
-            message.received_at,
-        )
+    let unread = case.unread.iter().map(|message| {
+        let read_by = message.received_at.plus(READING_TIME);
+        let due = due.map_or(read_by, |due| due.min(read_by));
+        CaseTask {
+            message: Some(message.id),
+            ..CaseTask::new(Duty::ReadMessage, urgency.min(message.urgency), Some(due))
+        }
     });
     let check = case
         .is_unchecked
         .then(|| CaseTask::new(Duty::CheckRestored, urgency, due));
     let failure = case
         .mail_failed_at
-        .map(|at| about_mail(Duty::MailFailed, urgency, at));
+        .map(|at| CaseTask::new(Duty::MailFailed, urgency, due.or(Some(at.plus(MAIL_TIME)))));
     let entry = case
         .unentered
         .map(|order| CaseTask::new(order.duty, order.urgency, Some(order.due)));

@@ -74,6 +74,10 @@ table! {
     "POST /v1/arrivals/{arrival}/time", Program | Clerk, Always, "correct-arrival-time";
     "GET /v1/arrivals/{arrival}/assignment", Program | Clerk, Always;
     "POST /v1/arrivals/{arrival}/assignment", Program | Clerk, Jurisdiction, "hand-over";
+    "POST /v1/arrivals/{arrival}/entry", Program | Clerk, RegisteredKey, "enter-request";
+    "POST /v1/arrivals/{arrival}/takeover", Clerk, RegisteredKey, "enter-request";
+    "POST /v1/arrivals/{arrival}/comments", Clerk, Jurisdiction, "comment";
+    "POST /v1/arrivals/{arrival}/passphrase", Clerk, Jurisdiction, "give-passphrase";
     "POST /v1/arrivals/{arrival}/closed", Program | Clerk, Always, "close-arrival";
     "GET /v1/arrivals/{arrival}/case", Program | Clerk, Jurisdiction, "read-case";
     "POST /v1/arrivals/{arrival}/statement", Program | Clerk, Jurisdiction, "write-letter";
@@ -219,6 +223,7 @@ table! {
     DESK_PAGES = "Pages of a desk's console":
     "GET /", Clerk | Panel, Jurisdiction;
     "GET /cases", Clerk, Jurisdiction;
+    "GET /overview", Clerk, Jurisdiction;
     "GET /orders", Clerk, Always;
     "POST /orders", Clerk, Always;
     "GET /orders/{order}", Clerk, Always;
@@ -230,6 +235,9 @@ table! {
     "POST /orders/{order}/preserve", Clerk, Jurisdiction;
     "POST /orders/{order}/arrived", Clerk, Always;
     "POST /orders/{order}/hand-over", Clerk, Jurisdiction;
+    "POST /orders/{order}/takeover", Clerk, RegisteredKey;
+    "POST /orders/{order}/comments", Clerk, Jurisdiction;
+    "POST /orders/{order}/passphrase", Clerk, Jurisdiction;
     "POST /orders/{order}/close", Clerk, Always;
     "GET /orders/{order}/case", Clerk, Jurisdiction;
     "GET /orders/{order}/answer", Clerk, NotStopped;

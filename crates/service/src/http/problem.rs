@@ -62,6 +62,11 @@ impl Problem {
         self
     }
 
+    /// Returns the status and the error, for a reply that reports on several calls.
+    pub fn into_parts(self) -> (StatusCode, ApiError) {
+        (self.status, *self.error)
+    }
+
     /// Sets a response header that tells the caller how to proceed.
     pub fn with(mut self, name: HeaderName, value: HeaderValue) -> Self {
         self.header = Some(Box::new((name, value)));

@@ -2,9 +2,8 @@
 //! consecutive periods.
 
 use bailiwick_answer::Language;
-use bailiwick_api::desk::EnterRequest;
-use bailiwick_policy::{Order, Policy};
-use bailiwick_types::{Jurisdiction, Minute, Timestamp};
+use bailiwick_casework::entry_plan::Period;
+use bailiwick_types::{Jurisdiction, Timestamp};
 
 use super::fields::Field;
 use crate::moments;
@@ -18,56 +17,11 @@ pub(super) const CAP_FIELD: &str = "cap";
 pub(super) const PERIODS_FIELD: &str = "periods";
 /// The name of the form field with each jurisdiction in which the period is divided.
 pub(super) const DIVIDE_FIELD: &str = "divide";
-/// The maximum number of requests into which a period is divided.
-pub(super) const MAX_PERIODS: u32 = 12;
 
-/// The period of a request, which can be divided among several requests.
-#[derive(Clone, Copy)]
-pub(super) struct Period {
-    pub(super) from: Timestamp,
-    pub(super) to: Timestamp,
-    /// The minimum length of a part. A shorter part of a history would be judged as an identification.
-    shortest_minutes: u32,
-}
-
-impl Period {
-    /// Returns the period that `ask` selects, unless it is a search or the order has no period.
-    pub(super) fn of(order: &Order, ask: &EnterRequest, policy: &Policy) -> Option<Self> {
-        let from = ask.from.map_or(order.scope.from, |from| from.0);
-        let to = ask.to.map_or(order.scope.to, |to| to.0);
-        let (Minute(first), Minute(end)) = Minute::around(from, to);
-        let limit = policy.limits().max_identify_minutes;
-        let exceeded = limit.filter(|limit| end.saturating_sub(first) > *limit);
-        (ask.search.is_none() && !order.scope.is_current).then_some(Self {
-            from,
-            to,
-            shortest_minutes: exceeded.map_or(1, |limit| limit + 1),
-        })
-    }
-
-    /// Divides the period into `count` parts, unless they would be too many or too short. They meet at
-    /// whole minutes, so no login is in two of them.
-    pub(super) fn divide(self, count: u32) -> Option<Vec<Self>> {
-        let (Minute(first), Minute(end)) = Minute::around(self.from, self.to);
-        let length = end.saturating_sub(first).checked_div(count)?;
-        let start = |index| match index {
-            0 => self.from,
-            _ if index == count => self.to,
-            _ => Minute(first + index * length).start(),
-        };
-        let part = |index| Self {
-            from: start(index),
-            to: start(index + 1),
-            ..self
-        };
-        (count <= MAX_PERIODS && length >= self.shortest_minutes)
-            .then(|| (0..count).map(part).collect())
-    }
-
-    pub(super) fn describe(&self, language: Language) -> String {
-        let [from, to] = [self.from, self.to].map(|at| moments::at(language, at));
-        arrival::part_of_period(language, &from, &to)
-    }
+/// Describes one of the consecutive periods.
+pub(super) fn describe_period(language: Language, from: Timestamp, to: Timestamp) -> String {
+    let [from, to] = [from, to].map(|at| moments::at(language, at));
+    arrival::part_of_period(language, &from, &to)
 }
 
 /// Returns how many records an order matches at least, if it was refused for matching too many.
@@ -133,7 +87,7 @@ impl RaiseForm {
             }),
             periods: periods
                 .iter()
-                .map(|period| period.describe(language))
+                .map(|period| describe_period(language, period.from, period.to))
                 .collect(),
             hidden: submitted
                 .iter()
