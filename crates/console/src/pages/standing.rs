@@ -165,6 +165,7 @@ fn duty_name(language: Language, duty: Duty) -> &'static str {
         Duty::Open => desk::OPEN_ANSWER,
         Duty::Find => desk::FIND,
         Duty::Send => desk::SEND_ANSWER,
+        Duty::GivePassphrase => mail::CALL,
         Duty::EnterAgain => desk::ENTER_AGAIN,
         Duty::Missed => cases::MISSED_TASK,
         Duty::Findings => desk::FINDINGS,

@@ -7,6 +7,7 @@ use bailiwick_answer::Language;
 use bailiwick_api::desk::{EnterFound, EnterRequest, OfficeDetail, OrderPackage, RequestDetail};
 use bailiwick_api::moment::Moment;
 use bailiwick_casework::entry::CAP;
+use bailiwick_casework::entry_plan::{MAX_PERIODS, Period};
 use bailiwick_casework::plan::{Action, Demand, Lookups, Options, Plan, Warning, plan};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::vocabulary::{Conflict, ProtectedSubject};
@@ -24,7 +25,7 @@ use super::lookup::place_lines;
 use super::office::holds::link_entered;
 use super::order::reject_outdated;
 use super::over_cap::{
-    self, CAP_FIELD, DIVIDE_FIELD, MAX_PERIODS, PERIODS_FIELD, Period, RaiseForm, cap_field,
+    self, CAP_FIELD, DIVIDE_FIELD, PERIODS_FIELD, RaiseForm, cap_field,
 };
 use super::plan::search_findings;
 use super::until;
@@ -549,7 +550,7 @@ pub(crate) async fn enter(
         let matched = error.and_then(over_cap::matched_records);
         let mut result = outcome.unwrap_or_else(|error| not_done(&visit, jurisdiction, error));
         if let Some(part) = part {
-            result.lines.insert(0, part.describe(visit.language));
+            result.lines.insert(0, over_cap::describe_period(visit.language, part.from, part.to));
         }
         if let Some(matched) = matched {
             let parts = period
