@@ -29,6 +29,8 @@ use bailiwick_transport::ExpectedPeer;
 use bailiwick_types::{Digest, Jurisdiction, PeerRole, RequestId};
 use serde_json::{Value, json};
 
+mod plans;
+
 /// The default number of fuzzed calls per operation. `BAILIWICK_FUZZ` overrides it.
 const CALLS: usize = 40;
 const SEED: u64 = 20_261_218;
@@ -525,7 +527,7 @@ async fn the_response_team_works_with_the_desk() -> anyhow::Result<()> {
     cluster
         .put(vec![ip("asked", "DE", "192.0.2.8", 4712, &at)])
         .await?;
-    let _desk = start_desk(&cluster, binary()).await?;
+    let desk = start_desk(&cluster, binary()).await?;
     decisions(&cluster, id).await?;
     refusals(&cluster).await?;
     entered(&cluster).await?;
@@ -533,6 +535,8 @@ async fn the_response_team_works_with_the_desk() -> anyhow::Result<()> {
     linked(&cluster).await?;
     entered_where_the_records_are(&cluster).await?;
     a_secret_without_records(&cluster).await?;
+    plans::a_period_is_halved(&cluster).await?;
+    let _desk = plans::an_entry_survives_a_kill(&cluster, desk).await?;
     routed(&cluster).await?;
     let open = cluster.request("asked", "desk-2").await?.id;
     fuzz(&cluster, open).await?;

@@ -17,10 +17,11 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use bailiwick_devcluster::layout::{AUDITOR, BACKEND, INTAKE, OPERATOR, RECIPIENT};
+use bailiwick_devcluster::layout::{AUDITOR, BACKEND, CLERK, INTAKE, OPERATOR, RECIPIENT};
 use bailiwick_tests::clocks::Clocks;
 use bailiwick_tests::eventually;
 use bailiwick_tests::namespace::Namespace;
+use bailiwick_tests::socket::call_as;
 use bailiwick_types::Timestamp;
 use serde_json::{Value, json};
 
@@ -81,6 +82,15 @@ impl ReleasedCluster {
 
     fn text(&self, name: &str) -> anyhow::Result<String> {
         std::fs::read_to_string(self.path(name)).with_context(|| name.to_owned())
+    }
+
+    /// Returns the id that the fixture's file `names` has for a request, a hold or an e-mail.
+    fn id(&self, name: &str) -> anyhow::Result<String> {
+        let names = self.text("names")?;
+        let id = names
+            .lines()
+            .find_map(|line| line.strip_prefix(name)?.strip_prefix('='));
+        id.map(str::to_owned).with_context(|| name.to_owned())
     }
 
     /// Returns a command that runs the program in the cluster's network namespace.
@@ -269,19 +279,41 @@ async fn the_cluster_of_9fb254cf_opens_whole() -> anyhow::Result<()> {
 async fn the_cluster_of_b9bd521f_opens_whole() -> anyhow::Result<()> {
     let released =
         ReleasedCluster::open("b9bd521f", Timestamp::from_seconds(1_798_958_930)).await?;
+    holds_back_the_same(&released).await?;
     // Sixty-nine records were stored besides `records.ndjson`.
     continues_where_it_stopped(&released, 3069)
+}
+
+/// The desk of 1.5.0 has an unread reply, an unanswered e-mail that holds all cases of its authority back,
+/// and a note of which a clerk has cleared all cases but one.
+async fn holds_back_the_same(released: &ReleasedCluster) -> anyhow::Result<()> {
+    let socket = released.path("dev/clerk/console.sock");
+    let call = async |line: String, body: &str| {
+        let (status, reply) = call_as(&socket, CLERK, &line, body).await?;
+        ensure!(status == 200, "{line}: {status} {reply}");
+        Ok(serde_json::from_str::<Value>(&reply)?)
+    };
+    let held = async || {
+        let mut held = Vec::new();
+        for name in ["unread", "further", "program", "empty"] {
+            let request = released.id(&format!("{name}_request"))?;
+            let kept = call(format!("GET /v1/requests/DE/{request}/order"), "").await?;
+            held.extend((kept["has_unread_mail"] == true).then_some(name));
+        }
+        anyhow::Ok(held)
+    };
+    let before = held().await?;
+    ensure!(before.len() == 4, "only {before:?} are held back");
+    let read = format!("POST /v1/arrivals/{}/changes", released.id("unexplained")?);
+    call(read, r#"{"changes": "read", "content": "new-order"}"#).await?;
+    let after = held().await?;
+    ensure!(after == ["unread", "empty"], "{after:?} are held back");
+    Ok(())
 }
 
 /// Checks the cluster of a release after the first. Those fixtures have the same records and
 /// requests.
 fn continues_where_it_stopped(released: &ReleasedCluster, record_count: u64) -> anyhow::Result<()> {
-    let names = released.text("names")?;
-    let ids: BTreeMap<&str, &str> = names
-        .lines()
-        .filter_map(|line| line.split_once('='))
-        .collect();
-    let id = |name: &str| ids.get(name).copied().with_context(|| name.to_owned());
     for (name, jurisdiction, state) in [
         ("delivered", "FR", "delivered"),
         ("waiting", "FR", "in-review"),
@@ -290,11 +322,11 @@ fn continues_where_it_stopped(released: &ReleasedCluster, record_count: u64) -> 
         ("closed", "DE", "closed"),
         ("held", "DE", "held-for-authority"),
     ] {
-        let show = ["request", "show", id(name)?, "--jurisdiction", jurisdiction];
+        let show = ["request", "show", &released.id(name)?, "--jurisdiction", jurisdiction];
         let request = released.done(INTAKE, &show)?;
         ensure!(request["state"] == state, "{name}: {request}");
     }
-    let show = ["hold", "show", id("hold")?, "--jurisdiction", "DE"];
+    let show = ["hold", "show", &released.id("hold")?, "--jurisdiction", "DE"];
     let hold = released.done(INTAKE, &show)?;
     ensure!(hold["state"] == "active", "{hold}");
     released.done(AUDITOR, &["receipt", "verify", "receipt-delivered"])?;
@@ -309,9 +341,9 @@ fn continues_where_it_stopped(released: &ReleasedCluster, record_count: u64) -> 
     ensure!(counts.values().sum::<u64>() == record_count, "{counts:?}");
 
     // The workflow committee has approved this request, and one of its decisions is a passkey's.
-    released.approve(id("waiting")?, &["dora", "emil"])?;
+    released.approve(&released.id("waiting")?, &["dora", "emil"])?;
     let mut opened: Vec<String> = released
-        .open_request(id("waiting")?)?
+        .open_request(&released.id("waiting")?)?
         .iter()
         .map(|record| record["value"].to_string())
         .collect();

@@ -1,9 +1,10 @@
 //! Counts the clicks with which a clerk, a caller and four reviewers take an order from the court's
-//! e-mail to the mailed answer.
+//! e-mail to the mailed answer and its passphrase.
 //!
 //! Each person's turn begins on their own list, and goes on only by clicks on visible controls.
 //! Signing in, typing into text fields, and reloading a page while others work are not counted.
 
+mod changes;
 mod orders;
 
 use anyhow::{Context, ensure};
@@ -65,15 +66,15 @@ async fn routine_orders_take_few_clicks() -> anyhow::Result<()> {
         order.arrive(&team.cluster.layout).await?;
         team.answer_within(&order, goal).await?;
     }
-    Ok(())
+    Box::pin(team.change_hands_and_withdraw()).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn orders_in_two_jurisdictions_take_few_clicks() -> anyhow::Result<()> {
     let mut team = Team::start(&["--search-abroad"]).await?;
     let mut orders = [
-        (Order::for_user_abroad(), 36),
-        (Order::by_phone_number(2), 71),
+        (Order::for_user_abroad(), 37),
+        (Order::by_phone_number(2), 72),
     ];
     for (order, _) in &mut orders {
         order.store_records(&team.cluster.layout).await?;
@@ -139,7 +140,7 @@ impl Team {
         order.check_answer(&self.cluster.layout, &passphrase).await
     }
 
-    /// Takes an order from the clerk's list to the sent answer, and returns its passphrase.
+    /// Takes an order from the clerk's list to the given passphrase, and returns that.
     async fn answer(&mut self, order: &Order) -> anyhow::Result<String> {
         self.type_in(order).await?;
         if order.searches > 0 {
@@ -148,26 +149,31 @@ impl Team {
             self.leave_by("form[action$='/search'] button").await?;
         }
         self.enter_and_approve(order, 1).await?;
-        self.open_case(CLERK, order).await?;
+        if let Some(further) = &order.followed_by {
+            self.pass_further_mail(order, further).await?;
+        } else {
+            self.open_case(CLERK, order).await?;
+        }
         if self.count(SEND_ANSWER).await? == 0 {
             self.leave_by(TAKE_ANSWER).await?;
             self.leave_by("form[action$='/mail'] button").await?;
         } else {
             self.leave_by(SEND_ANSWER).await?;
         }
-        self.browser
-            .find("dl div:last-child dd")
-            .await?
-            .text()
-            .await
+        let passphrase = self.browser.find("dl div:last-child dd").await?;
+        let passphrase = passphrase.text().await?;
+        self.leave_by("#passphrase-given").await?;
+        self.check_off_list(&order.reference).await?;
+        Ok(passphrase)
     }
 
     async fn type_in(&mut self, order: &Order) -> anyhow::Result<()> {
         self.open_case(CLERK, order).await?;
+        ensure!(self.count("#typing").await? == 0, "the form comes first");
+        self.leave_by("#new-order").await?;
         let height = self.browser.script(TYPE_PERIOD, json!([])).await?;
-        ensure!(height.as_u64().is_some_and(|it| it <= 2500), "{height} px");
+        ensure!(height.as_u64().is_some_and(|pixels| pixels <= 2500), "{height} px");
         for (name, value) in [
-            ("changes", "no"),
             ("asked", order.asked),
             ("subject_role", "suspect"),
             ("offence.code", "fraud"),
@@ -241,16 +247,33 @@ impl Team {
 
     /// Waits until a person's list has the order, and clicks on it.
     async fn open_case(&mut self, person: &str, order: &Order) -> anyhow::Result<()> {
-        let browser = &self.browser;
-        let list = format!("{}/{person}", self.cluster.address);
-        let link = eventually(&list, PATIENCE, || async {
-            browser.open(&list).await?;
-            let link = browser.script(LISTED, json!([order.reference])).await?;
-            Ok(link.as_str().map(str::to_owned))
-        })
-        .await?;
+        self.open_row(person, &order.reference).await
+    }
+
+    async fn open_row(&mut self, person: &str, title: &str) -> anyhow::Result<()> {
+        let link = self.wait_for_row(person, title).await?;
         self.leave_by(&format!("table.cases a[href='{link}']"))
             .await
+    }
+
+    /// Waits until a person's list has a row with this text in its title, and returns its link.
+    async fn wait_for_row(&self, person: &str, title: &str) -> anyhow::Result<String> {
+        eventually(title, PATIENCE, || self.find_row(person, title)).await
+    }
+
+    async fn find_row(&self, person: &str, title: &str) -> anyhow::Result<Option<String>> {
+        let list = format!("{}/{person}", self.cluster.address);
+        self.browser.open(&list).await?;
+        let link = self.browser.script(LISTED, json!([title])).await?;
+        Ok(link.as_str().map(str::to_owned))
+    }
+
+    /// Waits until the clerk's list has no row with this text in its title. The mail service may still be sending.
+    async fn check_off_list(&self, title: &str) -> anyhow::Result<()> {
+        eventually(&format!("the end of {title}"), PATIENCE, || async {
+            Ok(self.find_row(CLERK, title).await?.is_none().then_some(()))
+        })
+        .await
     }
 
     /// Waits until the requests at these URLs are in a state.

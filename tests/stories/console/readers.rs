@@ -63,7 +63,7 @@ impl Story<'_> {
         Box::pin(self.public_reads(cluster)).await
     }
 
-    /// The start page's e-mail reaches the clerk, whose form already knows the court.
+    /// The start page's e-mail reaches the clerk. She says that it is an order, and the form already knows the court.
     async fn newcomer_begins(&mut self, cluster: &Development) -> anyhow::Result<()> {
         let browser = self.browser;
         browser.open(&cluster.address).await?;
@@ -80,7 +80,8 @@ impl Story<'_> {
             Ok(link.as_str().map(str::to_owned))
         })
         .await?;
-        browser.open(&order).await?;
+        self.translated(&[("question", order.as_str())]).await?;
+        self.submit("#new-order").await?;
         let known = browser.find("#prefilled").await?.text().await?;
         ensure!(known.contains("Amtsgericht Musterstadt"), "{known}");
 
@@ -88,7 +89,6 @@ impl Story<'_> {
         browser
             .script("document.body.dataset.kept = 'yes';", json!([]))
             .await?;
-        browser.find("#changes-no").await?.click().await?;
         browser.find("button[name='step']").await?.click().await?;
         browser
             .find("[data-kept] #errors a[href='#reference']")

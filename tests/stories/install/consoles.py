@@ -100,9 +100,10 @@ class Consoles(ChromiumTypist):
         self.find(LOGGED)
 
     def enter(self, order: Order) -> str:
-        """Has both clerks enter and confirm the order on their list. Returns its request, as in `FR/ID`."""
+        """Has both clerks read, enter and confirm the order on their list. Returns its request, as in `FR/ID`."""
         self.sign_in("mila")
         path = self.find("table.cases a[href*='/orders/']:not([href*='notice'])", "/", "pathname")
+        self.press("#new-order", path)
         self.submit(self.type_order(path, order), "/enter", FINDINGS)
         request = self.find("a[href*='/requests/']", part="pathname")
         self.sign("button[value='transcribed']", request)
@@ -120,10 +121,11 @@ class Consoles(ChromiumTypist):
             self.sign("button[value='approve']")
 
     def send_answer(self, request: str) -> str:
-        """Opens the records, e-mails the answer, and returns its passphrase."""
+        """Opens the records, e-mails the answer, ticks its passphrase off, and returns that."""
         self.sign_in("mila")
         self.press("form[action$='/send'] button", f"/requests/{request}")
         text = self.find("main")
         passphrase = re.search(r"\d{5}(-\d{5}){5}", text)
         assert passphrase, text
+        self.press("#passphrase-given")
         return passphrase[0]

@@ -179,7 +179,7 @@ async fn without(
     Ok(std::fs::write(trust, before)?)
 }
 
-/// A clerk of other jurisdictions can neither mark a case that is entered in DE, nor answer for its message.
+/// A clerk of other jurisdictions can neither change a case that is entered in DE, nor answer for its message.
 async fn a_foreign_clerk_states_nothing(
     trust: &Path,
     desk: &Socket,
@@ -201,6 +201,14 @@ async fn a_foreign_clerk_states_nothing(
     ] {
         let said = desk.expect(403, "noah", &line, statement).await?;
         ensure!(said.contains("in which you are not a clerk"), "{said}");
+    }
+    for (route, body) in [
+        ("comments", json!({"text": "Call after two."})),
+        ("passphrase", json!({})),
+        ("takeover", json!({})),
+    ] {
+        let line = format!("POST /v1/arrivals/{arrival}/{route}");
+        desk.expect(403, "noah", &line, body).await?;
     }
     Ok(std::fs::write(trust, before)?)
 }

@@ -4,7 +4,7 @@ use std::process::Command;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_answer::pdf::text_of;
+use bailiwick_answer::pdf::{on_pages, text_of};
 use bailiwick_devcluster::console::example;
 use bailiwick_devcluster::layout::{BACKEND, Layout};
 use bailiwick_devcluster::mail::RECORDS;
@@ -49,6 +49,8 @@ pub(super) struct Order {
     issued_at: Timestamp,
     /// The start and the end of the period, if the order has one.
     period: Option<[String; 2]>,
+    /// The order that arrives after this one has been approved, and before it is answered.
+    pub(super) followed_by: Option<Box<Order>>,
 }
 
 impl Order {
@@ -62,6 +64,7 @@ impl Order {
             residence: "DE",
             issued_at: bailiwick_client::now(),
             period: None,
+            followed_by: None,
         }
     }
 
@@ -94,6 +97,16 @@ impl Order {
             name: "20 accounts",
             reference: "9 Gs 303/26".to_owned(),
             users: (20..40).map(User::new).collect(),
+            followed_by: Some(Box::new(Self::to_be_withdrawn())),
+            ..Self::for_last_address()
+        }
+    }
+
+    /// Returns a second order about the user of [`Self::for_last_address`].
+    pub(super) fn to_be_withdrawn() -> Self {
+        Self {
+            name: "the withdrawn order",
+            reference: "5 Gs 505/26".to_owned(),
             ..Self::for_last_address()
         }
     }
@@ -129,6 +142,7 @@ impl Order {
             residence: "DE",
             issued_at: Timestamp::parse_rfc3339(&format!("{}:00Z", to.replace(' ', "T")))?,
             period: Some([from, to].map(|time| time.replace(' ', "T"))),
+            followed_by: None,
         })
     }
 
@@ -160,27 +174,29 @@ impl Order {
         typed
     }
 
-    /// Waits for the order's time of issue, and delivers it as our own mail server would.
+    /// Waits for the order's time of issue, and delivers it.
     pub(super) async fn arrive(&self, layout: &Layout) -> anyhow::Result<()> {
         let remaining = self.issued_at.0.saturating_sub(bailiwick_client::now().0);
         // A file's time can lag behind the clock, and the order must not arrive before its issue.
         tokio::time::sleep(Duration::from_micros(remaining) + Duration::from_secs(1)).await;
-        let (_, sender) = MAILING_COURT;
-        let (_, domain) = sender.split_once('@').context("a domain")?;
         let mail = format!(
-            "Authentication-Results: mx.example.org; dmarc=pass header.from={domain}\n\
-             From: {sender}\nSubject: Order in case {}\n\n\
-             Disclose the phone number and the last IP address of:\n{}\n",
+            "Subject: Order in case {}\n\nDisclose the phone number and the last IP address of:\n{}\n",
             self.reference,
             self.targets()
         );
-        let [written, delivered] = ["Maildir/tmp", "Maildir/new"].map(|part| {
-            mailbox::folder(layout)
-                .join(part)
-                .join(&self.users[0].account)
-        });
-        std::fs::write(&written, mail)?;
-        Ok(std::fs::rename(written, delivered)?)
+        deliver(layout, &mail)
+    }
+
+    /// Withdraws the order in a PDF that names only its account, below this subject.
+    pub(super) fn withdraw(&self, layout: &Layout, subject: &str) -> anyhow::Result<()> {
+        let letter = format!("Our order about {} is withdrawn.", self.targets());
+        let pdf = BASE64_STANDARD.encode(on_pages(&letter, subject));
+        let mail = format!(
+            "Subject: {subject}\nMIME-Version: 1.0\nContent-Type: multipart/mixed; boundary=part\n\n\
+             --part\nContent-Type: application/pdf; name=letter.pdf\nContent-Transfer-Encoding: base64\n\n\
+             {pdf}\n--part--\n"
+        );
+        deliver(layout, &mail)
     }
 
     /// Stores the users' records, and dates the order to the next minute. An order that is older than
@@ -240,6 +256,20 @@ impl Order {
         }
         Ok(())
     }
+}
+
+/// Delivers an e-mail of the court as our own mail server would. `rest` begins with its subject.
+fn deliver(layout: &Layout, rest: &str) -> anyhow::Result<()> {
+    let (_, sender) = MAILING_COURT;
+    let (_, domain) = sender.split_once('@').context("a domain")?;
+    let mail = format!(
+        "Authentication-Results: mx.example.org; dmarc=pass header.from={domain}\nFrom: {sender}\n{rest}"
+    );
+    let name = bailiwick_client::now().0.to_string();
+    let [written, delivered] =
+        ["Maildir/tmp", "Maildir/new"].map(|part| mailbox::folder(layout).join(part).join(&name));
+    std::fs::write(&written, mail)?;
+    Ok(std::fs::rename(written, delivered)?)
 }
 
 /// Waits for an e-mail with all these texts in a folder of the mailbox.

@@ -30,6 +30,7 @@ const SEND: &str = "form[action$='/mail'] button";
 const OPEN_AND_SEND: &str = "form[action$='/send'] button";
 const DENIED: &str = "button[value='denied']";
 const UNREAD: &str = "has an unread message about this order, which";
+const COMMENT: &str = "Nobody answered at the registry, so call after two.";
 const STRANGER: &str = "From: post@new-court.example\nSubject: A first order\n\nSee below.\n";
 /// A PNG picture of one pixel, in base64.
 const PHOTO: &str =
@@ -83,6 +84,7 @@ fn open_answer(folder: &Path, mail: &str, order: &MailedOrder) -> anyhow::Result
     ] {
         ensure!(answer.contains(text), "{text}: {answer}");
     }
+    ensure!(!answer.contains(COMMENT) && !records.contains(COMMENT));
     Ok(String::from_utf8(run(
         folder,
         "bsdtar -xOf answer.zip receipt.txt",
@@ -156,6 +158,7 @@ impl Story<'_> {
         cluster.register_new_court()?;
         let take = format!("form:has([value^='{number}']) button[value='true']");
         self.wait_for(&format!("{console}/mail"), &take).await?;
+        self.submit(&take).await?;
         let vouched =
             "Authentication-Results: mx.example.org; dmarc=pass header.from=ag.example.org";
         let spoofed = vouched.replace("pass", "fail") + "\nReply-To: " + FORGERS_ADDRESS;
@@ -163,7 +166,6 @@ impl Story<'_> {
             &photographed(urgent, vouched, "A child was taken."),
             &photographed(forged, &spoofed, &format!("Call {FORGERS_NUMBER}.")),
         ])?;
-        self.submit(&take).await?;
         self.choose_authority(NEW_COURT).await?;
         self.inspect("mailed order").await?;
         let requests = [
@@ -184,6 +186,7 @@ impl Story<'_> {
             self.sign_here().await?;
         }
         self.all_approve(urgent_request).await?;
+        Box::pin(self.compares_with_change(console, request)).await?;
         Box::pin(self.answers_twice(cluster, mail, request, routine)).await?;
         self.wait_for(urgent_request, TAKE_ANSWER).await?;
         self.submit(TAKE_ANSWER).await?;
@@ -194,7 +197,7 @@ impl Story<'_> {
 
         // The court has two acknowledgements and three answers, and nobody has heard of the forged order.
         ensure!(mail.sent_so_far(&format!("To: {ADDRESS}"))?.len() == 5);
-        for text in [FORGERS_ADDRESS, &forged.reference] {
+        for text in [FORGERS_ADDRESS, &forged.reference, COMMENT] {
             ensure!(mail.sent_so_far(text)?.is_empty(), "{text}");
         }
         mail.sent(&["To: clerks@"]).await?;
@@ -238,9 +241,10 @@ impl Story<'_> {
         Ok(request)
     }
 
-    /// Opens the photo of an emergency from the clerk's list, and enters it.
+    /// Opens the photo of an emergency from the clerk's list, and enters it. The genuine one is blurred,
+    /// so the clerk says that it may also change an order.
     async fn enter_emergency(
-        &self,
+        &mut self,
         console: &str,
         order: &MailedOrder,
         is_vouched_for: bool,
@@ -256,6 +260,13 @@ impl Story<'_> {
             Ok((browser.script(SHOWS_PHOTO, json!([])).await? == true).then_some(()))
         })
         .await?;
+        if is_vouched_for {
+            self.inspect("question").await?;
+            self.submit("#both").await?;
+            browser.open(&page).await?;
+        } else {
+            self.submit("#new-order").await?;
+        }
         browser.find(CHECK).await?;
         browser
             .script(FILL_IN, json!([{"priority": "emergency"}]))
@@ -263,12 +274,7 @@ impl Story<'_> {
         self.choose_authority(NEW_COURT).await?;
         // The form knows a verified sender, so the urgency has not been saved with the authority.
         if is_vouched_for {
-            self.click("#changes-yes").await?;
-            let note = json!([{"changes-note": "The photo is blurred."}]);
-            browser.script(FILL_IN, note).await?;
             self.click(CHECK).await?;
-            // Saving replaces only the form, and the new one no longer has the question.
-            browser.find("#typing:not(:has(#change-choice))").await?;
         }
         browser.find("[name='threat.statement']:enabled").await?;
         let threat = json!({"threat.victim": "child", "threat.statement": "A child was taken."});
@@ -340,13 +346,42 @@ impl Story<'_> {
         self.wait_for(request, "#unread a").await?;
         browser.open(&self.address("#unread a").await?).await?;
         self.inspect("message").await?;
-        self.submit("button#read").await?;
+        self.submit("#neither").await?;
         eventually("the end of the reviewer's warning", PATIENCE, || async {
             browser.open(&review).await?;
             let shown = browser.find("main").await?.text().await?;
             Ok((!shown.contains(UNREAD)).then_some(()))
         })
         .await
+    }
+
+    /// The emergency's e-mail may change an order, so it holds this one back until the clerk has compared
+    /// the two. She also leaves a comment, which her colleague sees and no reviewer does.
+    async fn compares_with_change(&mut self, console: &str, request: &str) -> anyhow::Result<()> {
+        let browser = self.browser;
+        self.wait_for(request, "#later[open] #not-about-1").await?;
+        let change = self.address("#later-1").await?;
+        self.unfold("#comment").await?;
+        browser.find("#comment").await?.write(COMMENT).await?;
+        self.submit("#add-comment").await?;
+        for (person, sees_it) in [(COLLEAGUE, true), (REVIEWERS[0], false)] {
+            browser.open(&page_of(person, request)).await?;
+            let shown = browser.find("main").await?.text().await?;
+            ensure!(shown.contains(COMMENT) == sees_it, "{person}: {shown}");
+        }
+        let overview = format!("{console}/overview");
+        let pages = [
+            ("open change", change.as_str()),
+            ("overview", &overview),
+            ("case with a comment and a later e-mail", request),
+        ];
+        self.translated(&pages).await?;
+        self.submit("button[value='en']").await?;
+        for (name, page) in pages {
+            browser.open(page).await?;
+            self.inspect(name).await?;
+        }
+        self.submit("#not-about-1").await
     }
 
     /// Sends an answer that bounces, and then one that the court opens and confirms.
@@ -358,11 +393,6 @@ impl Story<'_> {
         order: &MailedOrder,
     ) -> anyhow::Result<()> {
         let folder = &mailbox::folder(&cluster.layout);
-        // The note on the emergency's e-mail holds this order back, until it has been compared with it.
-        self.wait_for(request, "#later[open] a").await?;
-        self.browser.open(&self.address("#later a").await?).await?;
-        self.inspect("later e-mail").await?;
-        self.submit("button#mark").await?;
         self.wait_for(request, OPEN_AND_SEND).await?;
         self.inspect("case that is approved").await?;
 
@@ -376,6 +406,7 @@ impl Story<'_> {
         let open = format!("bsdtar -xO --passphrase {passphrase} -f first.zip answer.pdf");
         ensure!(run(folder, &open)?.starts_with(b"%PDF-"));
         self.shows_text(request, "Answer sent").await?;
+        self.browser.find("#passphrase-given").await?;
         let id = header(&first, "Message-ID")?;
         mail.deliver(&[&format!(
             "From: mailer-daemon@example.org\nSubject: Mail delivery failed\n\
