@@ -32,6 +32,7 @@ use bailiwick_types::{Digest, PeerRole, RequestId, RequestState, Role, ShardId, 
 
 mod access;
 mod answers;
+mod comments;
 mod console;
 mod found;
 mod newcomer;

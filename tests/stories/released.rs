@@ -322,11 +322,23 @@ fn continues_where_it_stopped(released: &ReleasedCluster, record_count: u64) -> 
         ("closed", "DE", "closed"),
         ("held", "DE", "held-for-authority"),
     ] {
-        let show = ["request", "show", &released.id(name)?, "--jurisdiction", jurisdiction];
+        let show = [
+            "request",
+            "show",
+            &released.id(name)?,
+            "--jurisdiction",
+            jurisdiction,
+        ];
         let request = released.done(INTAKE, &show)?;
         ensure!(request["state"] == state, "{name}: {request}");
     }
-    let show = ["hold", "show", &released.id("hold")?, "--jurisdiction", "DE"];
+    let show = [
+        "hold",
+        "show",
+        &released.id("hold")?,
+        "--jurisdiction",
+        "DE",
+    ];
     let hold = released.done(INTAKE, &show)?;
     ensure!(hold["state"] == "active", "{hold}");
     released.done(AUDITOR, &["receipt", "verify", "receipt-delivered"])?;

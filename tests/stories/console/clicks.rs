@@ -65,8 +65,11 @@ async fn routine_orders_take_few_clicks() -> anyhow::Result<()> {
     for (order, goal) in orders {
         order.arrive(&team.cluster.layout).await?;
         team.answer_within(&order, goal).await?;
+        if let Some(further) = &order.followed_by {
+            Box::pin(team.change_hands_and_withdraw(further)).await?;
+        }
     }
-    Box::pin(team.change_hands_and_withdraw()).await
+    Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -172,7 +175,10 @@ impl Team {
         ensure!(self.count("#typing").await? == 0, "the form comes first");
         self.leave_by("#new-order").await?;
         let height = self.browser.script(TYPE_PERIOD, json!([])).await?;
-        ensure!(height.as_u64().is_some_and(|pixels| pixels <= 2500), "{height} px");
+        ensure!(
+            height.as_u64().is_some_and(|pixels| pixels <= 2500),
+            "{height} px"
+        );
         for (name, value) in [
             ("asked", order.asked),
             ("subject_role", "suspect"),

@@ -17,7 +17,9 @@ use super::{binary, client, order};
 async fn arrive(desk: &mut HttpsClient, reference: &str) -> anyhow::Result<String> {
     let new = json!({"title": reference, "files": [BASE64_STANDARD.encode(reference)]});
     let (_, added) = desk.json("POST", "/v1/arrivals", &new).await?;
-    let arrival = added["arrival"].as_str().context(added.to_string())?;
+    let arrival = added["arrival"]
+        .as_str()
+        .with_context(|| added.to_string())?;
     Ok(format!("/v1/arrivals/{arrival}"))
 }
 
@@ -65,19 +67,22 @@ pub(super) async fn a_period_is_halved(cluster: &Running) -> anyhow::Result<()> 
     let plan = json!({"requests": [{"jurisdiction": "FR", "request": capped, "periods": 1}]});
     for _ in 0..2 {
         let (status, reply) = desk.json("POST", &entry, &plan).await?;
-        ensure!(status == 200 && reply["is_refused"] == false, "{reply}");
-        let results = &reply["results"];
-        ensure!(each(results, "/request/count") == [2, 1, 1], "{reply}");
+        ensure!(status == 200, "{reply}");
+        let results = &reply["requests"];
+        ensure!(each(results, "/entered/count") == [2, 1, 1], "{reply}");
         let (starts, ends) = (each(results, "/from"), each(results, "/to"));
         ensure!(starts.len() == 3 && starts[1..] == ends[..2], "{reply}");
         let stored = in_vaults(cluster, "FR", "halved-1").await?;
-        ensure!(each(results, "/request/id") == stored, "{stored:?}: {reply}");
+        ensure!(
+            each(results, "/entered/id") == stored,
+            "{stored:?}: {reply}"
+        );
     }
     Ok(())
 }
 
 /// Kills the desk after France has an order's request, while the US is silent. The next desk finishes the
-/// entry without being asked, and makes no request twice.
+/// entry without being asked. Neither that nor a repetition of the call makes a request twice.
 pub(super) async fn an_entry_survives_a_kill(
     cluster: &Running,
     process: DeskProcess,
@@ -113,8 +118,18 @@ pub(super) async fn an_entry_survives_a_kill(
         Ok(Some(entered))
     })
     .await?;
+    let (_, again) = client(cluster, BACKEND)?
+        .json("POST", &entry, &plan)
+        .await?;
+    ensure!(
+        each(&again["requests"], "/entered/id") == entered,
+        "{again}"
+    );
     let mut stored = in_vaults(cluster, "FR", REFERENCE).await?;
     stored.extend(in_vaults(cluster, "US", REFERENCE).await?);
-    ensure!(stored == entered && stored[0] == first, "{stored:?}: {entered:?}");
+    ensure!(
+        stored == entered && stored[0] == first,
+        "{stored:?}: {entered:?}"
+    );
     Ok(process)
 }

@@ -36,9 +36,8 @@ impl Team {
 
     /// The clerk enters the further order, and leaves without signing. Her colleague takes it over, and
     /// the court then withdraws it.
-    pub(super) async fn change_hands_and_withdraw(&mut self) -> anyhow::Result<()> {
-        let order = Order::to_be_withdrawn();
-        self.type_in(&order).await?;
+    pub(super) async fn change_hands_and_withdraw(&mut self, order: &Order) -> anyhow::Result<()> {
+        self.type_in(order).await?;
         let unsigned = self.enter_one(ENTER_FILE).await?;
         self.browser
             .open(&unsigned[0].replace(CLERK, COLLEAGUE))
@@ -46,18 +45,18 @@ impl Team {
         ensure!(self.count(TRANSCRIBED).await? == 0, "he can sign for her");
         let faults = inspection::faults(&self.browser, "case of an absent clerk").await?;
         ensure!(faults.is_empty(), "{faults:#?}");
-        self.open_case(COLLEAGUE, &order).await?;
+        self.open_case(COLLEAGUE, order).await?;
         let own = self.enter_one("#take-over").await?;
         self.wait_until(&unsigned, RequestState::Withdrawn).await?;
         self.browser.open(&own[0]).await?;
         self.sign(1).await?;
         // The vaults take a transcription only from the person who entered it, and the call only from another.
-        self.open_case(CLERK, &order).await?;
+        self.open_case(CLERK, order).await?;
         ensure!(self.count(CONFIRMED).await? == 1, "the call is not next");
         self.sign(1).await?;
         self.wait_until(&own, RequestState::InReview).await?;
 
-        self.withdraw(&order).await?;
+        self.withdraw(order).await?;
         self.wait_until(&own, RequestState::Withdrawn).await
     }
 

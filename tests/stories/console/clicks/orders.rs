@@ -103,7 +103,7 @@ impl Order {
     }
 
     /// Returns a second order about the user of [`Self::for_last_address`].
-    pub(super) fn to_be_withdrawn() -> Self {
+    fn to_be_withdrawn() -> Self {
         Self {
             name: "the withdrawn order",
             reference: "5 Gs 505/26".to_owned(),
