@@ -102,8 +102,9 @@ class Consoles(ChromiumTypist):
     def enter(self, order: Order) -> str:
         """Has both clerks read, enter and confirm the order on their list. Returns its request, as in `FR/ID`."""
         self.sign_in("mila")
-        path = self.find("table.cases a[href*='/orders/']:not([href*='notice'])", "/", "pathname")
-        self.press("#new-order", path)
+        self.press("table.cases th a:not([href*='notice'], [href*='/requests/'])", "/")
+        self.press("#new-order")
+        path = self.run("return location.pathname")
         self.submit(self.type_order(path, order), "/enter", FINDINGS)
         request = self.find("a[href*='/requests/']", part="pathname")
         self.sign("button[value='transcribed']", request)

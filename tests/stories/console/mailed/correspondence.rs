@@ -263,7 +263,7 @@ impl Story<'_> {
         if is_vouched_for {
             self.inspect("question").await?;
             self.submit("#both").await?;
-            browser.open(&page).await?;
+            self.submit("#own-order").await?;
         } else {
             self.submit("#new-order").await?;
         }
