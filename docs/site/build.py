@@ -23,6 +23,7 @@ FORWARDING_PAGES = [REPOSITORY / "docs/configuration.md", REPOSITORY / "docs/leg
 FORWARDING_PAGES += [
     REPOSITORY / f"docs/backends/{name}.md" for name in ("store-records", "phone-numbers", "delete-an-account", "what-you-still-keep")
 ]
+FORWARDING_PAGES += [REPOSITORY / f"docs/clerks/{name}.md" for name in ("enter-an-order", "call-back", "corrections", "answer", "mail")]
 
 
 def list_pages() -> list[Path]:
