@@ -8,15 +8,16 @@ import os
 import sys
 from collections.abc import Iterator
 
-from generator import Choice, Generator
-from model import COURTS, Kind, Link, Mail, Model, Situation, Stage
+from generator import FIRST_COURT, Choice, Generator
+
+from model import Case, Kind, Link, Mail, Model, Situation, Stage
 
 CONVERSATIONS = 40
 MAILS = 100
 MAX_STEPS_PER_MAIL = 60
 CHANGES = [Kind.WITHDRAWAL, Kind.CORRECTION] * 5
 # The steps that take a click for an e-mail, in addition to those for its order.
-STATEMENTS = {"answer", "enter_and_answer", "mark", "explain", "close_note", "give_up", "read", "correct", "withdraw", "move_in", "move_out"}
+STATEMENTS = {"answer", "say_yes", "say_no", "finish", "read", "correct", "withdraw", "move_in", "dismiss"}
 
 
 class BusyDay(Generator):
@@ -29,26 +30,30 @@ class BusyDay(Generator):
     def writing(self) -> Iterator[Choice]:
         if self.orders_left or self.delayed:
             yield 3 * (self.orders_left + len(self.delayed)) ** 0.5 + 20, ("write", self.order)
-        if self.changes and (self.orders_left or self.open_cases(next(iter(COURTS)))):
+        if self.changes and (self.orders_left or self.open_cases(FIRST_COURT)):
             yield 3 + 40 * len(self.changes) / (self.orders_left + 1), ("write", self.change)
 
     def new_order(self) -> Mail:
         self.orders_left -= 1
-        return self.plan_order(self.pick([(19, Kind.ORDER), (1, Kind.EMERGENCY)]), next(iter(COURTS)))
+        return self.plan_order(self.pick([(19, Kind.ORDER), (1, Kind.EMERGENCY)]), FIRST_COURT)
 
     def add_to_order(self, mail: Mail) -> Mail:
         return mail
 
     def change(self) -> Mail:
-        court = next(iter(COURTS))
-        mail = self.mail(self.changes.pop(), court, True)
-        cases = self.open_cases(court)
+        mail = self.mail(self.changes.pop(), FIRST_COURT, True)
+        cases = self.open_cases(FIRST_COURT)
         if not cases or (self.orders_left and self.random.random() < 0.2):
             cases = [self.delay(self.new_order())]
         self.mean(mail, self.pick_evenly(cases), mail.kind)
         if cases[0].order.sequence is not None and self.random.random() < 0.2:
             mail.about, mail.link = next(iter(mail.meanings)), Link.THREAD
         return mail
+
+    def comparisons(self, case: Case) -> Iterator[Choice]:
+        """The clerks leave the folded question alone, and read an unread e-mail when they meet it."""
+        if case.stage is not Stage.ENTERED:
+            yield from ((weight, step) for weight, step in super().comparisons(case) if not step[1].is_unread)
 
     def mishaps(self) -> Iterator[Choice]:
         yield from ()
@@ -68,10 +73,12 @@ def play(generator: Generator) -> collections.Counter[Mail]:
             if not isinstance(generator, BusyDay):
                 model.note_holds()
             if name in STATEMENTS:
-                statements[arguments[0].order if name == "enter_and_answer" else arguments[0]] += 1
+                statements[arguments[0]] += 1
         model.check_end()
     except AssertionError:
-        print(*history, f"The last of these steps has failed, with the seed {generator.seed}.", sep="\n", file=sys.stderr)
+        print(
+            *history, f"The last of these steps has failed, with the seed {generator.seed}.", sep="\n", file=sys.stderr
+        )
         raise
     return statements
 
@@ -84,7 +91,8 @@ def play_busy_day(seed: int) -> None:
     assert {statements[mail] for mail in ordinary} == {1}, "an ordinary e-mail has not taken exactly one click"
     stages = collections.Counter(case.stage for case in model.cases)
     others = statements.total() - len(ordinary)
-    print(f"busy day {seed}: {stages[Stage.ANSWERED]} answered, {stages[Stage.WITHDRAWN]} withdrawn, {others} statements for {len(CHANGES)} changes")
+    ends = f"{stages[Stage.ANSWERED]} answered, {stages[Stage.WITHDRAWN]} withdrawn"
+    print(f"busy day {seed}: {ends}, {others} statements for {len(CHANGES)} changes")
 
 
 def main() -> None:

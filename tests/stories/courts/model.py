@@ -1,7 +1,9 @@
 """What a desk must make of the courts' e-mails. The model knows nothing about the product's files or routes.
 
-Each method of `Model` is one thing that can happen, and `Office` has a method of the same name that does it for real.
+Each step of `Model` is one thing that can happen, and `Office` has a method of the same name that does it for real.
 """
+
+from __future__ import annotations
 
 import collections
 import dataclasses
@@ -14,45 +16,33 @@ from clerk import Mention, Row
 # The registered authorities, by their e-mail address.
 COURTS = {"poststelle@sta.example.org": "staatsanwaltschaft-berlin", "poststelle@ag.example.org": "amtsgericht-potsdam"}
 STRANGER = "post@stranger.example"
-# The deadlines of a European production order.
+# The deadlines of a European production order, and the time for reading an e-mail.
 ROUTINE = datetime.timedelta(days=10)
 EMERGENCY = datetime.timedelta(hours=8)
+READING = datetime.timedelta(hours=4)
 # The times of arrival when no real desk takes part.
 START, APART = datetime.datetime(2026, 1, 5, tzinfo=datetime.UTC), datetime.timedelta(seconds=5)
 
 Kind = enum.Enum("Kind", "ORDER EMERGENCY REMINDER CORRECTION WITHDRAWAL")
 # How an e-mail names its case: by our number, as a reply to the order, or as a reply to our acknowledgement.
 Link = enum.Enum("Link", "NONE NUMBER THREAD REPLY")
-Place = enum.Enum("Place", "MAILDIR ORDER UNSORTED SUGGESTED UNREAD READ DISCARDED")
+Place = enum.Enum("Place", "MAILDIR ORDER UNSORTED UNREAD READ DISCARDED")
+# How far the clerks have come with an e-mail, whatever its place.
+Reading = enum.Enum("Reading", "UNREAD CHANGE CLOSED")
 # The answer of a queued case is at the desk, and waits for the mail service.
 Stage = enum.Enum("Stage", "WAITING ENTERED APPROVED OPENED QUEUED ANSWERED WITHDRAWN")
-# The situations in which a desk can go wrong. A run goes on until it has met them all.
-Situation = enum.Enum("Situation", """
+# The situations in which a desk can go wrong. The usual run meets them all.
+Situation = enum.Enum(
+    "Situation",
+    """
     ANSWERED EMERGENCY_FIRST OPENING_HELD SENDING_HELD ANSWER_OVERTAKEN OLD_FORM_SENT CORRECTED_AFTER_APPROVAL
     WITHDRAWN_AFTER_ENTRY JOINED_BY_NUMBER JOINED_BY_THREAD JOINED_BY_REPLY SUGGESTED MOVED_IN RESTORED
-    DELIVERED_TWICE RESTARTED_WITH_UNREAD HELD_BY_LATER_MAIL CALLED_NEW_ORDER WITHDRAWN_BY_LATER_MAIL
-    EMERGENCY_DID_NOT_WAIT AUTOMATIC_REPLY_AFTER_APPROVAL SEVERAL_CASES_LISTED
-    HELD_AFTER_OTHER_STATEMENT HELD_BY_ENTERED_ORDER NEW_ORDER_CHANGED_ANOTHER CHANGED_TWO_ORDERS
-    ANSWERED_IN_FORM HELD_BY_EARLIER_MAIL CHANGED_BEFORE_ARRIVAL CHANGED_DESPITE_WRONG_REFERENCE CHANGED_SHARED_REFERENCE
-    UNTYPED_AT_MARKING UNTYPED_AT_OLD_STATEMENT HELD_BY_CLOSED_NOTE NAMED_BY_CLOSED_NOTE PASSED_CLOSED_NOTE
-    EMERGENCY_NAMED_BY_NOTE EXPLAINED GIVEN_UP ANSWERED_FOR_VICTIM
-""")
-
-
-@dataclasses.dataclass
-class Note:
-    """What a clerk has written after a Yes."""
-
-    mentions: list[Mention]
-    # Every reference that has been written into it, and the number of times that it has been written to.
-    references: list[str | None]
-    revision: int = 1
-    # The sequence number of the first e-mail that arrives after the note is closed.
-    closed_before: int | None = None
-
-    @property
-    def is_open(self) -> bool:
-        return self.closed_before is None
+    DELIVERED_TWICE RESTARTED_WITH_UNREAD HELD_BY_LATER_MAIL ORDER_IN_THREAD WITHDRAWN_BY_LATER_MAIL
+    AUTOMATIC_REPLY_AFTER_APPROVAL NEW_ORDER_CHANGED_ANOTHER CHANGED_TWO_ORDERS CHANGED_BEFORE_ARRIVAL
+    CHANGED_DESPITE_WRONG_REFERENCE CHANGED_SHARED_REFERENCE ANSWERED_FOR_VICTIM SAID_YES SAID_NO ASKED_AGAIN
+    EMERGENCY_DID_NOT_WAIT EMERGENCY_OVERTAKEN HELD_BY_DEPARTMENT HELD_AFTER_DONE DONE_TOO_EARLY DONE_WITH_REASON
+    """,
+)
 
 
 @dataclasses.dataclass(eq=False)
@@ -61,86 +51,79 @@ class Mail:
     kind: Kind
     sender: str
     is_verified: bool
+    # The registered address of the authority in whose name it is written.
+    court: str
+    # The sequence number of the first e-mail that arrives after this one has been written.
+    issued: int
     arrived_at: datetime.datetime | None = None
     sequence: int | None = None
-    # Whether the court of `about` has really written it. A clerk finds that out by calling.
+    # Whether the court has really written it. A clerk finds that out by calling.
     is_genuine: bool = True
-    about: "Case | None" = None
+    about: Case | None = None
     link: Link = Link.NONE
-    # What its scans really say about earlier orders. The desk cannot read them.
-    meanings: "dict[Case, Kind]" = dataclasses.field(default_factory=dict)
+    # What its scans really say about other orders. The desk cannot read them.
+    meanings: dict[Case, Kind] = dataclasses.field(default_factory=dict)
     # How its scans describe those orders, and the orders that each description really means.
-    mentions: "dict[Mention, list[Case]]" = dataclasses.field(default_factory=dict)
+    mentions: dict[Mention, list[Case]] = dataclasses.field(default_factory=dict)
+    # Whether the court has told a clerk which orders it means.
+    is_explained: bool = False
     # An order's reference and day of issue, and the case that it gets once it has arrived.
     reference: str = ""
     day: int = 0
-    planned: "Case | None" = None
+    planned: Case | None = None
     # The account that an order or a correction asks for.
     account: str = ""
     place: Place = Place.MAILDIR
+    reading: Reading | None = None
     # The case in which the desk must show it.
-    case: "Case | None" = None
+    case: Case | None = None
     # Whether it is marked as an automatic reply, such as a note of absence.
     is_automatic: bool = False
-    was_moved: bool = False
     # The further cases in which the desk must show it, and whether it has been read there.
-    also_in: "dict[Case, bool]" = dataclasses.field(default_factory=dict)
-    # The cases for which a clerk has said whether it changes them, and those for which a clerk has said how.
-    compared: "set[Case]" = dataclasses.field(default_factory=set)
-    settled: "set[Case]" = dataclasses.field(default_factory=set)
+    also_in: dict[Case, bool] = dataclasses.field(default_factory=dict)
+    # Whether a clerk has moved it into a case, by its number or by being done with it.
+    was_moved: bool = False
+    # The cases that it is about according to a clerk, and those for which a clerk has said what it means.
+    marked: set[Case] = dataclasses.field(default_factory=set)
+    settled: set[Case] = dataclasses.field(default_factory=set)
     # The cases that a clerk has corrected or withdrawn because of it.
-    changed: "list[Case]" = dataclasses.field(default_factory=list)
-    # What the list showed of those cases, if they had been entered.
-    found: list[Row] = dataclasses.field(default_factory=list)
-    # The answer to "Does this e-mail change or withdraw any order?", and the cases that are cleared of the note.
-    is_answered_no: bool = False
-    note: Note | None = None
-    cleared: "set[tuple[Case, Mail, int]]" = dataclasses.field(default_factory=set)
-    # Whether a clerk has said that it changes none of the answered cases.
-    is_confirmed: bool = False
-    # The cases out of which a clerk has taken it.
-    left: "set[Case]" = dataclasses.field(default_factory=set)
+    changed: list[Case] = dataclasses.field(default_factory=list)
+    # The versions of orders that a clerk has said it is not about.
+    cleared: set[tuple[Case, int]] = dataclasses.field(default_factory=set)
+    # The cases that had been entered when a clerk was first done with it.
+    seen: set[Case] | None = None
+    # The cases from which a clerk has dismissed it by mistake.
+    left: set[Case] = dataclasses.field(default_factory=set)
 
-    def __str__(self):
+    def __repr__(self) -> str:
         return self.name
 
     @property
-    def may_change_order(self) -> bool:
-        return self.was_moved or not self.is_automatic
+    def is_unread(self) -> bool:
+        return self.reading is Reading.UNREAD
+
+    @property
+    def is_open(self) -> bool:
+        return self.reading in (Reading.UNREAD, Reading.CHANGE)
 
     @property
     def has_order(self) -> bool:
         return self.is_genuine and self.kind in (Kind.ORDER, Kind.EMERGENCY)
 
     @property
-    def was_entered(self) -> bool:
-        return self.place is Place.ORDER and self.case.was_entered
-
-    @property
-    def unread_in(self) -> "list[Case]":
-        own = [self.case] if self.place in (Place.UNREAD, Place.SUGGESTED) else []
+    def unread_in(self) -> list[Case]:
+        own = [self.case] if self.place is Place.UNREAD else []
         return own + [case for case, is_read in self.also_in.items() if not is_read]
 
-    @property
-    def is_asked(self) -> bool:
-        """Whether a clerk must say if it changes any order."""
-        return self.is_verified and self.sender in COURTS and self.may_change_order and self.place is not Place.MAILDIR
+    def is_from_court_of(self, case: Case) -> bool:
+        return self.is_verified and self.sender == case.known_court
 
-    @property
-    def awaits_answer(self) -> bool:
-        return not self.is_answered_no and not self.note and self.is_asked
-
-    def is_in(self, case: "Case") -> bool:
-        return case is self.case or case in self.also_in
-
-    def quotes_number_of(self, case: "Case") -> bool:
-        return self.link is Link.NUMBER and self.about is case
-
-    def describe(self):
+    def describe(self) -> str:
         about = f" about {self.about} (link: {self.link.name})" if self.about else ""
         about += "".join(f", {kind.name} for {case}" for case, kind in self.meanings.items())
         about += "".join(f", naming {mention}" for mention in self.mentions)
-        return f"{self.name}: {self.kind.name} {self.reference} of {self.sender}{'' if self.is_verified else ' (unverified)'}{about}"
+        sender = self.sender + " (unverified)" * (not self.is_verified) + " (forged)" * (not self.is_genuine)
+        return f"{self.name}: {self.kind.name} {self.reference} of {sender}{about}"
 
 
 @dataclasses.dataclass(eq=False)
@@ -151,15 +134,19 @@ class Case:
     due: datetime.datetime | None = None
     stage: Stage = Stage.WAITING
     entered: list[Mail] = dataclasses.field(default_factory=list)
+    # Whether a version was replaced before it had been entered.
+    has_skipped_version: bool = False
     # Whether a clerk has been shown the form that sends the answer, and so may still have it in a tab.
     has_old_form: bool = False
+    # Whether a clerk has yet to give the court the passphrase of an answer that has left.
+    owes_passphrase: bool = False
 
-    def __repr__(self):
+    def __repr__(self) -> str:
         return self.order.name
 
     @property
-    def is_emergency(self):
-        return self.order.kind is Kind.EMERGENCY and self.order.is_verified
+    def is_emergency(self) -> bool:
+        return self.order.kind is Kind.EMERGENCY and self.order.is_verified and self.order.sender in COURTS
 
     @property
     def is_about_victim(self) -> bool:
@@ -167,12 +154,21 @@ class Case:
         return self.is_emergency and self.order.sequence % 4 < 2
 
     @property
-    def is_open(self):
+    def known_court(self) -> str | None:
+        """The desk learns the authority of an unregistered address only when the order is typed."""
+        return self.order.court if self.was_entered or self.order.sender in COURTS else None
+
+    @property
+    def is_open(self) -> bool:
         return self.stage not in (Stage.ANSWERED, Stage.WITHDRAWN)
 
     @property
     def was_entered(self) -> bool:
         return bool(self.entered)
+
+    @property
+    def is_waiting(self) -> bool:
+        return self.stage is Stage.WAITING
 
     @property
     def is_withdrawn(self) -> bool:
@@ -183,185 +179,175 @@ class Case:
         return self.stage not in (Stage.WAITING, Stage.WITHDRAWN)
 
     @property
-    def row(self) -> Row:
-        return Row(self.order.reference, tuple(it.account for it in self.entered), tuple(it.day for it in self.entered))
+    def clearance(self) -> tuple[Case, int]:
+        """What a clerk's No covers: the entered order, until it is corrected."""
+        return self, len(self.entered)
 
     @property
-    def time_allowed(self):
+    def row(self) -> Row:
+        accounts, days = zip(*((version.account, version.day) for version in self.entered), strict=True)
+        return Row(self.order.reference, accounts, days, self.has_skipped_version)
+
+    @property
+    def time_allowed(self) -> datetime.timedelta:
         return EMERGENCY if self.is_emergency else ROUTINE
 
 
 class Model:
-    def __init__(self):
-        self.mails = []
-        self.cases = []
+    def __init__(self) -> None:
+        self.mails: list[Mail] = []
+        self.cases: list[Case] = []
         # Each answer that has left, as its case and the account whose number it has.
-        self.answers = []
-        self.situations = collections.Counter()
+        self.answers: list[tuple[Case, str]] = []
+        self.situations: collections.Counter[Situation] = collections.Counter()
 
-    def unread(self, case):
+    def unread(self, case: Case) -> list[Mail]:
         """Returns the e-mails in a case that hold its records back."""
-        return [mail for mail in self.mails if case in mail.unread_in and mail.may_change_order]
+        return [mail for mail in self.mails if case in mail.unread_in and not mail.is_automatic]
 
     def later(self, case: Case) -> list[Mail]:
-        """Returns the court's e-mails outside an entered case, whose scans could be about it."""
-        return [mail for mail in self.mails if case.is_entered and rule.is_pending(mail, case)]
+        """Returns the e-mails that a case's page shows beside the order. Above a form, those are only changes."""
+        return [mail for mail in self.mails if rule.meets(mail, case) and (case.is_entered or not mail.is_unread)]
+
+    def is_held(self, case: Case) -> bool:
+        return any(rule.meets(mail, case) for mail in self.mails) or bool(self.unread(case))
+
+    def can_finish(self, mail: Mail) -> bool:
+        return not any(rule.untyped(mail, self.mails, self.cases))
 
     def effect(self, mail: Mail, case: Case) -> str:
         """Returns the step that says truthfully what an e-mail still means for a case."""
         meaning = None if case in mail.settled else mail.meanings.get(case)
         # A correction that asks for a number which the court already has needs no second answer.
-        if meaning is Kind.CORRECTION and case.stage is not Stage.WITHDRAWN and (case in mail.changed or (case, mail.account) not in self.answers):
+        is_news = case in mail.changed or (case, mail.account) not in self.answers
+        if meaning is Kind.CORRECTION and not case.is_withdrawn and is_news:
             return "correct"
         return "withdraw" if meaning is Kind.WITHDRAWAL and case.is_open else "read"
 
-    def waits_for_later(self, case: Case) -> bool:
-        return case.is_entered and any(rule.holds(mail, case) for mail in self.mails)
-
-    def is_held(self, case: Case) -> bool:
-        return self.waits_for_later(case) or bool(self.unread(case))
-
-    def yearly_figures(self, year):
+    def yearly_figures(self, year: int) -> tuple[int, int]:
         """Returns the number of orders in a year's sheet, and the number that the sheet says it may lack."""
         cases = [case for case in self.cases if case.order.arrived_at.year == year]
         return sum(case.was_entered for case in cases), sum(case.is_open and not case.was_entered for case in cases)
 
     def note_holds(self) -> None:
         """Counts the hard reasons for which an entered case waits. The checks compare them after each step."""
-        for case in (case for case in self.cases if case.is_open):
-            for mail in (mail for mail in self.later(case) if rule.holds(mail, case)):
-                self._note(Situation.HELD_AFTER_OTHER_STATEMENT, bool(mail.settled))
-                self._note(Situation.HELD_BY_ENTERED_ORDER, mail.was_entered)
-                self._note(Situation.HELD_BY_EARLIER_MAIL, not mail.note and mail.sequence < case.order.sequence)
-                self._note(Situation.HELD_BY_CLOSED_NOTE, bool(mail.note) and not mail.note.is_open)
-                self._note(Situation.NAMED_BY_CLOSED_NOTE, self._is_closed_before(mail, case))
-                self._note(Situation.EMERGENCY_NAMED_BY_NOTE, bool(mail.note) and case.is_emergency)
+        for case in (case for case in self.cases if case.is_open and case.is_entered):
+            for mail in self.later(case):
+                is_earlier = mail.is_unread and mail.sequence < case.order.sequence
+                self._note(Situation.EMERGENCY_OVERTAKEN, case.is_emergency and is_earlier and case in mail.meanings)
+                self._note(Situation.HELD_BY_DEPARTMENT, mail.sender not in COURTS)
+                self._note(Situation.HELD_AFTER_DONE, not mail.is_open)
+                self._note(Situation.ASKED_AGAIN, any(case is cleared for cleared, _ in mail.cleared))
 
     def check_end(self) -> None:
         """Once the clerks have nothing left to do, every order has been answered, unless its court has withdrawn it."""
-        lost = [str(mail) for mail in self.mails if mail.has_order and mail.place is not Place.ORDER]
+        lost = [mail for mail in self.mails if mail.has_order and mail.place is not Place.ORDER]
         assert not lost, f"the orders in {lost} never got a case"
-        for case in (case for case in self.cases if case.order.has_order and case.stage is not Stage.ANSWERED):
-            assert case.is_withdrawn, f"{case} is never answered"
+        left = [mail for mail in self.mails if mail.is_open or mail.unread_in]
+        assert not left, f"the clerks cannot finish {left}"
+        for case in self.cases:
+            assert not case.is_open, f"{case} is never answered"
 
-    def write(self, mail):
-        mail.sequence = len(self.mails)
+    def write(self, mail: Mail) -> None:
         mail.arrived_at = mail.arrived_at or START + APART * mail.sequence
         self.mails.append(mail)
 
-    def deliver_again(self, mail):
+    def deliver_again(self, mail: Mail) -> None:
         self._note(Situation.DELIVERED_TWICE)
 
-    def restart(self):
+    def restart(self) -> None:
         self._note(Situation.RESTARTED_WITH_UNREAD, any(map(self.unread, self.cases)))
 
-    def exchange_mail(self):
+    def exchange_mail(self) -> None:
         for mail in self.mails:
             if mail.place is Place.MAILDIR:
                 self._receive(mail)
         for case in self.cases:
             if case.stage is Stage.QUEUED and not self.is_held(case):
-                self._note(Situation.EMERGENCY_DID_NOT_WAIT, bool(self.later(case)))
-                self._note(Situation.PASSED_CLOSED_NOTE, any(self._is_closed_before(mail, case) for mail in self.mails))
+                skipped = [mail for mail in self.mails if mail.is_unread and rule.is_of_sender(mail, case)]
+                self._note(Situation.EMERGENCY_DID_NOT_WAIT, any(not mail.cleared for mail in skipped))
                 self._check_order_stands(case)
-                case.stage = Stage.ANSWERED
+                case.stage, case.owes_passphrase = Stage.ANSWERED, True
                 self.answers.append((case, case.version.account))
                 self._note(Situation.ANSWERED)
                 self._note(Situation.ANSWERED_FOR_VICTIM, case.is_about_victim)
 
-    def enter(self, case):
-        for mail in self.mails:
-            if not case.was_entered and not mail.is_in(case):
-                mail.compared.discard(case)
+    def enter(self, case: Case) -> None:
         case.stage = Stage.ENTERED
         case.entered.append(case.version)
 
-    def enter_and_answer(self, case: Case, mentions: list[Mention]) -> None:
-        self._note(Situation.ANSWERED_IN_FORM)
-        self.answer(case.order, mentions)
-        self.enter(case)
-
-    def approve(self, case):
+    def approve(self, case: Case) -> None:
         case.stage = Stage.APPROVED
         case.has_old_form |= not self.is_held(case)
 
-    def open_records(self, case):
+    def open_records(self, case: Case) -> None:
         case.stage, case.has_old_form = Stage.OPENED, True
 
-    def send(self, case):
+    def send(self, case: Case) -> None:
         case.stage = Stage.QUEUED
 
-    def open_and_send(self, case):
+    def open_and_send(self, case: Case) -> None:
         self.open_records(case)
         self.send(case)
 
-    def open_in_vain(self, case):
+    def give_passphrase(self, case: Case) -> None:
+        case.owes_passphrase = False
+
+    def open_in_vain(self, case: Case) -> None:
         self._note(Situation.OPENING_HELD)
         self._note(Situation.HELD_BY_LATER_MAIL, not self.unread(case))
 
-    def send_in_vain(self, case):
+    def send_in_vain(self, case: Case) -> None:
         """A clerk sends a form that was loaded before the latest e-mail or correction."""
         held = {Stage.APPROVED: Situation.OPENING_HELD, Stage.OPENED: Situation.SENDING_HELD}
         self._note(held.get(case.stage, Situation.OLD_FORM_SENT))
 
-    def answer(self, mail: Mail, mentions: list[Mention]) -> None:
-        """A clerk answers No, or answers Yes and writes down how the scans describe the orders."""
-        mail.is_answered_no = mail.is_confirmed = not mentions
-        if mentions:
-            mail.note = Note(mentions, [mention.reference for mention in mentions])
-        else:
-            mail.also_in = {case: is_read for case, is_read in mail.also_in.items() if is_read or case in mail.compared}
+    def answer(self, mail: Mail, content: str) -> None:
+        """A clerk says whether an e-mail is a new order, a change, both, or neither."""
+        is_change = content in ("change", "both")
+        mail.reading = Reading.CHANGE if is_change else Reading.CLOSED
+        if content in ("new-order", "both") and mail.place is not Place.ORDER:
+            self._note(Situation.ORDER_IN_THREAD, mail.place is Place.UNREAD)
+            self._take_out(mail)
+            self._start_case(mail)
+        elif content == "change" and mail.place is Place.ORDER:
+            self._take_out(mail)
+        elif content == "neither" and mail.place not in (Place.UNREAD, Place.READ):
+            self.discard(mail)
+        if not is_change:
+            self._end_matches(mail)
 
-    def explain(self, mail: Mail, mentions: list[Mention]) -> None:
-        """A clerk asks the court which orders it means, and closes the note with the reply."""
-        self._note(Situation.EXPLAINED)
-        mail.note.mentions, mail.is_confirmed = mentions, False
-        mail.note.references += [mention.reference for mention in mentions]
-        mail.note.revision += 1
-        self.close_note(mail)
+    def say_yes(self, mail: Mail, case: Case) -> None:
+        """A clerk says on a case's page that an e-mail is about the order. An unread one still asks its question."""
+        self._note(Situation.SAID_YES)
+        if not mail.is_unread:
+            mail.reading = Reading.CHANGE
+        self._mark(mail, case)
 
-    def close_note(self, mail: Mail) -> None:
-        mail.note.closed_before = len(self.mails)
+    def say_no(self, mail: Mail, case: Case) -> None:
+        self._note(Situation.SAID_NO)
+        self._clear(mail, case)
 
-    def give_up(self, mail: Mail) -> None:
-        self._note(Situation.GIVEN_UP)
-        mail.note.mentions = []
-        self.close_note(mail)
+    def ask_court(self, mail: Mail) -> None:
+        mail.is_explained = True
 
-    def mark(self, mail: Mail, held: list[Case], changed: list[Case]) -> None:
-        """A clerk marks the cases that a note may be about, and clears the other entered ones."""
-        self._note(Situation.SEVERAL_CASES_LISTED, 0 < len(changed) < len(held))
-        self._note(Situation.UNTYPED_AT_MARKING, any(not case.was_entered and case in mail.meanings for case in held))
-        for case in held:
-            self._clear(mail, case)
-        self._mark(mail, changed)
+    def finish(self, mail: Mail) -> None:
+        """A clerk is done with a change."""
+        self._note(Situation.DONE_WITH_REASON, not mail.changed)
+        mail.reading = Reading.CLOSED
+        if mail.seen is None:
+            mail.seen = {case for case in self.cases if case.was_entered}
+        if not mail.case and mail.changed:
+            self._move(mail, mail.changed[0])
+        elif not mail.case:
+            self.discard(mail)
+        self._end_matches(mail)
 
-    def compare(self, mail: Mail, shown: list[Case], changed: list[Case]) -> None:
-        """A console of release 1.4.0 marks the cases that an e-mail changes, and says that it changes none of the others."""
-        self._note(Situation.UNTYPED_AT_OLD_STATEMENT, any(self.effect(mail, case) != "read" for case in shown if case not in changed))
-        mail.compared.update(shown)
-        self._mark(mail, changed)
-
-    def _mark(self, mail: Mail, changed: list[Case]) -> None:
-        mail.is_confirmed = True
-        mail.compared.update(changed)
-        for case in changed:
-            self._make_unread(mail, case)
-
-    def _make_unread(self, mail: Mail, case: Case) -> None:
-        if case is mail.case:
-            mail.place = Place.UNREAD
-        else:
-            mail.also_in[case] = False
-        self._stop_answer(case)
-
-    def _later_changes(self, case: Case) -> list[Mail]:
-        """Returns the e-mails that have changed a case, and have arrived after its present version."""
-        return [mail for mail in self.mails if case in mail.changed and mail.sequence > case.version.sequence]
+    def finish_in_vain(self, mail: Mail) -> None:
+        self._note(Situation.DONE_TOO_EARLY)
 
     def read(self, mail: Mail, case: Case) -> None:
         self._clear(mail, case)
-        mail.compared.add(case)
         mail.settled.add(case)
         if case is mail.case:
             mail.place = Place.READ
@@ -373,61 +359,57 @@ class Model:
         # A correction gives us no more time, unless the first version has been answered.
         due = mail.arrived_at + case.time_allowed
         case.due = due if case.stage is Stage.ANSWERED else min(due, case.due)
+        case.has_skipped_version |= case.version not in case.entered
         case.version = mail
+        self._stop_answer(case)
         for later in self._later_changes(case):
             later.settled.discard(case)
-            self._make_unread(later, case)
-        changes = [reply for reply in self.mails if reply is not mail and mail.case in reply.changed]
-        for reply in self.unread(mail.case) + changes if mail.place is Place.ORDER else []:
-            if reply.case is not case:
-                reply.also_in.setdefault(case, False)
+            self._mark(later, case)
+        if mail.place is Place.ORDER:
+            # A reply to the correction may already take it back.
+            changes = [reply for reply in self.mails if reply is not mail and mail.case in reply.changed]
+            for reply in self.unread(mail.case) + changes:
+                if reply.case is not case and case not in reply.also_in and reply is not case.order:
+                    self._mark(reply, case)
         self._change(mail, case, Stage.WAITING)
 
     def withdraw(self, mail: Mail, case: Case) -> None:
         self._note(Situation.WITHDRAWN_AFTER_ENTRY, case.was_entered)
         self._note(Situation.WITHDRAWN_BY_LATER_MAIL, case is not mail.case)
+        case.owes_passphrase = False
         self._change(mail, case, Stage.WITHDRAWN)
-
-    def call_new_order(self, mail: Mail) -> None:
-        self._note(Situation.CALLED_NEW_ORDER)
-        self._take_out(mail)
-        self._start_case(mail)
 
     def move_in(self, mail: Mail, case: Case) -> None:
         self._note(Situation.MOVED_IN)
-        self._take_out(mail)
-        mail.was_moved = True
-        if mail.also_in.pop(case, False):
-            mail.place, mail.case = Place.READ, case
-        else:
-            self._attach(mail, case, Place.UNREAD)
+        self._move(mail, case)
 
-    def move_out(self, mail: Mail, case: Case) -> None:
+    def dismiss(self, mail: Mail, case: Case) -> None:
         self._clear(mail, case)
         mail.left.add(case)
-        mail.compared.add(case)
         mail.also_in.pop(case, None)
         if case is mail.case:
             mail.place, mail.case = Place.UNSORTED, None
 
-    def discard(self, mail):
+    def discard(self, mail: Mail) -> None:
         self._take_out(mail)
         mail.place = Place.DISCARDED
 
-    def restore(self, mail):
+    def restore(self, mail: Mail) -> None:
         self._note(Situation.RESTORED)
-        mail.place = Place.UNSORTED
+        mail.place, mail.reading = Place.UNSORTED, Reading.UNREAD
 
-    def _receive(self, mail):
+    def _receive(self, mail: Mail) -> None:
+        mail.reading = Reading.CLOSED if mail.is_automatic else Reading.UNREAD
         if mail.link is not Link.NONE:
-            has_joined = mail.is_verified and mail.sender == mail.about.order.sender
+            has_joined = rule.is_of_sender(mail, mail.about)
             self._note(Situation[f"JOINED_BY_{mail.link.name}"] if has_joined else Situation.SUGGESTED)
-            self._attach(mail, mail.about, Place.UNREAD if has_joined else Place.SUGGESTED)
+            is_approved = mail.about.stage in (Stage.APPROVED, Stage.OPENED, Stage.QUEUED)
+            self._note(Situation.AUTOMATIC_REPLY_AFTER_APPROVAL, mail.is_automatic and is_approved)
             # It may be about anything that the order's e-mail has said.
-            for case in dict.fromkeys(mail.about.order.changed):
-                mail.also_in[case] = False
-                if mail.may_change_order:
-                    self._stop_answer(case)
+            matches = [mail.about, *mail.about.order.changed]
+            mail.case = next((case for case in matches if mail.is_from_court_of(case)), mail.about)
+            for case in matches:
+                self._make_unread(mail, case)
         elif mail.sender in COURTS:
             self._start_case(mail)
         else:
@@ -443,7 +425,8 @@ class Model:
 
     def _change(self, mail: Mail, case: Case, stage: Stage) -> None:
         mail.changed.append(case)
-        mail.found += [case.row] * case.was_entered
+        mail.marked.add(case)
+        mail.reading = Reading.CHANGE
         self._note(Situation.CHANGED_BEFORE_ARRIVAL, mail.sequence < case.order.sequence)
         for mention in (mention for mention, meant in mail.mentions.items() if case in meant):
             self._note(Situation.CHANGED_DESPITE_WRONG_REFERENCE, mention.reference != case.order.reference)
@@ -453,27 +436,48 @@ class Model:
         self.read(mail, case)
         case.stage = stage
 
+    def _later_changes(self, case: Case) -> list[Mail]:
+        """Returns the e-mails that have changed a case, and have arrived after its present version."""
+        return [mail for mail in self.mails if case in mail.changed and mail.sequence > case.version.sequence]
+
     def _check_order_stands(self, case: Case) -> None:
-        """Checks the rules themselves against the scans: no true statement lets the answer to a changed order leave."""
-        assert case.version is case.order or not self._later_changes(case), f"{case} is answered as {case.version} has it, which was replaced"
+        """Checks the rule itself against the scans: no true statement lets the answer to a changed order leave."""
+        is_latest = case.version is case.order or not self._later_changes(case)
+        assert is_latest, f"{case} is answered as {case.version} has it, which was replaced"
         for mail in self.mails:
-            is_in_note = mail.note and case.order.reference in mail.note.references
-            is_recognisable = (mail.is_verified and not case.is_emergency) or is_in_note or (mail.about is case and mail.link is not Link.NONE)
+            is_of_sender = mail.is_verified and mail.sender in (case.order.sender, case.order.court)
+            is_reply = mail.about is case and mail.link is not Link.NONE
             # A clerk who has dismissed the e-mail from this case has said something false.
-            if is_recognisable and case not in mail.left:
+            if (is_of_sender or is_reply) and case not in mail.left:
                 assert self.effect(mail, case) == "read", f"{case} is answered, although {mail} has changed it"
 
     def _clear(self, mail: Mail, case: Case) -> None:
-        if mail.note and case.is_entered:
-            mail.cleared.add(rule.clearance(mail, case))
+        if case.is_entered:
+            mail.cleared.add(case.clearance)
 
-    def _is_closed_before(self, mail: Mail, case: Case) -> bool:
-        return bool(mail.note) and not mail.note.is_open and mail.note.closed_before <= case.order.sequence and rule.lists(mail, case)
+    def _end_matches(self, mail: Mail) -> None:
+        """A closed e-mail stays unread only in the cases that it is about according to a clerk."""
+        mail.also_in = {case: is_read for case, is_read in mail.also_in.items() if is_read or case in mail.marked}
+        if mail.place is Place.UNREAD and mail.case not in mail.marked:
+            mail.place = Place.READ
 
-    def _attach(self, mail, case, place):
-        mail.place, mail.case = place, case
-        self._note(Situation.AUTOMATIC_REPLY_AFTER_APPROVAL, not mail.may_change_order and case.stage in (Stage.APPROVED, Stage.OPENED, Stage.QUEUED))
-        if mail.may_change_order:
+    def _mark(self, mail: Mail, case: Case) -> None:
+        mail.marked.add(case)
+        self._make_unread(mail, case)
+
+    def _move(self, mail: Mail, case: Case) -> None:
+        self._take_out(mail)
+        is_read = mail.also_in.pop(case, False)
+        mail.place, mail.case, mail.was_moved = Place.READ, case, True
+        if not is_read:
+            self._make_unread(mail, case)
+
+    def _make_unread(self, mail: Mail, case: Case) -> None:
+        if case is mail.case:
+            mail.place = Place.UNREAD
+        else:
+            mail.also_in[case] = False
+        if not mail.is_automatic:
             self._stop_answer(case)
 
     def _stop_answer(self, case: Case) -> None:
@@ -481,13 +485,13 @@ class Model:
             self._note(Situation.ANSWER_OVERTAKEN)
             case.stage = Stage.OPENED
 
-    def _take_out(self, mail):
+    def _take_out(self, mail: Mail) -> None:
         if mail.place is Place.ORDER:
             self.cases.remove(mail.case)
-        elif mail.case in mail.unread_in and mail.may_change_order and not mail.is_answered_no:
+        elif mail.case in mail.unread_in:
             mail.also_in[mail.case] = False
-        mail.case = None
+        mail.place, mail.case = Place.UNSORTED, None
 
-    def _note(self, situation, has_happened=True):
+    def _note(self, situation: Situation, has_happened: bool = True) -> None:
         if has_happened:
             self.situations[situation] += 1

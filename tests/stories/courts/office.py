@@ -1,4 +1,7 @@
-"""Does each of the model's steps for real: courts write into the Maildir, clerks use their pages, and reviewers the command line."""
+"""Does each of the model's steps for real.
+
+Courts write into the Maildir, clerks use their pages, and reviewers use the command line.
+"""
 
 import datetime
 import email
@@ -10,11 +13,12 @@ import re
 import secrets
 import subprocess
 import time
+from email.message import EmailMessage
 
-from browser import Browser, Page
-from clerk import Mention
+from browser import Browser, Form, Page
+from services import CLERK, MAIL_SERVER, Json, Services, wait_for
+
 from model import COURTS, Case, Kind, Link, Mail
-from services import CLERK, MAIL_SERVER, wait_for
 
 REVIEWERS = ["anna", "ben", "dora", "emil"]
 PASSPHRASE = r"\d{5}(-\d{5}){5}"
@@ -24,91 +28,106 @@ CHECKLIST = pathlib.Path(__file__).parents[3] / "config/checklist.txt"
 PHONE_PREFIX = "+493023125"
 # The text of each button on an e-mail's page. The generator knows when each of them is true.
 BUTTONS = {
+    "new-order": "A new order",
+    "change": "A change to an order",
+    "both": "Both",
+    "neither": "Neither",
     "read": "It changes nothing in the order",
     "correct": "Use as the corrected order",
     "withdraw": "The authority has withdrawn the order",
-    "new-order": "This is a new order",
-    "further-order": "Start a case for a further order in these files",
     "dismiss": "Dismiss from the case",
     "move": "It contains no new order: move it into that case",
-    "discard": "Discard",
     "restore": "Put back on the list",
-    "no": "No, it changes none",
-    "yes": "Yes, or I am not sure",
-    "mark": "Save the marks, and clear the other entered orders",
-    "close": "All its orders are found or explained",
-    "give-up": "The authority does not explain it (two clerks must agree)",
+    "done": "Done",
 }
-NO_NEW_ORDER = ". It contains no new order."
+CONTENTS = ["new-order", "change", "both", "neither"]
 
 
 class Office:
-    def __init__(self, services, origin):
+    def __init__(self, services: Services, origin: str) -> None:
         self.services = services
         self.clerk, self.colleague = Browser(origin, CLERK), Browser(origin, "noah")
         self.checklist = services.folder / "checklist.txt"
         self.checklist.write_text("".join(f"{question} yes\n" for question in CHECKLIST.read_text().splitlines()))
         self.deliveries = itertools.count()
         # The desk's id for each e-mail, by the e-mail's name.
-        self.ids = {}
-        self.phones = {}
+        self.ids: dict[str, str] = {}
+        self.phones: dict[str, str] = {}
         # For each case, its requests and the passphrases of its answers, oldest first.
-        self.requests, self.passphrases = {}, {}
+        self.requests: dict[Case, list[str]] = {}
+        self.passphrases: dict[Case, list[str]] = {}
         # For each case, the form for its answer in a tab that the clerk has left open.
-        self.old_forms = {}
-        self.sent_mails = {}
+        self.old_forms: dict[Case, Form] = {}
+        self.sent_mails: dict[pathlib.Path, EmailMessage] = {}
         self.has_opened_by_command = False
-        # The time at which the last e-mail was written, or the last note was closed.
-        self.last_event = 0.0
+        # The latest time of arrival for each sequence number, and the time at which the last e-mail was written.
+        self.arrivals: dict[int, datetime.datetime] = {}
+        self.last_written = 0.0
 
-    def sent(self):
+    def sent(self) -> list[EmailMessage]:
         """Returns the e-mails that have left, oldest first."""
         for file in sorted(self.services.outbox.glob("*.eml"), key=lambda file: file.stat().st_mtime_ns):
             if file not in self.sent_mails:
                 self.sent_mails[file] = email.message_from_bytes(file.read_bytes(), policy=email.policy.default)
         return list(self.sent_mails.values())
 
-    def acknowledgements(self, mail):
+    def acknowledgements(self, mail: Mail) -> list[EmailMessage]:
         return [sent for sent in self.sent() if sent["In-Reply-To"] == message_id(mail)]
 
-    def case_number(self, case):
+    def case_number(self, case: Case) -> str:
         """Returns the number that the court was given, or will find in its first letter."""
-        if case.order.about:
-            return self.ids[case.order.name][:8]
+        if case.order.about or case.order.sender not in COURTS:
+            return self.case_id(case)[:8]
         return re.search(r"\b[0-9a-f]{8}\b", self.acknowledgements(case.order)[0]["Subject"])[0]
 
-    def order_page(self, case):
-        return f"/orders/{self.ids[case.order.name]}"
+    def case_id(self, case: Case) -> str:
+        return self.ids[case.order.name]
 
-    def request_page(self, case):
+    def order_page(self, case: Case) -> str:
+        return f"/orders/{self.case_id(case)}"
+
+    def case_page(self, case: Case) -> Page:
+        return self.clerk.load(f"{self.order_page(case)}/case")
+
+    def request_page(self, case: Case) -> str:
         return f"/requests/DE/{self.requests[case][-1]}"
 
-    def read_request(self, request):
+    def mail_page(self, mail: Mail, case: Case | None = None) -> str:
+        """Returns the path of an e-mail's page, for a clerk who may come from a case."""
+        return f"/mail/{self.ids[mail.name]}" + (f"?case={self.case_id(case)}" if case else "")
+
+    def read_request(self, request: str) -> Json:
         return self.services.ask(f"/v1/requests/DE/{request}")
 
-    def state_after(self, case, *passing):
+    def state_after(self, case: Case, *passing: str) -> str:
         """Waits until a case's latest request is in none of these states, and returns its state."""
-        def attempt():
+
+        def attempt() -> str | bool:
             state = self.read_request(self.requests[case][-1])["state"]
             return state not in passing and state
+
         return wait_for(f"{case} to leave {passing}", attempt)
 
     def write(self, mail: Mail) -> None:
-        # An e-mail's time has whole seconds, and must come after all that has happened.
-        time.sleep(max(0, int(self.last_event) + 1.01 - time.time()))
-        self.last_event = time.time()
-        mail.arrived_at = datetime.datetime.fromtimestamp(int(self.last_event), datetime.UTC)
+        # An e-mail's time has whole seconds, and must come after that of the last one.
+        time.sleep(max(0, int(self.last_written) + 1.01 - time.time()))
+        self.last_written = time.time()
+        mail.arrived_at = datetime.datetime.fromtimestamp(int(self.last_written), datetime.UTC)
+        self.arrivals[mail.sequence] = mail.arrived_at
         self.deliver_again(mail)
 
-    def deliver_again(self, mail):
+    def deliver_again(self, mail: Mail) -> None:
         domain = mail.sender.split("@")[1]
         subject = f"{'NOTFALL' if mail.kind is Kind.EMERGENCY else 'Schreiben'} {mail}"
+        if mail.link is Link.NUMBER:
+            subject += f", Ihr Zeichen {self.case_number(mail.about)}"
+        verdict = "pass" if mail.is_verified else "fail"
         headers = {
-            "Authentication-Results": f"{MAIL_SERVER}; dmarc={'pass' if mail.is_verified else 'fail'} header.from={domain}",
+            "Authentication-Results": f"{MAIL_SERVER}; dmarc={verdict} header.from={domain}",
             "Received": f"from {domain} by {MAIL_SERVER}; {email.utils.format_datetime(mail.arrived_at)}",
             "From": mail.sender,
             "Message-ID": message_id(mail),
-            "Subject": f"{subject}, Ihr Zeichen {self.case_number(mail.about)}" if mail.link is Link.NUMBER else subject,
+            "Subject": subject,
         }
         if mail.is_automatic:
             headers["Auto-Submitted"] = "auto-replied"
@@ -116,59 +135,67 @@ class Office:
             headers["In-Reply-To"] = message_id(mail.about.order)
         elif mail.link is Link.REPLY:
             headers["In-Reply-To"] = self.acknowledgements(mail.about.order)[0]["Message-ID"]
-        lines = [f"{name}: {value}" for name, value in headers.items()] + ["", f"An invented {mail.kind.name.lower()}: {mail.account}.", ""]
+        lines = [f"{name}: {value}" for name, value in headers.items()]
+        lines += ["", f"An invented {mail.kind.name.lower()}: {mail.account}.", ""]
         (self.services.maildir / f"new/{next(self.deliveries):06}").write_text("\n".join(lines))
 
-    def restart(self):
+    def restart(self) -> None:
         self.services.restart_desk()
 
-    def exchange_mail(self):
+    def exchange_mail(self) -> None:
         self.services.exchange_mail()
 
-    def enter_and_answer(self, case: Case, mentions: list[Mention]) -> None:
-        page = self.clerk.load(self.order_page(case))
-        assert 'id="changes-no"' in page.source, f"the form of {case} does not ask: {page}"
-        assert all(name != "changes" for form in page.forms for name, _ in form["fields"]), "the question has a default"
-        self.enter(case, {"changes": "yes" if mentions else "no", "changes-note": text_of(mentions)})
-
-    def enter(self, case, answer=None):
-        version, path = case.version, self.order_page(case)
-        self.store_number(target(case, version.account))
-        first = {"authority": COURTS[case.order.sender], "priority": "emergency" if case.is_emergency else "routine"}
-        rest = {
-            "officer": "not-listed", "reference": case.order.reference, "legal_basis": "Regulation (EU) 2023/1543",
-            "issued_at": f"{version.arrived_at:%Y-%m-%dT%H:%M}", "zone": "", "scope.subjects": target(case, version.account), "scope.kinds": "phone",
-            "scope.purpose": "identify", "subject_role": "victim" if case.is_about_victim else "suspect",
+    def typed_order(self, case: Case) -> dict[str, str]:
+        """Returns what a clerk types from the present version of an order, once she has chosen its authority."""
+        version = case.version
+        typed = {
+            "officer": "not-listed",
+            "reference": case.order.reference,
+            "legal_basis": "Regulation (EU) 2023/1543",
+            "issued_at": f"{self.arrivals[version.issued]:%Y-%m-%dT%H:%M:%S}",
+            "zone": "",
+            "scope.subjects": target(case, version.account),
+            "scope.kinds": "phone",
+            "scope.purpose": "identify",
         }
         if case.is_about_victim:
-            rest |= {"offence.label": f"missing, as {version} says", "offence.code": "missing-person", "terms_violation": "false"}
+            typed |= {"offence.label": f"missing, as {version} says", "offence.code": "missing-person"}
+            typed |= {"subject_role": "victim", "terms_violation": "false"}
         else:
-            label = f"sold tickets that never existed, as {version} says"
-            rest |= {"offence.label": label, "offence.code": "fraud", "offence.maximum_years": "5", "terms_violation": "true"}
+            typed |= {"offence.label": f"sold tickets that never existed, as {version} says", "offence.code": "fraud"}
+            typed |= {"subject_role": "suspect", "offence.maximum_years": "5", "terms_violation": "true"}
         if case.is_emergency:
-            rest |= {"threat.victim": "child", "threat.statement": "An invented danger."}
-        page = self.clerk.submit(self.clerk.submit(self.clerk.load(path), path, first), path, rest | (answer or {}))
+            typed |= {"threat.victim": "child", "threat.statement": "An invented danger."}
+        return typed
+
+    def enter(self, case: Case) -> None:
+        path = self.order_page(case)
+        self.store_number(target(case, case.version.account))
+        first = {"authority": COURTS[case.order.court], "priority": "emergency" if case.is_emergency else "routine"}
+        page = self.clerk.submit(self.clerk.load(path), path, first)
+        page = self.clerk.submit(page, path, self.typed_order(case))
         page = self.clerk.submit(page, "/enter", {"dual": "both", "conflict": "none", "protected": "none"})
         known = self.requests.setdefault(case, [])
-        new = {request["id"] for request in self.services.ask(f"/v1/arrivals/{self.ids[case.order.name]}/case")["requests"]} - set(known)
+        listed = self.services.ask(f"/v1/arrivals/{self.case_id(case)}/case")["requests"]
+        new = {request["id"] for request in listed} - set(known)
         assert len(new) == 1, f"{case} got the requests {new}, and the page with {page}"
         known += new
         state = self.state_after(case, "received", "triage")
         assert state == "incomplete", f"{case} is {state} before its call-back"
 
-    def store_number(self, account):
+    def store_number(self, account: str) -> None:
         if account not in self.phones:
             self.phones[account] = f"{PHONE_PREFIX}{len(self.phones) % 1000:03}"
             yesterday = datetime.datetime.now(datetime.UTC) - datetime.timedelta(days=1)
-            record = ["--account", account, "--residence", "DE", "--phone", self.phones[account], "--at", f"{yesterday:%Y-%m-%dT%H:%M:00Z}"]
-            self.services.run("backend-1", "record", "put", *record)
+            record = ["--account", account, "--residence", "DE", "--phone", self.phones[account]]
+            self.services.run("backend-1", "record", "put", *record, "--at", f"{yesterday:%Y-%m-%dT%H:%M:00Z}")
 
-    def approve(self, case):
+    def approve(self, case: Case) -> None:
         self.state(self.clerk, case, "transcribed")
         self.state(self.colleague, case, "confirmed")
         request = [self.requests[case][-1], "--jurisdiction", "DE", "--checklist", self.checklist, "--yes"]
         state = self.state_after(case, "incomplete", "triage")
-        assert state == "escalated" or not case.is_about_victim, f"{case} is {state}, and has not reached the rights panel"
+        assert state == "escalated" or not case.is_about_victim, f"{case} is {state}, and has missed the rights panel"
         if state == "escalated":
             for person in PANEL:
                 self.services.run(person, "panel", "clear", *request)
@@ -180,7 +207,7 @@ class Office:
         if form := self.clerk.load(self.request_page(case)).form("/send"):
             self.old_forms[case] = form
 
-    def state(self, browser, case, what):
+    def state(self, browser: Browser, case: Case, what: str) -> None:
         """Signs a statement. The page offers none while the approvers are at work."""
         form = wait_for(f"the button '{what}'", lambda: browser.load(self.request_page(case)).form("/state", what))
         browser.sign(browser.send(form, {"what": what}), "/decide")
@@ -197,10 +224,11 @@ class Office:
         without_desk = self.open_by_command(case)
         self.services.restart_desk()
         for done, is_warned in [(with_desk, False), (without_desk, True)]:
-            assert self.phones[target(case, case.version.account)] in done.stdout, f"the command has not opened {case}: {done.stderr}"
+            phone = self.phones[target(case, case.version.account)]
+            assert phone in done.stdout, f"the command has not opened {case}: {done.stderr}"
             assert ("could not ask the desk" in done.stderr) == is_warned, done.stderr
 
-    def open_records(self, case):
+    def open_records(self, case: Case) -> None:
         if not self.has_opened_by_command:
             self.has_opened_by_command = True
             self.open_with_and_without_desk(case)
@@ -208,137 +236,133 @@ class Office:
         assert page.status == 200, f"the records of {case} were not opened: {page}"
         self.old_forms[case] = self.answer_form(case, f"{self.order_page(case)}/mail")
 
-    def open_in_vain(self, case):
+    def open_in_vain(self, case: Case) -> None:
         done = self.open_by_command(case)
-        assert done.returncode != 0 and "held back" in done.stderr and not done.stdout, f"the command has ignored the mail about {case}: {done}"
+        is_refused = done.returncode != 0 and "held back" in done.stderr and not done.stdout
+        assert is_refused, f"the command has ignored the mail about {case}: {done}"
         self.clerk.post_multipart(f"{self.request_page(case)}/answer", [("files", "")])
 
-    def answer_form(self, case, action):
+    def answer_form(self, case: Case, action: str) -> Form:
         page = self.clerk.load(self.order_page(case))
         form = page.form(action)
         assert form, f"{case} cannot be answered on the page with {page}"
         return form
 
-    def send(self, case):
+    def send(self, case: Case) -> None:
         self.send_answer(case, f"{self.order_page(case)}/mail")
 
-    def open_and_send(self, case):
+    def open_and_send(self, case: Case) -> None:
         self.send_answer(case, "/send")
 
-    def send_answer(self, case, action):
+    def send_answer(self, case: Case, action: str) -> None:
         page = self.clerk.send(self.answer_form(case, action), {})
         passphrase = re.search(PASSPHRASE, page.source)
         assert passphrase, f"the answer of {case} was not taken: {page}"
         self.passphrases.setdefault(case, []).append(passphrase[0])
 
-    def send_in_vain(self, case):
+    def send_in_vain(self, case: Case) -> None:
         # A form whose id was used before would be refused for that reason alone.
         page = self.clerk.send(self.old_forms[case], {"id": secrets.token_hex(32)})
         assert not re.search(PASSPHRASE, page.source), f"the desk has taken an answer for {case}"
 
-    def page_with(self, action: str, mail: Mail, case: Case | None = None) -> Page:
-        """Opens an e-mail's page from a case, and checks that a button says what the model takes it to say."""
-        page = self.clerk.load(f"/mail/{self.ids[mail.name]}" + (f"?case={self.ids[case.order.name]}" if case else ""))
-        buttons = dict(re.findall(r'<button (?:class="quiet" )?id="([^"]+)"[^>]*>([^<]*)', page.source))
-        assert buttons.keys() <= BUTTONS.keys(), f"the model does not know all of {buttons}"
-        rules_out_order = action in ("read", "correct", "withdraw") and case is mail.case
-        assert buttons.get(action) == BUTTONS[action] + NO_NEW_ORDER * rules_out_order, f"{mail} has the buttons {buttons}"
-        return page
+    def give_passphrase(self, case: Case) -> None:
+        self.clerk.submit(self.case_page(case), "/passphrase", {})
 
-    def press(self, action: str, mail: Mail, shown_in: Case | None = None, **typed: str) -> None:
-        form = next(form for form in self.page_with(action, mail, shown_in).forms if ["action", action] in form["fields"])
-        page = self.clerk.send(form, typed)
-        assert page.status == 200, f"'{action}' was refused for {mail} with {page}"
+    def press(self, button: str, mail: Mail, shown_in: Case | None = None, **typed: str) -> None:
+        """Presses a button on an e-mail's page, which must say what the model takes it to say."""
+        page = self.clerk.load(self.mail_page(mail, shown_in))
+        assert page.labels.get(button) == BUTTONS[button], f"{mail} has the buttons {page.labels}"
+        self.clerk.press(page, button, typed)
 
-    def state_changes(self, button: str, mail: Mail, note: str = "", changed: tuple[Case, ...] = ()) -> None:
-        page = self.page_with(button, mail)
-        for case in changed:
-            page.form("", button)["fields"].append(["changed", self.ids[case.order.name]])
-        self.clerk.submit(page, "", {"changes": button, "changes-note": note}, button)
+    def answer(self, mail: Mail, content: str) -> None:
+        page = self.clerk.load(self.mail_page(mail))
+        buttons = [button for button in page.labels if button != "add-comment"]
+        assert buttons == CONTENTS, f"{mail} must only ask its question, but has the buttons {buttons}"
+        self.press(content, mail)
 
-    def answer(self, mail: Mail, mentions: list[Mention]) -> None:
-        assert 'name="changed"' not in self.page_with("no", mail).source, f"{mail} has a list of cases before a Yes"
-        self.state_changes("yes" if mentions else "no", mail, text_of(mentions))
+    def compare(self, answer: str, mail: Mail, case: Case) -> None:
+        """Answers "Is it about this order?", on a page that shows all that the model's clerk has relied on."""
+        page = self.case_page(case)
+        order = re.search(r'(?s)id="later-order">(.*?)</p>', page.source)
+        facts = [case.row.reference, *(target(case, account) for account in case.row.accounts)]
+        assert order and all(fact in order[1] for fact in facts), f"{case} does not show {facts}: {page}"
+        form = page.form(self.mail_page(mail, case))
+        assert form, f"{case} does not ask about {mail}: {page}"
+        assert form["fields"] == [["changes", "mark"]], f"the question has a default: {form}"
+        [button] = [button for button in form["presses"] if button.startswith(answer)]
+        self.clerk.press(page, button, {})
 
-    def mark(self, mail: Mail, held: list[Case], changed: list[Case]) -> None:
-        """Checks that the list shows what the model's clerk has relied on, and clears only the entered cases."""
-        page = self.page_with("mark", mail)
-        rows = dict(re.findall(r'(?s)name="changed" value="(\w+)"(.*?)</label>', page.source))
-        assert str(mail.note.mentions[0] if mail.note.mentions else "") in page.source, f"{mail} does not show its note"
-        for case in held + changed:
-            row = rows[self.ids[case.order.name]]
-            facts = [case.row.reference, *case.row.accounts] * case.was_entered
-            assert all(fact in row for fact in facts) and ("Not entered yet" not in row) == case.is_entered, f"{case} is listed as {row}"
-        cleared = page.form("", "mark")["fields"]
-        assert len(cleared) == sum(case.is_entered for case in held), f"{mail} holds {held}, but has the page with {page}"
-        self.state_changes("mark", mail, changed=tuple(changed))
+    def say_yes(self, mail: Mail, case: Case) -> None:
+        self.compare("about-", mail, case)
 
-    def explain(self, mail: Mail, mentions: list[Mention]) -> None:
-        self.close_note(mail, f"The court means: {text_of(mentions)}")
+    def say_no(self, mail: Mail, case: Case) -> None:
+        self.compare("not-about-", mail, case)
 
-    def close_note(self, mail: Mail, explanation: str = "") -> None:
-        self.state_changes("close", mail, explanation)
-        self.last_event = time.time()
+    def ask_court(self, mail: Mail) -> None:
+        comment = f"The court has said which orders {mail} means."
+        page = self.clerk.press(self.clerk.load(self.mail_page(mail)), "add-comment", {"text": comment})
+        assert comment in page.source, f"{mail} does not show its comment: {page}"
 
-    def give_up(self, mail: Mail) -> None:
-        """One clerk cannot close the note, however often she tries."""
-        for _ in range(2):
-            self.state_changes("give-up", mail)
-        self.colleague.submit(self.colleague.load(f"/mail/{self.ids[mail.name]}"), "", {"changes": "give-up"}, "give-up")
-        self.last_event = time.time()
+    def finish(self, mail: Mail) -> None:
+        self.press("done", mail, **{"changes-note": "" if mail.changed else "It changes none of our orders."})
 
-    def compare(self, mail: Mail, shown: list[Case], changed: list[Case]) -> None:
-        shown_ids, changed_ids = ([self.ids[case.order.name] for case in cases] for cases in (shown, changed))
-        self.services.ask(f"/v1/arrivals/{self.ids[mail.name]}/filing", {"action": "compare", "shown": shown_ids, "changed": changed_ids})
+    def finish_in_vain(self, mail: Mail) -> None:
+        """The page has no button, and the desk refuses that of an older page."""
+        path = self.mail_page(mail)
+        assert "done" not in self.clerk.load(path).labels, f"{mail} offers Done too early"
+        page = self.clerk.post(path, {"changes": "close", "changes-note": "It changes none of our orders."})
+        assert page.status == 409, f"Done was not refused for {mail}: {page}"
 
     def read(self, mail: Mail, case: Case) -> None:
         self.press("read", mail, case)
 
     def correct(self, mail: Mail, case: Case) -> None:
-        self.press("correct", mail, case)
-        self.wait_until_stopped(case)
+        self.change("correct", mail, case)
 
     def withdraw(self, mail: Mail, case: Case) -> None:
-        self.press("withdraw", mail, case)
-        self.wait_until_stopped(case)
+        self.change("withdraw", mail, case)
 
-    def wait_until_stopped(self, case: Case) -> None:
-        """The desk stops the old requests in the background if the vaults are slow, and says when it has."""
-        path = f"/v1/arrivals/{self.ids[case.order.name]}/messages"
+    def change(self, action: str, mail: Mail, case: Case) -> None:
+        """Changes the order in whose case an e-mail is unread, or else one that is listed, or else types its number."""
+        if case in mail.unread_in:
+            self.press(action, mail, case)
+        else:
+            page = self.clerk.load(self.mail_page(mail))
+            if line := re.search(rf'id="order-(\d+)" href="[^"]*/{self.case_id(case)}/case"', page.source):
+                self.clerk.press(page, f"{action}-{line[1]}", {})
+            else:
+                self.clerk.press(page, f"{action}-other", {"case": self.case_number(case)})
+        # The desk stops the old requests in the background if the vaults are slow, and says when it has.
+        path = f"/v1/arrivals/{self.case_id(case)}/messages"
         wait_for(f"the requests of {case} to stop", lambda: not self.services.ask(path)["is_withdrawing"])
 
-    def call_new_order(self, mail: Mail) -> None:
-        self.press("new-order", mail)
-
-    def to_do(self):
+    def to_do(self) -> list[Json]:
         """Returns the rows of the clerks' list, once it does not say that a jurisdiction has failed to answer."""
-        def attempt():
+
+        def attempt() -> Json:
             listed = self.services.ask("/v1/todo")
             return not listed["missing"] and listed
+
         return wait_for("a complete list", attempt)["cases"]
 
     def move_in(self, mail: Mail, case: Case) -> None:
         self.press("move", mail, case=self.case_number(case))
 
-    def move_out(self, mail: Mail, case: Case) -> None:
+    def dismiss(self, mail: Mail, case: Case) -> None:
         self.press("dismiss", mail, case)
 
-    def discard(self, mail):
-        page = self.clerk.post(f"/mail/{self.ids[mail.name]}", {"action": "discard"})
+    def discard(self, mail: Mail) -> None:
+        page = self.clerk.post(self.mail_page(mail), {"action": "discard"})
         assert page.status == 200, f"{mail} was not discarded: {page}"
 
-    def restore(self, mail):
+    def restore(self, mail: Mail) -> None:
         self.press("restore", mail)
 
 
 def target(case: Case, account: str) -> str:
-    """Returns the account's name at the desk, which takes two orders with one reference and one target for the same order."""
+    """Returns the account's name at the desk, for which one reference and one target make one order."""
     return f"{account}-{case.order.sequence}"
 
 
-def text_of(mentions: list[Mention]) -> str:
-    return "; ".join(map(str, mentions))
-
-
-def message_id(mail):
+def message_id(mail: Mail) -> str:
     return f"<{mail}@{mail.sender.split('@')[1]}>"

@@ -4,29 +4,22 @@ Usage: play.py PROGRAM CLUSTER_FOLDER CONSOLE_URL
 """
 
 import datetime
-import itertools
 import os
 import pathlib
 import sys
 
 from checks import Checks
 from generator import Generator
-from model import Model, Situation
 from office import Office
 from services import Services
 
-# This seed alone leads to every situation but the rare ones, which keeps the usual run short.
-FIRST_SEED = 442
-# Longer runs meet these too, and so do `busy_day.py` and the desk's own tests.
-RARE = {
-    Situation.CHANGED_BEFORE_ARRIVAL, Situation.GIVEN_UP, Situation.NAMED_BY_CLOSED_NOTE, Situation.UNTYPED_AT_MARKING,
-    Situation.UNTYPED_AT_OLD_STATEMENT,
-}
-# A run fails if so many further seeds do not lead to every situation.
-MAX_EXTRA_SEEDS = 20
+from model import Model, Situation
+
+# Together these lead to every situation, which keeps the usual run short.
+USUAL_SEEDS = [135, 848]
 
 
-def play(seed, office):
+def play(seed: int, office: Office) -> tuple[Model, int]:
     """Plays one seed to the end of all its cases. Returns the model, and the number of steps."""
     now = datetime.datetime.now(datetime.UTC).replace(second=0, microsecond=0)
     model, history = Model(), []
@@ -42,26 +35,25 @@ def play(seed, office):
                 checks.check_all()
         model.check_end()
     except Exception:
-        print(*history, f"The last of these steps has failed. Repeat them with BAILIWICK_COURTS_SEED={seed}.", sep="\n", file=sys.stderr)
+        history.append(f"The last of these steps has failed. Repeat them with BAILIWICK_COURTS_SEED={seed}.")
+        print(*history, sep="\n", file=sys.stderr)
         raise
     return model, len(history)
 
 
-def main(program, folder, origin):
-    first = int(os.environ.get("BAILIWICK_COURTS_SEED", FIRST_SEED))
-    wanted = int(os.environ.get("BAILIWICK_COURTS_SEEDS", 1))
+def main(program: str, folder: str, origin: str) -> None:
+    first, count = os.environ.get("BAILIWICK_COURTS_SEED"), os.environ.get("BAILIWICK_COURTS_SEEDS")
+    seeds = range(int(first or 0), int(first or 0) + int(count or 1)) if first or count else USUAL_SEEDS
     services = Services(program, pathlib.Path(folder))
     try:
         services.restart_desk()
-        office, missing = Office(services, origin.rstrip("/")), set(Situation) - RARE
-        for count in itertools.count(1):
-            seed = first + count - 1
+        office, missing = Office(services, origin.rstrip("/")), set(Situation)
+        for seed in seeds:
             model, steps = play(seed, office)
-            print(f"seed {seed}: {steps} steps, {len(model.mails)} e-mails, {len(model.cases)} cases, {len(model.answers)} answers", flush=True)
+            figures = f"{len(model.mails)} e-mails, {len(model.cases)} cases, {len(model.answers)} answers"
+            print(f"seed {seed}: {steps} steps, {figures}", flush=True)
             missing -= set(model.situations)
-            if count >= wanted and not missing:
-                return
-            assert count < wanted + MAX_EXTRA_SEEDS, f"the generator never reaches {missing}"
+        assert seeds is not USUAL_SEEDS or not missing, f"the usual seeds no longer lead to {missing}"
     finally:
         services.kill_desk()
 

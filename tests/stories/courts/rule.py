@@ -6,42 +6,46 @@ Its functions are pure. They read only what the desk knows, and never what a sca
 from __future__ import annotations
 
 import typing
+from collections.abc import Iterator
 
 if typing.TYPE_CHECKING:
     from model import Case, Mail
 
 
-def lists(mail: Mail, case: Case) -> bool:
-    """Whether the e-mail could be about a case that does not deal with it already."""
-    if mail.is_answered_no or not mail.is_asked or mail.sender != case.order.sender or mail is case.order or case.is_withdrawn:
+def is_of_sender(mail: Mail, case: Case) -> bool:
+    """Whether the e-mail verifiably comes from the order's authority, or from the address that sent the order."""
+    is_same_address = mail.is_verified and case.order.is_verified and mail.sender == case.order.sender
+    return is_same_address or mail.is_from_court_of(case)
+
+
+def precedes(mail: Mail, case: Case) -> bool:
+    """Whether the e-mail arrived before the order was issued, and so cannot be about it."""
+    return mail.sequence < min(case.order.sequence, *(version.issued for version in case.entered))
+
+
+def was_missed(mail: Mail, case: Case) -> bool:
+    """Whether the order existed when a change arrived, but was not entered when the clerk was done with that."""
+    return mail.seen is not None and case.is_entered and case not in mail.seen and not precedes(mail, case)
+
+
+def meets(mail: Mail, case: Case) -> bool:
+    """Whether a clerk must say if the e-mail is about the order, before the answer leaves."""
+    if not (mail.is_open or was_missed(mail, case)) or not is_of_sender(mail, case) or case.is_withdrawn:
         return False
-    if mail.note:
-        return case not in mail.unread_in and case not in mail.changed
-    return not mail.is_in(case)
-
-
-def clearance(mail: Mail, case: Case) -> tuple[Case, Mail, int]:
-    """A clerk's "not this one" covers one version of an order, and the note as far as it was written."""
-    return case, case.version, mail.note.revision
-
-
-def names(mail: Mail, case: Case) -> bool:
-    """Whether the e-mail, its note, or an order that it has changed has the case's number or typed reference."""
-    references = [*(mail.note.references if mail.note else []), *(seen.reference for seen in mail.found)]
-    return mail.quotes_number_of(case) or (case.was_entered and case.order.reference in references)
-
-
-def is_pending(mail: Mail, case: Case) -> bool:
-    """Whether no statement rules out that the e-mail changes the case."""
-    if not lists(mail, case) or (mail.is_confirmed and not case.is_open):
+    if mail is case.order or case in mail.changed or case in mail.unread_in:
         return False
-    if not mail.note:
-        return not (case.was_entered and case in mail.compared)
-    if case.is_entered and clearance(mail, case) in mail.cleared:
-        return False
-    return mail.note.is_open or case.order.sequence < mail.note.closed_before or names(mail, case)
+    if not case.is_entered:
+        return True
+    is_skipped = mail.is_unread and case.is_emergency and precedes(mail, case)
+    return not is_skipped and case.clearance not in mail.cleared
 
 
-def holds(mail: Mail, case: Case) -> bool:
-    """Whether the case's answer must wait for the e-mail."""
-    return is_pending(mail, case) and (not case.is_emergency or names(mail, case))
+def untyped(change: Mail, mails: list[Mail], cases: list[Case]) -> Iterator[Mail]:
+    """Yields the arrivals that must be read or typed before a clerk can be done with a change."""
+    if not change.is_verified:
+        return
+    yield from (mail for mail in mails if mail.is_unread and mail.is_verified and mail.sender == change.sender)
+    for case in cases:
+        is_other = case.order is not change and case not in change.changed
+        if case.is_waiting and is_other and (is_of_sender(change, case) or not case.known_court):
+            yield case.order
