@@ -6,19 +6,27 @@ use axum::extract::rejection::QueryRejection;
 use axum::response::Response;
 use bailiwick_api::cases::CaseList;
 use bailiwick_api::desk::{ArrivalDetail, RequestDetail};
+use bailiwick_casework::tasks::TodoList;
 use bailiwick_types::{Digest, RequestId, RequestState};
 use serde::Deserialize;
 
 use super::case::facts::{Value, instant};
+use super::desk::{OrderRow, Unanswered, doubts};
 use super::standing::{Reader, RequestStatus};
 use super::{Shell, jurisdiction_sentence, page};
-use crate::moments;
 use crate::page_error::PageError;
 use crate::visit::Visit;
-use crate::words::{self, arrival, cases, codes, queue};
+use crate::words::{self, Text, arrival, cases, codes, queue};
+use crate::{Serves, moments};
 
-/// The names of the groups of states by which the list can be filtered. The first has all states.
-const GROUPS: [&str; 4] = ["", "open", "granted", "ended"];
+/// The value in a URL and the name of each group of states. The first has all states.
+const GROUPS: [(&str, Text); 4] = [
+    ("", cases::ALL),
+    ("open", cases::OPEN),
+    ("granted", cases::GRANTED),
+    ("ended", cases::ENDED),
+];
+const ORDERS_PER_PAGE: usize = 200;
 
 /// The query parameters of a search.
 #[derive(Default, Deserialize)]
@@ -36,12 +44,17 @@ pub(crate) struct SearchQuery {
 struct CasesPage {
     shell: Shell,
     words: String,
+    is_desk: bool,
+    /// Whether the list of all cases leaves out the orders that have no request yet.
+    lacks_unentered: bool,
     groups: Vec<Filter>,
     states: Vec<Filter>,
-    /// A banner that names the jurisdictions that did not answer.
-    missing: Option<String>,
+    /// Notices that the list is incomplete.
+    notes: Vec<String>,
     counts: String,
     cases: Vec<CaseRow>,
+    /// The unanswered orders, which a desk lists as its cases in progress.
+    orders: Vec<OrderRow>,
     previous: Option<String>,
     next: Option<String>,
     /// The URL of the same search among the holds.
@@ -49,28 +62,29 @@ struct CasesPage {
     arrivals: Vec<ArrivalRow>,
 }
 
-/// A state or a group of states, with the number of its cases.
+/// A state or a group of states.
 struct Filter {
     value: &'static str,
     name: &'static str,
-    count: String,
+    /// The number of its requests. A desk counts orders instead, in its overview.
+    count: Option<String>,
     link: String,
     is_chosen: bool,
 }
 
 /// A table row that describes one case.
-pub(super) struct CaseRow {
-    pub(super) link: String,
-    pub(super) authority: String,
-    pub(super) reference: String,
+struct CaseRow {
+    link: String,
+    authority: String,
+    reference: String,
     /// The case number and the jurisdiction.
-    pub(super) number: String,
+    number: String,
     arrival: Option<Digest>,
     /// Whether the request whose state the row has was refused or stopped.
     has_ended: bool,
-    pub(super) received: String,
-    pub(super) clerk: String,
-    pub(super) standing: RequestStatus,
+    received: String,
+    clerk: String,
+    standing: RequestStatus,
 }
 
 /// Files that an authority sent, and for which no request was entered.
@@ -88,7 +102,7 @@ pub(super) fn case_number(id: RequestId) -> String {
 
 impl CaseRow {
     /// `arrival` is the request's case at the desk, whose number the row then has.
-    pub(super) fn new(
+    fn new(
         visit: &Visit,
         detail: &RequestDetail,
         standing: RequestStatus,
@@ -145,6 +159,10 @@ fn includes(filter: &str, state: RequestState) -> bool {
     }
 }
 
+fn is_desk(visit: &Visit) -> bool {
+    visit.console.config.serves == Serves::Desk
+}
+
 /// Builds a URL's query from the fields that are not empty.
 pub(crate) fn query(fields: &[(&str, &str)]) -> String {
     let escaped = |byte: u8| {
@@ -172,6 +190,10 @@ pub(crate) async fn show(
     asked: Result<Query<SearchQuery>, QueryRejection>,
 ) -> Result<Response, PageError> {
     let Query(asked) = asked.map_err(|_| PageError::Malformed)?;
+    if is_desk(&visit) && asked.state == "open" {
+        let list: TodoList = visit.get("/v1/todo").await?;
+        return Ok(page(&unanswered_page(&visit, &asked, &list)));
+    }
     let states: Vec<&str> = RequestState::ALL
         .into_iter()
         .filter(|state| includes(&asked.state, *state))
@@ -194,25 +216,49 @@ pub(crate) async fn show(
     Ok(page(&cases_page(&visit, &asked, &list)))
 }
 
-fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage {
+/// Returns the URL of the same search with another filter, or of another of its pages.
+fn search_link(visit: &Visit, asked: &SearchQuery, state: &str, cursor: (&str, &str)) -> String {
+    let fields = query(&[("q", asked.q.trim()), ("state", state), cursor]);
+    format!("{}{fields}", visit.console.address("/cases"))
+}
+
+/// Builds a desk's page of the cases in progress, which are its unanswered orders. Its cursor is the
+/// number of orders on earlier pages, and any other cursor leads to the first page.
+fn unanswered_page(visit: &Visit, asked: &SearchQuery, list: &TodoList) -> CasesPage {
+    let found = Unanswered::search(visit, list, &asked.q);
+    let offset = asked.after.parse().ok().filter(|at| *at < found.len());
+    let offset = offset.unwrap_or(0);
+    let end = found.len().min(offset + ORDERS_PER_PAGE);
+    let link = |at: usize| search_link(visit, asked, &asked.state, ("after", &at.to_string()));
+    let shown = &found[offset..end];
+    CasesPage {
+        notes: doubts(visit, list),
+        counts: cases::page_range(
+            visit.language,
+            offset as u32,
+            shown.len() as u32,
+            found.len() as u32,
+        ),
+        orders: shown.iter().map(|order| order.row(visit)).collect(),
+        previous: (offset > 0).then(|| link(offset.saturating_sub(ORDERS_PER_PAGE))),
+        next: (end < found.len()).then(|| link(end)),
+        ..cases_page(visit, asked, &CaseList::default())
+    }
+}
+
+/// Returns the groups of states, and the single states.
+fn filters(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> [Vec<Filter>; 2] {
     let language = visit.language;
-    let text = asked.q.trim();
-    let link = |state: &str, cursor: (&str, &str)| {
-        let fields = query(&[("q", text), ("state", state), cursor]);
-        format!("{}{fields}", visit.console.address("/cases"))
-    };
-    let count = |filter: &str| -> u32 {
+    let count = |filter: &str| {
         let totals = list.totals.iter();
-        totals
-            .filter(|total| includes(filter, total.state))
-            .map(|total| total.count)
-            .sum()
+        let included = totals.filter(|total| includes(filter, total.state));
+        (!is_desk(visit)).then(|| included.map(|total| total.count).sum::<u32>())
     };
     let filter = |value: &'static str, name: &'static str| Filter {
         value,
         name,
-        count: cases::number(language, count(value)),
-        link: link(value, ("", "")),
+        count: count(value).map(|count| cases::number(language, count)),
+        link: search_link(visit, asked, value, ("", "")),
         is_chosen: asked.state == value,
     };
     // The cases in these states have several labels, and the filter's name must be true of all.
@@ -221,8 +267,24 @@ fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage 
         RequestState::Delivered => language.of(cases::USED),
         _ => codes::state(language, state).name,
     };
+    let groups = GROUPS.map(|(value, name)| filter(value, language.of(name)));
+    let states = RequestState::ALL
+        .into_iter()
+        .filter(|state| count(state.as_str()) != Some(0) || asked.state == state.as_str())
+        .map(|state| filter(state.as_str(), state_name(state)));
+    [groups.into(), states.collect()]
+}
+
+fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage {
+    let language = visit.language;
+    let text = asked.q.trim();
     let page_link = |name: &str, cursor: &Option<String>| -> Option<String> {
-        Some(link(&asked.state, (name, cursor.as_deref()?)))
+        Some(search_link(
+            visit,
+            asked,
+            &asked.state,
+            (name, cursor.as_deref()?),
+        ))
     };
     let mut rows = Vec::new();
     for detail in &list.requests {
@@ -240,32 +302,32 @@ fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage 
     }
     let waiting = list.waiting_arrivals.iter().map(|arrival| (arrival, true));
     let closed = list.closed_arrivals.iter().map(|arrival| (arrival, false));
+    let [groups, states] = filters(visit, asked, list);
+    let range = if is_desk(visit) {
+        cases::request_range
+    } else {
+        cases::page_range
+    };
     CasesPage {
         shell: Shell::for_visit(visit, language.of(cases::TITLE)),
         words: text.to_owned(),
-        groups: GROUPS
-            .into_iter()
-            .zip([
-                language.of(cases::ALL),
-                language.of(cases::OPEN),
-                language.of(cases::GRANTED),
-                language.of(cases::ENDED),
-            ])
-            .map(|(value, name)| filter(value, name))
-            .collect(),
-        states: RequestState::ALL
-            .into_iter()
-            .filter(|state| count(state.as_str()) > 0 || asked.state == state.as_str())
-            .map(|state| filter(state.as_str(), state_name(state)))
-            .collect(),
-        missing: jurisdiction_sentence(language, &list.missing, queue::missing),
-        counts: cases::page_range(
+        is_desk: is_desk(visit),
+        lacks_unentered: is_desk(visit) && asked.state.is_empty(),
+        groups,
+        states,
+        notes: Vec::from_iter(jurisdiction_sentence(
+            language,
+            &list.missing,
+            queue::missing,
+        )),
+        counts: range(
             language,
             list.offset,
             list.requests.len() as u32,
             list.total,
         ),
         cases: rows,
+        orders: Vec::new(),
         holds: format!(
             "{}{}",
             visit.console.address("/holds"),
@@ -303,9 +365,9 @@ mod tests {
 
     #[tokio::test]
     async fn both_consoles_search_closed_cases_and_keep_the_search_while_paging() {
-        for (world, folder) in [
-            (World::new(), "cases"),
-            (World::at(&Arc::default()), "requests"),
+        for (world, folder, count, range) in [
+            (World::new(), "cases", " (20,000)", "Cases"),
+            (World::at(&Arc::default()), "requests", "", "Requests"),
         ] {
             let path = "/cases?q=+412+Js+3345%2F26%26x%3D&state=granted";
             let page = world.get(path, &world.cookie()).await.text;
@@ -317,9 +379,9 @@ mod tests {
                 format!("href=\"/{folder}/DE/0101").as_str(),
                 "01010101 · DE",
                 "Answer sent",
-                "Opened or searched (20,000)",
+                format!("Opened or searched{count}</option>").as_str(),
                 "clerk-1",
-                "Cases 51 to 51 of 20,000",
+                format!("{range} 51 to 51 of 20,000").as_str(),
                 "q=412%20Js%203345%2F26%26x%3D&#38;state=granted&#38;after=7-ab",
                 "state=granted&#38;before=9-cd",
             ] {

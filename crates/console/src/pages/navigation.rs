@@ -3,7 +3,7 @@
 use crate::Serves;
 use crate::visit::Visit;
 use crate::words::office::{erasure, holds, register, report};
-use crate::words::{cases, desk, queue};
+use crate::words::{cases, desk, overview, queue};
 
 /// A link to one section of a console.
 pub(crate) struct Tab {
@@ -17,6 +17,7 @@ pub(crate) fn section_of(path: &str) -> &'static str {
     match path.split('/').nth(1).unwrap_or_default() {
         "" => "/",
         "cases" | "requests" => "/cases",
+        "overview" => "/overview",
         "orders" => "/orders",
         "holds" | "moderation" | "retractions" => "/holds",
         "erasure" => "/erasure",
@@ -41,6 +42,7 @@ pub(crate) fn tabs(visit: &Visit, here: &str) -> Vec<Tab> {
         Serves::Desk => vec![
             ("/", visit.say(desk::TASKS), true),
             ("/?show=panel", visit.say(desk::PANEL), true),
+            ("/overview", visit.say(overview::TITLE), is_clerk),
             ("/cases", all_cases, is_clerk),
             ("/orders", visit.say(desk::ORDERS), is_clerk),
             ("/holds", visit.say(holds::HOLDS), is_clerk),

@@ -198,6 +198,13 @@ struct Item {
 }
 
 impl Item {
+    /// Returns the key that sorts a page's files. The order itself is usually a PDF or a fax, so those
+    /// come before their e-mail. Pictures, which are often logos, follow it. Earlier versions come last.
+    fn rank(&self) -> (bool, bool, bool) {
+        let is_document = self.is_pdf || !self.pages.is_empty();
+        (self.is_superseded, !is_document, self.facts.is_empty())
+    }
+
     fn of(visit: &Visit, contents: &[u8], mail: Option<Mail>) -> Self {
         let mut item = Self::default();
         let text = match (&mail, shown_as(contents)) {
@@ -240,9 +247,9 @@ impl Item {
 
 /// Calls each file without a name `word`. If there are several, they are numbered in the order in
 /// which the page shows them.
-fn name_the_unnamed(items: &mut [Item], word: &str) {
+fn name_the_unnamed<'a>(items: impl IntoIterator<Item = &'a mut Item>, word: &str) {
     let unnamed: Vec<&mut Item> = items
-        .iter_mut()
+        .into_iter()
         .filter(|item| item.name.is_empty())
         .collect();
     let is_alone = unnamed.len() == 1;
@@ -312,8 +319,9 @@ async fn show(
             break;
         }
     }
-    // An e-mail comes before its attachments, and the present version before earlier ones.
-    items.sort_by_key(|item| (item.is_superseded, item.facts.is_empty()));
+    items.sort_by_key(Item::rank);
+    let mails = items.iter_mut().filter(|item| !item.facts.is_empty());
+    name_the_unnamed(mails, visit.say(arrival::MAIL_TEXT));
     name_the_unnamed(&mut items, visit.say(arrival::FILE));
     let mut shown = page(&OriginalPage { shell, items });
     shown

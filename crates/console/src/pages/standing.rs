@@ -153,7 +153,7 @@ impl NextStep {
     }
 }
 
-fn duty_name(language: Language, duty: Duty) -> &'static str {
+pub(crate) fn duty_name(language: Language, duty: Duty) -> &'static str {
     language.of(match duty {
         Duty::ReadMessage => todo::READ_MESSAGE,
         Duty::CheckRestored => todo::CHECK_RESTORED,

@@ -76,6 +76,8 @@ const IN_REVIEW: RequestId = RequestId([9; 32]);
 pub(crate) struct Desk {
     /// Further cases on the to-do list.
     pub(crate) listed: Mutex<Vec<CaseTasks>>,
+    /// A to-do list that takes the place of the whole usual one.
+    pub(crate) todo: Mutex<Option<TodoList>>,
     /// The desk's inbox of arrivals.
     pub(crate) inbox: Arc<Inbox>,
     /// A request that takes the place of the fixed one with its id.
@@ -152,6 +154,9 @@ fn office() -> OfficeDetail {
 
 /// Lists each of the fixed requests and each arrival as a case.
 async fn todo(State(desk): State<Arc<Desk>>) -> Json<TodoList> {
+    if let Some(list) = desk.todo.lock().expect("unpoisoned").clone() {
+        return Json(list);
+    }
     let mut cases = desk.listed.lock().expect("unpoisoned").clone();
     let incomplete = RequestId([1; 32]);
     for request in [

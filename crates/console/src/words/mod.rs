@@ -25,8 +25,8 @@ pub(crate) mod rules;
 pub(crate) use bailiwick_answer::language::Text;
 
 pub(crate) use crate::texts::{
-    arrival, call_back, case_page, case_review, judgement, layout, mailed_file as mail, passkey,
-    queue, second_look, sign_in, team, todo, typing,
+    arrival, call_back, case_page, case_review, judgement, layout, mailed_file as mail, overview,
+    passkey, queue, second_look, sign_in, team, todo, typing,
 };
 
 /// Returns `words` with its first letter in upper case.

@@ -37,6 +37,8 @@ arrival-sender = Von
 arrival-subject = Betreff
 arrival-sent = Gesendet
 arrival-download = Herunterladen
+arrival-below = Weiter unten:
+arrival-mail-text = Text der E-Mail
 arrival-not-shown = Browser können diese Art von Datei nicht anzeigen. Laden Sie sie zum Lesen herunter.
 arrival-shortened = Nur der Anfang wird angezeigt. Laden Sie die Datei herunter, um alles zu lesen.
 arrival-not-kept = Diese Datei fehlt oder ist nicht die in der Anordnung genannte. Genehmigen Sie keine Anordnung, die Sie nicht mit dem Original vergleichen können.
@@ -540,6 +542,7 @@ case_page-order = Inhalt der Anordnung
 case_page-request = Für Ausschüsse und Befehle heißt dieses Ersuchen
 case_page-enter-again = Anordnung ändern oder erneut eintragen
 case_page-sign-later = Auf einer eigenen Seite unterschreiben
+case_page-just-compared = Sie haben Ihre Eingaben soeben mit dem Original verglichen. Unterschreiben Sie, dass beide übereinstimmen. Danach ruft eine zweite Person die Behörde zurück.
 case_page-answer = Die Antwort
 case_page-open-and-send = Datensätze öffnen und Antwort senden
 case_page-only-open = Datensätze öffnen und die Antwort erst lesen
@@ -552,6 +555,7 @@ case_page-unconfirmed = Die Anordnung geht an die Ausschüsse, sobald sie bestä
 
 cases-one-case = 1 Vorgang
 cases-range-of-cases = Vorgänge { $first } bis { $last } von { $all }
+cases-range-of-requests = Ersuchen { $first } bis { $last } von { $all }
 cases-and-more = { $named } und { $more } weitere
 cases-demand-with-search = { $authority } fragt, wer hinter { $subjects } steht, und verlangt { $data } der gefundenen Konten.
 cases-demand-for-accounts = { $authority } verlangt { $data } zu { $subjects }.
@@ -581,6 +585,7 @@ cases-arrivals = Dateien ohne Ersuchen
 cases-closed-arrival = Geschlossen
 cases-in-holds = Stattdessen die Sicherungen durchsuchen
 cases-all-open = Alle laufenden Vorgänge ansehen
+cases-only-entered = Noch nicht eingetragene Anordnungen stehen bei den laufenden Vorgängen.
 cases-missed = Nicht rechtzeitig geöffnet
 cases-missed-meaning = Das Ersuchen wurde genehmigt, ist aber abgelaufen, bevor der Empfänger es genutzt hat.
 cases-wrongly-entered = Falsch eingetragen
@@ -1496,6 +1501,26 @@ order_case-download = Antwort herunterladen
 order_case-download-partial = Teilantwort herunterladen
 order_case-annex-iii = Wird ein Teil einer Europäischen Anordnung abgelehnt, braucht die Behörde auch das Formular nach Anhang III. Eine Antwort per E-Mail enthält es. Wählen Sie sonst diesen Teil und erstellen Sie dort das Formular.
 
+## overview: The texts of the overview of unanswered orders.
+
+overview-title = Übersicht
+overview-intro = Diese Anordnungen sind noch nicht beantwortet. Es zählt die gesetzliche Frist oder, wenn zuerst eine E-Mail zu lesen ist, die Frist dafür. Wählen Sie eine Zahl, um ihre Vorgänge zu sehen.
+overview-by-step = Nach nächstem Schritt
+overview-by-clerk = Nach zuständiger Person
+overview-overdue = Überfällig
+overview-within-a-day = Binnen eines Tages
+overview-later = Später
+overview-total = Gesamt
+overview-all = Alle offenen Anordnungen
+overview-unsorted = Ungesichtete E-Mails unbekannter Absender
+overview-at-the-vaults = Wartet bei den Tresoren
+overview-unknown-clerk = Derzeit nicht bekannt
+overview-chosen = Ausgewählte Vorgänge
+overview-none = Hier ist kein Vorgang mehr offen.
+overview-cut = Die Liste zeigt nur die Vorgänge, die zuerst fällig sind.
+overview-more = In den Tresoren liegen mehr Ersuchen, als auf einmal gelesen werden. Manche nächsten Schritte sind daher unsicher, und anderswo eingetragene Anordnungen können fehlen.
+overview-missing = Derzeit keine Antwort von { $jurisdictions }. Die nächsten Schritte der Vorgänge dort sind unsicher, und anderswo eingetragene Anordnungen können fehlen.
+
 ## page_errors: The texts of the error pages, which explain each error and how to recover from it.
 
 page_errors-refused = Das hat nicht geklappt
@@ -2138,6 +2163,9 @@ team-next-task = Diese Seite zeigt Ihre nächste Aufgabe. Unterschrieben haben S
 ## todo
 
 todo-read-message = Nachricht lesen
+todo-read-mail = E-Mail lesen
+todo-finish-change = Änderung abschließen
+todo-waits-for-many-mails = Wartet auf viele E-Mails
 todo-check-restored = Wiederhergestellten Vorgang prüfen
 todo-mail-failed = Nicht gesendete E-Mail klären
 todo-search = Vorgangsnummer, Behörde, Aktenzeichen oder Person

@@ -39,6 +39,8 @@ arrival-sender = From
 arrival-subject = Subject
 arrival-sent = Sent
 arrival-download = Download
+arrival-below = Further down:
+arrival-mail-text = Text of the e-mail
 arrival-not-shown = Browsers cannot show this kind of file. Download it to read it.
 arrival-shortened = Only the beginning is shown. Download the file to read all of it.
 arrival-not-kept = This file is missing, or is not the one that the order names. Do not approve an order that you cannot compare with its original.
@@ -706,6 +708,7 @@ case_page-order = What the order says
 case_page-request = Reviewers and commands know this request as
 case_page-enter-again = Change the order, or enter it again
 case_page-sign-later = Sign on a separate page
+case_page-just-compared = You have just compared your typing with the original. Sign that they match. Then a colleague calls the authority back.
 case_page-answer = The answer
 case_page-open-and-send = Open the records and send the answer
 case_page-only-open = Open the records, and read the answer first
@@ -721,6 +724,9 @@ cases-one-case = 1 case
 
 # Values: $first, $last, $all
 cases-range-of-cases = Cases { $first } to { $last } of { $all }
+
+# Values: $first, $last, $all
+cases-range-of-requests = Requests { $first } to { $last } of { $all }
 
 # Values: $named, $more (number)
 cases-and-more = { $named } and { $more } more
@@ -757,6 +763,7 @@ cases-arrivals = Files without a request
 cases-closed-arrival = Closed
 cases-in-holds = Search the holds instead
 cases-all-open = See all cases in progress
+cases-only-entered = Orders that have yet to be entered are among the cases in progress.
 cases-missed = Not opened in time
 cases-missed-meaning = The request was approved, but it expired before the recipient used it.
 cases-wrongly-entered = Entered incorrectly
@@ -1857,6 +1864,28 @@ order_case-download = Download the answer
 order_case-download-partial = Download a partial answer
 order_case-annex-iii = If part of a European order is refused, the authority also needs the form of Annex III. An e-mailed answer includes it. Otherwise, choose that part and write the form there.
 
+## overview: The texts of the overview of unanswered orders.
+
+overview-title = Overview
+overview-intro = These orders have not been answered. Each counts under its legal deadline or, if an e-mail must be read first, under the time for reading it. Choose a number to see its cases.
+overview-by-step = By next step
+overview-by-clerk = By clerk
+overview-overdue = Overdue
+overview-within-a-day = Due within a day
+overview-later = Later
+overview-total = Total
+overview-all = All unanswered orders
+overview-unsorted = Unsorted e-mails from unknown senders
+overview-at-the-vaults = Waiting at the vaults
+overview-unknown-clerk = Not known at the moment
+overview-chosen = Selected cases
+overview-none = No case is left here.
+overview-cut = Only the cases that are due first are listed.
+overview-more = The vaults have more requests than the desk reads at once. Some next steps are therefore uncertain, and orders that were entered elsewhere may be missing.
+
+# Values: $jurisdictions
+overview-missing = No answer from { $jurisdictions } at the moment. The next steps of cases there are uncertain, and orders that were entered elsewhere may be missing.
+
 ## page_errors: The texts of the error pages, which explain each error and how to recover from it.
 
 page_errors-refused = That did not work
@@ -2527,6 +2556,9 @@ team-next-task = This page shows your next task. You have signed for:
 ## todo: The texts of the to-do list.
 
 todo-read-message = Read the message
+todo-read-mail = Read the e-mail
+todo-finish-change = Finish the change
+todo-waits-for-many-mails = Waits for many e-mails
 todo-check-restored = Check the restored case
 todo-mail-failed = Deal with the e-mail that was not sent
 todo-search = Case number, authority, reference or clerk

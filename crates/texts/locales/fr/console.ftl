@@ -37,6 +37,8 @@ arrival-sender = De
 arrival-subject = Objet
 arrival-sent = Envoyé le
 arrival-download = Télécharger
+arrival-below = Plus bas :
+arrival-mail-text = Texte du courriel
 arrival-not-shown = Les navigateurs ne peuvent pas afficher ce type de fichier. Téléchargez-le pour le lire.
 arrival-shortened = Seul le début est affiché. Téléchargez le fichier pour le lire en entier.
 arrival-not-kept = Ce fichier manque, ou n'est pas celui que désigne l'injonction. N'approuvez pas une injonction que vous ne pouvez pas comparer à son original.
@@ -536,6 +538,7 @@ case_page-order = Ce que dit l'injonction
 case_page-request = Pour les comités et les commandes, cette demande est
 case_page-enter-again = Modifier l'injonction ou la saisir de nouveau
 case_page-sign-later = Signer sur une page à part
+case_page-just-compared = Vous venez de comparer votre saisie à l'original. Signez pour attester qu'ils concordent. Une autre personne rappellera ensuite l'autorité.
 case_page-answer = La réponse
 case_page-open-and-send = Ouvrir les données et envoyer la réponse
 case_page-only-open = Ouvrir les données et lire d'abord la réponse
@@ -548,6 +551,7 @@ case_page-unconfirmed = L'injonction sera transmise aux comités une fois confir
 
 cases-one-case = 1 dossier
 cases-range-of-cases = Dossiers { $first } à { $last } sur { $all }
+cases-range-of-requests = Demandes { $first } à { $last } sur { $all }
 cases-and-more = { $named } et { $more } de plus
 cases-demand-with-search = { $authority } demande qui se trouve derrière { $subjects }, ainsi que { $data } des comptes trouvés.
 cases-demand-for-accounts = { $authority } demande { $data } concernant { $subjects }.
@@ -577,6 +581,7 @@ cases-arrivals = Fichiers sans demande
 cases-closed-arrival = Clos
 cases-in-holds = Rechercher plutôt parmi les conservations
 cases-all-open = Voir tous les dossiers en cours
+cases-only-entered = Les injonctions qui restent à saisir figurent parmi les dossiers en cours.
 cases-missed = Non ouvert à temps
 cases-missed-meaning = La demande a été approuvée, mais elle a expiré avant que le destinataire ne l'utilise.
 cases-wrongly-entered = Saisie incorrecte
@@ -1492,6 +1497,26 @@ order_case-download = Télécharger la réponse
 order_case-download-partial = Télécharger une réponse partielle
 order_case-annex-iii = Si une partie d'une injonction européenne est refusée, l'autorité a aussi besoin du formulaire de l'annexe III. Une réponse envoyée par courriel le contient. Sinon, choisissez cette partie et rédigez-y le formulaire.
 
+## overview: The texts of the overview of unanswered orders.
+
+overview-title = Vue d'ensemble
+overview-intro = Ces injonctions n'ont pas encore reçu de réponse. Chacune est comptée selon son délai légal ou, s'il faut d'abord lire un courriel, selon le délai de lecture. Choisissez un nombre pour voir ses dossiers.
+overview-by-step = Par prochaine étape
+overview-by-clerk = Par responsable
+overview-overdue = En retard
+overview-within-a-day = Sous 24 heures
+overview-later = Plus tard
+overview-total = Total
+overview-all = Toutes les injonctions sans réponse
+overview-unsorted = Courriels non triés d'expéditeurs inconnus
+overview-at-the-vaults = En attente dans les coffres
+overview-unknown-clerk = Inconnu pour le moment
+overview-chosen = Dossiers sélectionnés
+overview-none = Il ne reste aucun dossier ici.
+overview-cut = Seuls les dossiers dont l'échéance est la plus proche sont affichés.
+overview-more = Les coffres contiennent plus de demandes qu'il n'est possible d'en lire à la fois. Certaines prochaines étapes sont donc incertaines, et des injonctions saisies ailleurs peuvent manquer.
+overview-missing = Pas de réponse de { $jurisdictions } pour le moment. Les prochaines étapes des dossiers concernés sont incertaines, et des injonctions saisies ailleurs peuvent manquer.
+
 ## page_errors: The texts of the error pages, which explain each error and how to recover from it.
 
 page_errors-refused = Cela n'a pas abouti
@@ -2134,6 +2159,9 @@ team-next-task = Cette page montre votre tâche suivante. Vous avez signé pour�
 ## todo
 
 todo-read-message = Lire le message
+todo-read-mail = Lire le courriel
+todo-finish-change = Terminer la modification
+todo-waits-for-many-mails = Attend de nombreux courriels
 todo-check-restored = Vérifier le dossier restauré
 todo-mail-failed = Traiter le courriel qui n'est pas parti
 todo-search = Numéro de dossier, autorité, référence ou responsable

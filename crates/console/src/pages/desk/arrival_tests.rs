@@ -205,6 +205,16 @@ async fn an_e_mail_is_a_case_from_the_day_it_arrived() {
         1,
         "the scan, once"
     );
+    let (scan, mail) = original.text.split_once("<iframe").expect("the scan");
+    assert!(
+        scan.contains("href=\"#item-2\">Text of the e-mail"),
+        "{scan}"
+    );
+    let download = format!("Text of the e-mail</b> <a href=\"{order}/original/0/0\"");
+    assert!(
+        mail.contains(&download) && mail.contains("Anbei der Beschluss."),
+        "{mail}"
+    );
 
     world.post(&format!("{order}/close"), &[], &mila).await;
     assert!(!world.get("/", &mila).await.text.contains(title));

@@ -24,9 +24,7 @@ use super::found::{self, SearchResults, about_found, choices};
 use super::lookup::place_lines;
 use super::office::holds::link_entered;
 use super::order::reject_outdated;
-use super::over_cap::{
-    self, CAP_FIELD, DIVIDE_FIELD, PERIODS_FIELD, RaiseForm, cap_field,
-};
+use super::over_cap::{self, CAP_FIELD, DIVIDE_FIELD, PERIODS_FIELD, RaiseForm, cap_field};
 use super::plan::search_findings;
 use super::until;
 use super::{arrival, case_page, voided};
@@ -550,7 +548,10 @@ pub(crate) async fn enter(
         let matched = error.and_then(over_cap::matched_records);
         let mut result = outcome.unwrap_or_else(|error| not_done(&visit, jurisdiction, error));
         if let Some(part) = part {
-            result.lines.insert(0, over_cap::describe_period(visit.language, part.from, part.to));
+            result.lines.insert(
+                0,
+                over_cap::describe_period(visit.language, part.from, part.to),
+            );
         }
         if let Some(matched) = matched {
             let parts = period

@@ -3,6 +3,7 @@
 //!
 //! ```text
 //! /                          calls, letters, notifications; the rights panel's cases
+//! /overview                  the unanswered orders, by next step and by clerk
 //! /orders                    upload an order's files
 //! /orders/<id>               a case; /orders/<id>/case and /requests/<state>/<id> show the same page
 //! /packages/<id>             the opened records of a request
@@ -73,6 +74,7 @@ use axum::routing::{get, post};
 
 pub(super) use call_back::next_in_call;
 pub(crate) use draft::OrderDraft;
+pub(super) use tasks::unanswered::{OrderRow, Unanswered, doubts};
 pub(super) use tasks::{next_for_clerk, next_for_panel};
 
 use super::{case, original, sign, signed_answers};
@@ -86,6 +88,7 @@ pub(crate) fn routes() -> Router<Arc<Console>> {
     let files = DefaultBodyLimit::max(upload::DISCARDED);
     Router::new()
         .route("/", get(tasks::show))
+        .route("/overview", get(tasks::overview::show))
         .route("/orders", get(drop::show).post(drop::read).layer(files))
         .route("/orders/{order}", get(order::show).post(order::fill_in))
         .route("/orders/{order}/case", get(case_page::show))

@@ -2,7 +2,11 @@
 //! by deadline. Below it are the cases in progress that need nothing from a clerk.
 
 mod filter;
+pub(super) mod overview;
+#[cfg(test)]
+mod overview_tests;
 mod rows;
+pub(super) mod unanswered;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,12 +25,12 @@ use super::office::reminders::reminders;
 use super::packages;
 use super::signer::signer;
 use crate::page_error::PageError;
-use crate::pages::cases::CaseRow;
 use crate::pages::{Shell, jurisdiction_sentence, page};
 use crate::visit::Visit;
-use crate::words::{self, desk, queue, todo};
+use crate::words::{self, cases, desk, queue, todo};
 use filter::{Filter, TaskQuery, View};
 use rows::{Lister, Row, Seats};
+use unanswered::{OrderRow, Unanswered};
 
 /// The maximum number of rows. Further ones appear as these are done, or in a search.
 const ROWS: usize = 200;
@@ -50,8 +54,9 @@ struct TasksPage {
     empty: &'static str,
     counts: String,
     rows: Vec<Row>,
-    /// The cases in progress.
-    cases: Vec<CaseRow>,
+    /// The unanswered orders that wait for others, and the caption of their table.
+    orders: Vec<OrderRow>,
+    order_counts: String,
 }
 
 /// `GET /`: shows the to-do list.
@@ -98,12 +103,13 @@ pub(crate) async fn show(
     let more = if is_panel { list.more_panel } else { list.more };
     let is_cut = more || rows.len() > ROWS;
     let is_narrowed = asked.filter != Filter::All || !asked.q.trim().is_empty();
-    let in_progress = list
-        .cases
-        .iter()
-        .filter(|_| asked.filter == Filter::All && visit.is_clerk() && !is_panel)
-        .filter(|case| asked.finds(&rows::searched_text(&visit, case)))
-        .filter_map(|case| lister.in_progress(case));
+    let mut waiting = Vec::new();
+    if asked.filter == Filter::All && visit.is_clerk() && !is_panel {
+        waiting = Unanswered::search(&visit, &list, &asked.q);
+        waiting.retain(|order| lister.steps(order.case).is_empty());
+        waiting.sort_by_key(|order| (order.case.urgency, order.due));
+    }
+    let shown = &waiting[..waiting.len().min(IN_PROGRESS)];
     Ok(page(&TasksPage {
         shell: if is_panel {
             Shell::in_section(&visit, visit.say(desk::PANEL), "/?show=panel")
@@ -128,7 +134,13 @@ pub(crate) async fn show(
         }),
         counts: desk::counts(visit.language, rows.len(), overdue),
         rows: rows.into_iter().take(ROWS).collect(),
-        cases: in_progress.take(IN_PROGRESS).collect(),
+        orders: shown.iter().map(|order| order.row(&visit)).collect(),
+        order_counts: cases::page_range(
+            visit.language,
+            0,
+            shown.len() as u32,
+            waiting.len() as u32,
+        ),
     }))
 }
 

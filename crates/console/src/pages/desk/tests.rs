@@ -435,7 +435,7 @@ async fn a_clerk_is_told_that_records_wait_to_be_opened() {
         "{tasks}"
     );
     assert!(tasks.contains("A colleague of clerk-1") && tasks.contains("+49 30 1234567"));
-    let is_listed = in_progress.contains("09090909 · DE") && !in_progress.contains(DISCLOSED);
+    let is_listed = in_progress.contains("<small>09090909") && !in_progress.contains(DISCLOSED);
     assert!(is_listed, "{in_progress}");
     let panel = world.get("/?show=panel", &mila).await;
     assert!(!panel.text.contains(to_open), "{}", panel.text);

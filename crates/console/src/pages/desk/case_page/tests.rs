@@ -321,6 +321,58 @@ async fn a_clerk_signs_her_transcription_on_the_page_of_the_case() {
 }
 
 #[tokio::test]
+async fn the_order_is_folded_below_the_signature_only_directly_after_its_entry() {
+    let desk = Arc::new(Desk::default());
+    *desk.signer.lock().expect("unpoisoned") = Some(SignerDetail {
+        ready: true,
+        seat: None,
+        states: vec!["transcribed".to_owned()],
+    });
+    let mut typed = RequestDetail {
+        id: APPROVED,
+        state: RequestState::Incomplete,
+        entered_by: name("ada"),
+        ..request()
+    };
+    let lacking = Correction::Transcription(name("ada"));
+    typed.set_steps(&[PendingStep::Correction(lacking, clock::now())]);
+    *desk.changed.lock().expect("unpoisoned") = Some(typed.clone());
+    let world = World::at(&desk);
+    let ada = world.cookie();
+    let id = changed_case(&world, &ada, Status::Open, |case, _| {
+        case.requests[0] = typed
+    })
+    .await;
+    let fields = [
+        ("place", "DE"),
+        ("recipient", "desk-1"),
+        ("account", "account-4711"),
+        ("kind", "ip"),
+    ];
+    let entered = world
+        .post(&format!("/orders/{id}/enter"), &fields, &ada)
+        .await;
+    let later = world.get(&format!("/orders/{id}/case"), &ada).await;
+    for (page, is_folded) in [(entered.text, true), (later.text, false)] {
+        let (above, below) = page.split_once("data-challenge").expect("a signature");
+        assert!(above.contains(r#"id="summary""#), "{page}");
+        assert_eq!(
+            above.contains(Language::English.of(case_page::JUST_COMPARED)),
+            is_folded,
+            "{page}"
+        );
+        assert_eq!(
+            below.contains(r#"<details id="the-order">"#),
+            is_folded,
+            "{page}"
+        );
+        let table = if is_folded { below } else { above };
+        assert!(table.contains("your terms of service"), "{page}");
+        assert_eq!(page.matches("your terms of service").count(), 1, "{page}");
+    }
+}
+
+#[tokio::test]
 async fn a_clerk_learns_whom_to_ask_about_a_request_above_a_budget() {
     use bailiwick_api::desk::MemberWords;
     use bailiwick_envelope::case::Awaited;

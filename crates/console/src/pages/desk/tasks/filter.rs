@@ -82,7 +82,13 @@ impl Filter {
                 Duty::Notification,
                 Duty::Clearance,
             ]),
-            Self::Answers => has(&[Duty::Open, Duty::Send, Duty::Letter, Duty::ConfirmHolds]),
+            Self::Answers => has(&[
+                Duty::Open,
+                Duty::Send,
+                Duty::Letter,
+                Duty::ConfirmHolds,
+                Duty::GivePassphrase,
+            ]),
         }
     }
 }

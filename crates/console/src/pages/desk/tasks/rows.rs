@@ -1,26 +1,21 @@
 //! Builds the rows of the to-do list from the desk's tasks.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use bailiwick_api::desk::RequestDetail;
 use bailiwick_api::packages::PackageLine;
-use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty, TodoList, Urgency};
+use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty, LISTED_MAILS, TodoList, Urgency};
 use bailiwick_daemon::clock;
 use bailiwick_types::{Jurisdiction, Name, Slot, Timestamp};
 
-use crate::pages::cases::CaseRow;
 use crate::pages::desk::office::reminders::Reminder;
 use crate::pages::desk::office::user_notice;
 use crate::pages::desk::packages;
-use crate::pages::standing::{Deadline, NextStep, Reader, RequestStatus};
+use crate::pages::standing::{Deadline, NextStep, Reader};
 use crate::visit::Visit;
 use crate::words::office::mail;
-use crate::words::todo;
+use crate::words::{Text, todo};
 use crate::{compat, moments};
-
-/// How soon a stranger's e-mail must be sorted. It may be an emergency order, which has eight hours.
-const SORTING_TIME: Duration = Duration::from_secs(4 * 3600);
 
 /// The visitor's seat on the rights panel of each jurisdiction.
 pub(super) type Seats = BTreeMap<Jurisdiction, Slot>;
@@ -37,7 +32,7 @@ pub(super) struct Row {
     pub(super) task: &'static str,
     pub(super) contact: String,
     /// The URL of the next e-mail for which the case waits, and a text with the number of those.
-    /// Without one, it leads to the case's own open note.
+    /// Without one, it leads to the case's own e-mail, if that is open.
     pub(super) next_mail: Option<(String, String)>,
     /// The URL and the name of each package with the case's records.
     pub(super) downloads: Vec<(String, String)>,
@@ -97,7 +92,7 @@ pub(in crate::pages::desk) fn task_link(
 }
 
 /// Returns a case's authority, as far as it is known.
-fn authority_of(case: &CaseTasks) -> Option<&Name> {
+pub(super) fn authority_of(case: &CaseTasks) -> Option<&Name> {
     case.authority
         .as_ref()
         .or(case.typed_authority.as_ref())
@@ -105,7 +100,7 @@ fn authority_of(case: &CaseTasks) -> Option<&Name> {
 }
 
 /// Returns the reference of an entered order. Until then, the subject of its e-mail counts too.
-fn title_of(visit: &Visit, case: &CaseTasks) -> String {
+pub(super) fn title_of(visit: &Visit, case: &CaseTasks) -> String {
     let title = match (&case.typed_reference, compat::subject(case)) {
         _ if case.authority.is_some() => case.reference.clone(),
         (Some(reference), subject) if !subject.contains(reference.as_str()) => {
@@ -126,19 +121,31 @@ fn next_mail(visit: &Visit, case: &CaseTasks) -> Option<(String, String)> {
         .iter()
         .filter_map(|task| task.message.filter(|mail| *mail != id));
     let path = format!("/mail/{}?case={id}", mails.next()?);
-    let text = todo::waits_for_mail(visit.language, mails.count() + 1);
+    let text = match mails.count() + 1 {
+        // The desk may have left some out.
+        LISTED_MAILS.. => visit.say(todo::WAITS_FOR_MANY_MAILS).to_owned(),
+        count => todo::waits_for_mail(visit.language, count),
+    };
     Some((visit.console.address(&path), text))
 }
 
-/// Returns the URL and the task of a case's open note, unless that is the `shown` task already.
-fn open_note(visit: &Visit, case: &CaseTasks, shown: &CaseTask) -> Option<(String, String)> {
-    let task = case.tasks.iter().find(|task| is_note(case, task))?;
-    let text = visit.say(mail::NOTE_TASK).to_owned();
-    (!is_note(case, shown)).then(|| (task_link(visit, case, task), text))
+/// Returns the URL and the task of a case's own open e-mail, unless that is the `shown` task already.
+fn own_mail(visit: &Visit, case: &CaseTasks, shown: &CaseTask) -> Option<(String, String)> {
+    let task = case.tasks.iter().find(|task| is_own_mail(case, task))?;
+    let text = visit.say(own_mail_task(task)).to_owned();
+    (task != shown).then(|| (task_link(visit, case, task), text))
 }
 
-fn is_note(case: &CaseTasks, task: &CaseTask) -> bool {
+fn is_own_mail(case: &CaseTasks, task: &CaseTask) -> bool {
     task.message.is_some() && task.message == case.arrival
+}
+
+/// Names the task of an open e-mail. Only an unread one has a deadline.
+fn own_mail_task(task: &CaseTask) -> Text {
+    match task.due {
+        Some(_) => todo::READ_MAIL,
+        None => todo::FINISH_CHANGE,
+    }
 }
 
 /// Returns the words by which a search finds a case.
@@ -166,8 +173,8 @@ impl Lister<'_> {
             let reader = Reader::new(self.visit, seat.copied());
             let mut step = NextStep::new(&reader, task, request_of(case, task));
             step.assign(case.assignee.as_ref());
-            if is_note(case, task) {
-                step.name = self.visit.say(mail::NOTE_TASK);
+            if is_own_mail(case, task) {
+                step.name = self.visit.say(own_mail_task(task));
             }
             (task, step)
         };
@@ -219,10 +226,7 @@ impl Lister<'_> {
             .iter()
             .find(|(_, step)| step.can_take)
             .or(steps.first())?;
-        let (urgency, mut due) = steps.iter().map(|(task, _)| task.rank()).min()?;
-        if task.duty == Duty::SortMail {
-            due = due.min(case.received_at.0.plus(SORTING_TIME));
-        }
+        let (urgency, due) = steps.iter().map(|(task, _)| task.rank()).min()?;
         let has_deadline = steps.iter().any(|(task, _)| task.due.is_some());
         let is_kept = |line: &&PackageLine| {
             case.tasks
@@ -245,7 +249,7 @@ impl Lister<'_> {
             task: step.name,
             contact: task.contact.clone().unwrap_or_default(),
             next_mail: next_mail(visit, case)
-                .or_else(|| open_note(visit, case, task))
+                .or_else(|| own_mail(visit, case, task))
                 .filter(|_| !self.is_panel),
             downloads: kept.iter().filter(is_kept).map(download).collect(),
             in_charge: step.in_charge.clone(),
@@ -285,23 +289,6 @@ impl Lister<'_> {
             is_mine: true,
         }
     }
-
-    /// Builds the row of a case that has no task on this list.
-    pub(super) fn in_progress(&self, case: &CaseTasks) -> Option<CaseRow> {
-        if !self.steps(case).is_empty() {
-            return None;
-        }
-        let waiting = case.tasks.iter().find_map(|task| request_of(case, task));
-        let detail = waiting.or(case.requests.first())?;
-        let standing = RequestStatus::new(&Reader::new(self.visit, None), detail);
-        let mut row = CaseRow::new(self.visit, detail, standing, case.arrival);
-        row.clerk = case
-            .assignee
-            .as_ref()
-            .unwrap_or(&detail.entered_by)
-            .to_string();
-        Some(row)
-    }
 }
 
 #[cfg(test)]
@@ -328,7 +315,7 @@ mod tests {
             ..CaseTasks::new(clock::now().into())
         };
         let desk = crate::testing::desk::Desk::default();
-        let with_note = CaseTasks {
+        let change = CaseTasks {
             arrival: Some(Digest([4; 32])),
             tasks: vec![reading(4)],
             ..CaseTasks::new(clock::now().into())
@@ -339,9 +326,22 @@ mod tests {
                 CaseTask::new(Duty::Enter, Urgency::Routine, None),
                 reading(5),
             ],
-            ..with_note.clone()
+            ..change.clone()
         };
-        *desk.listed.lock().expect("unpoisoned") = vec![case, with_note, unentered];
+        let unread = CaseTasks {
+            arrival: Some(Digest([6; 32])),
+            tasks: vec![CaseTask {
+                due: Some(clock::now().into()),
+                ..reading(6)
+            }],
+            ..change.clone()
+        };
+        let flooded = CaseTasks {
+            arrival: Some(Digest([7; 32])),
+            tasks: (100..).take(LISTED_MAILS).map(reading).collect(),
+            ..change.clone()
+        };
+        *desk.listed.lock().expect("unpoisoned") = vec![case, change, unentered, unread, flooded];
         let world = World::at(&std::sync::Arc::new(desk));
         let page = world.get("/", &world.cookie()).await.text;
         let next = format!("/mail/{}?case={id}\">Waits for 2 e-mails", Digest([2; 32]));
@@ -349,12 +349,14 @@ mod tests {
         for text in [">1 Gs 8/26 · Order 7</a>", "<td>Amtsgericht Berlin</td>"] {
             assert!(row.is_some_and(|row| row.contains(text)), "{text}: {page}");
         }
-        for task in [
-            "Read the message",
-            "e-mail changes</b>",
-            "e-mail changes</a>",
+        for (task, count) in [
+            ("Read the message", 2),
+            ("Read the e-mail</b>", 1),
+            ("Finish the change</b>", 1),
+            ("Finish the change</a>", 1),
+            ("Waits for many e-mails", 1),
         ] {
-            assert_eq!(page.matches(task).count(), 1, "{task}: {page}");
+            assert_eq!(page.matches(task).count(), count, "{task}: {page}");
         }
     }
 }
