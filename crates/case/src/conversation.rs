@@ -1,0 +1,231 @@
+//! Describes a case's messages for the console, and for the note to its reviewers.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use bailiwick_casework::mail::changes::{ChangeAnswer, ChangeNote};
+use bailiwick_casework::mail::messages::{Conversation, EarlierCase, Message, MessageState};
+use bailiwick_casework::mail::note::MailNote;
+use bailiwick_casework::tasks::LISTED_MAILS;
+use bailiwick_policy::Order;
+use bailiwick_types::Digest;
+
+use crate::reading::{ReadingState, Sender};
+use crate::reference::has_reference;
+use crate::{Case, Cases, RequestKey};
+
+impl Case {
+    /// Lists the subjects of all versions, the newest first, because an e-mail may name those of any.
+    fn subjects(&self) -> String {
+        let typed = self
+            .typed("scope.subjects")
+            .filter(|_| self.current_entries().next().is_none());
+        let mut subjects = Vec::from_iter(typed.map(str::to_owned));
+        let orders = self
+            .entered_orders()
+            .into_iter()
+            .rev()
+            .filter_map(|order| Order::parse(order).ok());
+        for subject in orders.flat_map(|order| order.scope.subjects) {
+            if !subjects.contains(&subject) {
+                subjects.push(subject);
+            }
+        }
+        subjects.join(", ")
+    }
+
+    fn answer(&self) -> Option<ChangeAnswer> {
+        let reading = self.mail.reading.as_ref()?;
+        Some(match reading.state {
+            ReadingState::Unread => ChangeAnswer::Open,
+            ReadingState::Closed => ChangeAnswer::No,
+            ReadingState::Change => ChangeAnswer::Yes(ChangeNote {
+                given_up_by: reading.given_up_by.clone(),
+                ..ChangeNote::default()
+            }),
+        })
+    }
+}
+
+impl Cases {
+    /// Describes the arrival `id` with its messages. Only a reader who `may_see` a case gets its subjects and comments.
+    pub fn conversation(
+        &self,
+        id: Digest,
+        may_see: impl Fn(&Case) -> bool,
+    ) -> Option<Conversation> {
+        let case = self.get(id)?;
+        let home = case.mail.reply_to.filter(|_| case.mail.is_aside);
+        let home = home.and_then(|home| Some((home, self.get(home)?)));
+        let mut messages = self.collect(|other, message| {
+            message
+                .is_in(id)
+                .then(|| message.describe(other, Some((id, case))))
+        });
+        messages.sort_by_key(|message| message.at);
+        let later = self
+            .later_mail(id, LISTED_MAILS)
+            .into_iter()
+            .map(|(other, mail)| Message {
+                state: MessageState::Suggested,
+                is_holding: true,
+                note: mail
+                    .comments
+                    .last()
+                    .filter(|_| may_see(mail))
+                    .map(|comment| comment.text.clone()),
+                ..mail.describe(other, Some((id, case)))
+            });
+        let (earlier, untyped) = if case.is_open_change() {
+            (self.likely_orders(case, &may_see), self.untyped(id, case))
+        } else {
+            Default::default()
+        };
+        let versions = &case.mail.versions;
+        let is_visible = may_see(case);
+        Some(Conversation {
+            own: case.describe(id, home),
+            messages,
+            later: later.collect(),
+            earlier,
+            untyped: untyped
+                .into_iter()
+                .take(LISTED_MAILS)
+                .map(|(other, case)| case.describe(other, None))
+                .collect(),
+            answer: case.answer(),
+            changed: case
+                .mail
+                .reading
+                .iter()
+                .flat_map(|reading| &reading.changed)
+                .copied()
+                .collect(),
+            clearance: self
+                .standing_order(id)
+                .filter(|_| is_visible)
+                .and_then(|order| order.clearance),
+            reference: case.references().next().unwrap_or_default(),
+            subjects: if is_visible {
+                case.subjects()
+            } else {
+                String::new()
+            },
+            comments: if is_visible {
+                case.comments.clone()
+            } else {
+                Vec::new()
+            },
+            is_emergency: case.is_entered_emergency(),
+            sent: case
+                .mail
+                .dispatches
+                .iter()
+                .map(|sent| sent.mail.clone())
+                .collect(),
+            passphrase_calls: case.mail.passphrase_calls.clone(),
+            corrections: versions
+                .corrections
+                .iter()
+                .map(|version| version.change.clone())
+                .collect(),
+            withdrawal: versions.withdrawal.clone(),
+            replaced: case
+                .request_keys()
+                .into_iter()
+                .filter(|(_, request)| versions.is_replaced(*request))
+                .collect(),
+            holds: case.holds.clone(),
+            awaits_entry: versions.awaits_entry(),
+            is_entering: case.planned().next().is_some(),
+            is_withdrawing: !versions.to_stop.is_empty(),
+            is_entered: !case.entries.is_empty(),
+            unread_in: case.unread_in(),
+            has_damaged_message: self.with_damaged_message.contains(&id),
+        })
+    }
+
+    /// Lists the orders that a change is most likely to be about: those that its text names, and then the newest
+    /// unanswered ones. The list only saves the clerk a search, so a forged sender gets one too.
+    fn likely_orders(&self, mail: &Case, may_see: impl Fn(&Case) -> bool) -> Vec<EarlierCase> {
+        let mut senders = mail.verified_senders();
+        senders.extend(mail.senders().cloned().map(Sender::Authority));
+        let changed = mail.mail.reading.as_ref().map(|reading| &reading.changed);
+        let mut likely = self.collect(|id, case| {
+            let is_other = case.mail.fingerprint != mail.mail.fingerprint
+                && changed.is_none_or(|changed| !changed.contains(&id));
+            let order = self.standing_order(id).filter(|order| {
+                is_other && may_see(case) && !order.senders.is_disjoint(&senders)
+            })?;
+            let is_named = case
+                .references()
+                .chain([id.short().to_string()])
+                .any(|name| has_reference(&mail.mail.words, &name));
+            (is_named || case.is_unanswered() || case.awaits_passphrase()).then_some((
+                !is_named,
+                Reverse(case.received_at),
+                id,
+                order.clearance,
+            ))
+        });
+        likely.sort_unstable();
+        let describe = |(is_unnamed, _, id, clearance): (bool, _, Digest, Option<Digest>)| {
+            let case = self.get(id)?;
+            Some(EarlierCase {
+                id,
+                name: case
+                    .references()
+                    .next()
+                    .unwrap_or_else(|| case.subject().to_owned()),
+                at: case.received_at,
+                is_open: case.is_unanswered(),
+                is_compared: mail
+                    .mail
+                    .reading
+                    .iter()
+                    .any(|reading| clearance.is_some_and(|own| reading.cleared.contains(&own))),
+                is_named: !is_unnamed,
+                orders: case
+                    .entered_orders()
+                    .into_iter()
+                    .map(str::to_owned)
+                    .collect(),
+                clearance,
+                subjects: case.subjects(),
+            })
+        };
+        likely
+            .into_iter()
+            .take(LISTED_MAILS)
+            .filter_map(describe)
+            .collect()
+    }
+
+    /// Returns the note to the reviewers of each request that still needs its reply.
+    pub fn mail_notes(&self) -> BTreeMap<RequestKey, MailNote> {
+        let mut notes = BTreeMap::new();
+        for (id, case) in self
+            .iter()
+            .filter(|(_, case)| case.due_requests().next().is_some())
+        {
+            let latest = case.mail.versions.corrections.last();
+            let order = latest.and_then(|latest| self.get(latest.change.message));
+            let is_credible = |message: &Case| {
+                message.is_from_authority_of(case)
+                    || message.state_in(id, case) == MessageState::Unread
+            };
+            let note = MailNote {
+                case_number: id.0.first_chunk().copied(),
+                sender: order.unwrap_or(case).sender_check(case),
+                has_unread: self.with_damaged_message.contains(&id)
+                    || self
+                        .unread_messages(id)
+                        .any(|(_, message)| is_credible(message)),
+                is_corrected: latest.is_some(),
+                is_unknown: false,
+            };
+            notes.extend(case.due_requests().map(|request| (request, note)));
+        }
+        notes
+    }
+}
