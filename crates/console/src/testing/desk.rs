@@ -3,7 +3,7 @@
 
 use std::sync::{Arc, Mutex};
 
-use axum::extract::{Path, RawQuery, State};
+use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
@@ -19,6 +19,7 @@ use bailiwick_api::objection::{ObjectionList, OpenedObjection};
 use bailiwick_api::packages::{PackageLine, PackageList, ToOpen};
 use bailiwick_casework::call_back::CallPlan;
 use bailiwick_casework::entry::read_package;
+use bailiwick_casework::entry_plan::{EntryPlan, PlannedRequest};
 use bailiwick_casework::found::FoundFile;
 use bailiwick_casework::lookup::{LookupReply, Spellings};
 use bailiwick_casework::order_summary;
@@ -33,6 +34,7 @@ use bailiwick_policy::Policy;
 use bailiwick_service::http::Problem;
 use bailiwick_types::account::number_or_address;
 use bailiwick_types::{HoldId, Jurisdiction, RequestId, RequestState, Role, Slot};
+use serde_json::{Value, json};
 
 use super::approver::{germany, history, moment, request};
 use super::inbox::Inbox;
@@ -90,6 +92,10 @@ pub(crate) struct Desk {
     pub(crate) accepts: Mutex<&'static str>,
     /// The number of records that an order matches in Germany.
     pub(crate) matches: Mutex<u32>,
+    /// Every plan that has passed its checks.
+    pub(crate) plans: Mutex<Vec<EntryPlan>>,
+    /// The reply to every plan, if the mock is not to work it out.
+    pub(crate) plan_reply: Mutex<Option<Value>>,
     /// Every order that was entered.
     pub(crate) entered: Mutex<Vec<(Jurisdiction, EnterRequest)>>,
     /// Every order that was entered for the subjects found by a search.
@@ -123,9 +129,8 @@ impl Desk {
             .route("/v1/orders/check", post(check))
             .route("/v1/holds/{jurisdiction}", post(hold))
             .route("/v1/holdings/{jurisdiction}", post(look))
-            .route("/v1/requests/{jurisdiction}", post(enter))
+            .route("/v1/arrivals/{arrival}/entry", post(enter_plan))
             .route("/v1/found/{jurisdiction}", post(found))
-            .route("/v1/found/{jurisdiction}/requests", post(enter_found))
             .route(of, get(read))
             .route(&format!("{of}/history"), get(|| async { Json(history()) }))
             .route(&format!("{of}/call"), get(call))
@@ -302,51 +307,56 @@ async fn look(
     Json(spellings.reply(of.jurisdiction, &found))
 }
 
-fn is_preparation(query: Option<String>) -> bool {
-    query.is_some_and(|query| query.contains("&only="))
-}
-
-async fn enter(
-    State(desk): State<Arc<Desk>>,
-    Path(of): Path<OfJurisdiction>,
-    RawQuery(query): RawQuery,
-    Json(ask): Json<EnterRequest>,
-) -> Response {
-    if !office().jurisdictions.contains(&of.jurisdiction) {
+/// Enters each request of a plan, in one piece.
+async fn enter_plan(State(desk): State<Arc<Desk>>, Json(plan): Json<EntryPlan>) -> Response {
+    let is_served = |it: &PlannedRequest| office().jurisdictions.contains(&it.jurisdiction);
+    if !plan.requests.iter().all(is_served) {
         return Problem::input("jurisdiction", "not_served", "no key").into_response();
     }
-    if is_preparation(query) {
-        return Json(Nothing {}).into_response();
+    desk.plans.lock().expect("unpoisoned").push(plan.clone());
+    if let Some(reply) = desk.plan_reply.lock().expect("unpoisoned").clone() {
+        return Json(reply).into_response();
     }
-    let mut found = *desk.matches.lock().expect("unpoisoned");
-    // The records are spread evenly over the order's period.
-    if let (Some(from), Some(to), Ok(order)) = (
-        ask.from,
-        ask.to,
-        bailiwick_policy::Order::parse(&ask.package.order),
-    ) {
-        let whole = order.scope.to.since(order.scope.from);
-        found = (f64::from(found) * to.0.since(from.0).div_duration_f64(whole)) as u32;
-    }
+    let item = |planned: PlannedRequest| {
+        let jurisdiction = planned.jurisdiction;
+        match enter(&desk, planned) {
+            Ok(detail) => json!({"jurisdiction": jurisdiction, "entered": detail}),
+            Err(error) => {
+                json!({"jurisdiction": jurisdiction, "status": 409, "problem": ErrorBody { error }})
+            }
+        }
+    };
+    let requests: Vec<Value> = plan.requests.into_iter().map(item).collect();
+    Json(json!({"requests": requests})).into_response()
+}
+
+fn enter(desk: &Desk, planned: PlannedRequest) -> Result<RequestDetail, FieldError> {
+    let Some(ask) = planned.request else {
+        let found = planned.found.expect("it has one of the two");
+        desk.found.lock().expect("unpoisoned").push(found);
+        return Ok(RequestDetail {
+            entered_by: name("ada"),
+            ..request()
+        });
+    };
+    let found = *desk.matches.lock().expect("unpoisoned");
     let cap = ask.cap.unwrap_or(100);
-    if of.jurisdiction == germany() && found > cap {
+    // In France, simulate that another clerk entered the order first.
+    let is_own = planned.jurisdiction == germany();
+    if is_own && found > cap {
         let message = format!("the scope selects {found} records, more than the cap of {cap}");
-        let error = FieldError::new("request", "request-over-cap", &message);
-        return (StatusCode::CONFLICT, Json(ErrorBody { error })).into_response();
+        return Err(FieldError::new("request", "request-over-cap", &message));
     }
     let mut entered = desk.entered.lock().expect("unpoisoned");
     let is_known = entered
         .iter()
-        .any(|(jurisdiction, _)| *jurisdiction == of.jurisdiction);
-    entered.push((of.jurisdiction, ask));
-    // In France, simulate that another clerk entered the order first.
-    let is_own = of.jurisdiction == germany();
-    Json(RequestDetail {
+        .any(|(jurisdiction, _)| *jurisdiction == planned.jurisdiction);
+    entered.push((planned.jurisdiction, ask));
+    Ok(RequestDetail {
         entered_by: name(if is_own { "ada" } else { "clerk-1" }),
         entered_before: Some(is_known || !is_own),
         ..request()
     })
-    .into_response()
 }
 
 /// Interprets a search result file. The mock has no pseudonym keys, so it assumes that the first
@@ -365,20 +375,6 @@ async fn found(Json(asked): Json<AskedFound>) -> Json<FoundPeople> {
         people: people.collect(),
     }];
     Json(FoundPeople { searched })
-}
-
-async fn enter_found(
-    State(desk): State<Arc<Desk>>,
-    RawQuery(query): RawQuery,
-    Json(ask): Json<EnterFound>,
-) -> Json<RequestDetail> {
-    if !is_preparation(query) {
-        desk.found.lock().expect("unpoisoned").push(ask);
-    }
-    Json(RequestDetail {
-        entered_by: name("ada"),
-        ..request()
-    })
 }
 
 async fn read(State(desk): State<Arc<Desk>>, Path(of): Path<OfRequest>) -> Json<RequestDetail> {

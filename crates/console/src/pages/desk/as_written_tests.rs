@@ -484,29 +484,3 @@ async fn an_order_for_the_current_number_offers_to_ask_for_a_period() {
         &["Eine Anordnung ohne Zeitraum"],
     );
 }
-
-#[tokio::test]
-async fn consecutive_periods_cover_the_order_and_stay_histories() {
-    let clerk = Clerk::new().await;
-    let period = [
-        ("scope.from", "2025-09-01T00:00:30"),
-        ("scope.to", "2025-09-01T07:06"),
-    ];
-    clerk.types_history(&period).await;
-    let scope = clerk.order().await.scope;
-    let divided = [("divide", "DE"), ("periods", "2"), ("cap", "100")];
-    *clerk.desk.matches.lock().expect("unpoisoned") = 300;
-    let requests = clerk.enters(&divided).await;
-    assert_eq!(requests.len(), 4, "both periods were halved");
-    let mut reached = scope.from;
-    for ask in requests {
-        assert_eq!(ask.from.map(|from| from.0), Some(reached));
-        reached = ask.to.expect("an end").0;
-        assert_eq!(reached, reached.minute().start());
-    }
-    assert_eq!(reached, scope.to);
-
-    // An eighth would fit the limit, but is short enough to pass for an identification.
-    *clerk.desk.matches.lock().expect("unpoisoned") = 600;
-    assert!(clerk.enters(&divided).await.is_empty());
-}

@@ -1,41 +1,31 @@
 //! The form with which a clerk enters an order as a request. The clerk chooses the jurisdictions
 //! and the recipient, states the findings, and may narrow the scope.
 
-use askama::Template;
 use axum::response::Response;
 use bailiwick_answer::Language;
-use bailiwick_api::desk::{EnterFound, EnterRequest, OfficeDetail, OrderPackage, RequestDetail};
+use bailiwick_api::desk::{EnterRequest, OfficeDetail, OrderPackage};
 use bailiwick_api::moment::Moment;
 use bailiwick_casework::entry::CAP;
-use bailiwick_casework::entry_plan::{MAX_PERIODS, Period};
+use bailiwick_casework::entry_plan::{Period, PlannedRequest};
 use bailiwick_casework::plan::{Action, Demand, Lookups, Options, Plan, Warning, plan};
-use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::vocabulary::{Conflict, ProtectedSubject};
 use bailiwick_policy::{IntakeFindings, Order};
 use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Category, Digest, Jurisdiction, Timestamp};
-use futures::future::join_all;
-use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use super::draft::OrderDraft;
+use super::entered::{self, EntryResult, Limits, Report, entered_page};
 use super::fields::{Choice, Field, local};
 use super::found::{self, SearchResults, about_found, choices};
-use super::lookup::place_lines;
-use super::office::holds::link_entered;
 use super::order::reject_outdated;
-use super::over_cap::{self, CAP_FIELD, DIVIDE_FIELD, PERIODS_FIELD, RaiseForm, cap_field};
+use super::over_cap::{CAP_FIELD, DIVIDE_FIELD, PERIODS_FIELD, cap_field};
 use super::plan::search_findings;
-use super::until;
-use super::{arrival, case_page, voided};
+use super::{arrival, until, voided};
 use crate::page_error::PageError;
-use crate::pages::case::facts::describe_selection;
-use crate::pages::standing::{Reader, RequestStatus};
-use crate::pages::{Shell, page};
 use crate::visit::{Fields, PathParameters, Visit, parse_field};
 use crate::words::desk::tables;
-use crate::words::errors::Explanation;
-use crate::words::{self, Text, case, desk, page_errors};
+use crate::words::{self, Text, case, desk};
 
 /// The form value with which a clerk states that they checked, and that the order concerns no
 /// specially protected person, such as a journalist.
@@ -322,18 +312,11 @@ impl EntryFields {
         self.first_value(name).filter(|given| *given != prefilled)
     }
 
-    /// Returns the consecutive periods that the clerk has accepted for a jurisdiction, if any.
-    fn periods(
-        &self,
-        place: Jurisdiction,
-        whole: Option<Period>,
-    ) -> Result<Vec<Period>, PageError> {
-        if self.all(DIVIDE_FIELD).all(|code| code != place.as_str()) {
-            return Ok(Vec::new());
-        }
-        self.first_value(PERIODS_FIELD)
-            .and_then(|count| whole?.divide(count.parse().ok()?))
-            .ok_or(PageError::Malformed)
+    /// Returns the number of consecutive periods that the clerk has accepted for a jurisdiction, if any.
+    fn periods(&self, place: Jurisdiction) -> Result<Option<u32>, PageError> {
+        let is_divided = self.all(DIVIDE_FIELD).any(|code| code == place.as_str());
+        let count = self.first_value(PERIODS_FIELD).unwrap_or_default();
+        is_divided.then(|| parse_field(count)).transpose()
     }
 
     /// Builds the request for the part of the order that the clerk selected.
@@ -385,55 +368,6 @@ impl EntryFields {
     }
 }
 
-#[derive(Template)]
-#[template(path = "desk/entered.html")]
-struct EnteredPage {
-    shell: Shell,
-    requests: Vec<EntryResult>,
-    raise: Option<RaiseForm>,
-}
-
-/// The result of entering an order in one jurisdiction.
-pub(super) struct EntryResult {
-    pub(super) jurisdiction: String,
-    pub(super) colour: &'static str,
-    pub(super) lines: Vec<String>,
-    /// The explanation of why the order was not entered.
-    pub(super) reason: Option<Explanation>,
-    pub(super) link: Option<String>,
-    pub(super) link_text: &'static str,
-    /// Whether the request is new, rather than one that was entered earlier.
-    pub(super) is_new: bool,
-}
-
-impl EntryResult {
-    /// Builds the result of a jurisdiction in which nothing was entered.
-    pub(super) fn problem(jurisdiction: Jurisdiction, lines: Vec<String>) -> Self {
-        Self {
-            jurisdiction: jurisdiction.to_string(),
-            colour: "problem",
-            lines,
-            reason: None,
-            link: None,
-            link_text: "",
-            is_new: false,
-        }
-    }
-}
-
-/// Renders the page that shows the result of entering an order in each jurisdiction.
-pub(super) fn entered_page(
-    visit: &Visit,
-    title: &'static str,
-    requests: Vec<EntryResult>,
-) -> Response {
-    page(&EnteredPage {
-        shell: Shell::for_visit(visit, title),
-        requests,
-        raise: None,
-    })
-}
-
 /// `POST /orders/{order}/enter`: enters the order in each selected jurisdiction. Submitting the
 /// form again does not create a second request.
 pub(crate) async fn enter(
@@ -467,6 +401,45 @@ pub(crate) async fn enter(
     if draft.is_preservation() && ask.search.is_none() {
         return Err(PageError::Malformed);
     }
+    let (requests, warnings) = Box::pin(planned(&visit, &draft, &order, &ask, &given)).await?;
+    let attempts = match entered::send(&visit, id, requests).await? {
+        Ok(attempts) => attempts,
+        Err(failure) => {
+            return Ok(entered_page(
+                &visit,
+                visit.say(desk::NOT_READY),
+                vec![failure],
+            ));
+        }
+    };
+    let is_search = ask.search.is_some();
+    if !attempts.is_empty() && attempts.iter().all(|attempt| attempt.outcome.is_ok()) {
+        visit.optional(Box::pin(voided::finish(&visit, id, &draft, is_search)).await);
+    }
+    let policy = draft.lists.policy.as_ref();
+    let limits = Limits {
+        allowed: policy.map_or(u32::MAX, |policy| policy.limits().max_records),
+        period: policy.and_then(|policy| Period::of(&order, &ask, policy)),
+    };
+    let mut report = Report::new(id, is_search, limits);
+    let hold = draft.follows.as_ref().filter(|_| !is_search);
+    for attempt in attempts {
+        report.add(&visit, attempt, hold).await;
+    }
+    for warning in &warnings {
+        report.add_warning(&visit, warning);
+    }
+    Ok(Box::pin(report.show(&visit, &given.0)).await)
+}
+
+/// Returns the request for each selected jurisdiction, and the warnings about what they leave out.
+async fn planned(
+    visit: &Visit,
+    draft: &OrderDraft,
+    order: &Order,
+    ask: &EnterRequest,
+    given: &EntryFields,
+) -> Result<(Vec<PlannedRequest>, Vec<Warning>), PageError> {
     let places: Vec<Jurisdiction> = match &draft.replaces {
         Some(earlier) => vec![earlier.of.jurisdiction],
         None => given
@@ -478,7 +451,7 @@ pub(crate) async fn enter(
         return Err(PageError::Malformed);
     }
     let people = match given.first_value(FOUND) {
-        Some(_) => found::people(&visit, &draft).await?,
+        Some(_) => found::people(visit, draft).await?,
         None => Vec::new(),
     };
     let subjects = ask.subjects.as_ref().unwrap_or(&order.scope.subjects);
@@ -492,9 +465,7 @@ pub(crate) async fn enter(
         home: None,
     };
     let plan = plan(&demand, draft.lists.policy.as_slice(), &lookups, options);
-    let policy = draft.lists.policy.as_ref();
-    let period = policy.and_then(|policy| Period::of(&order, &ask, policy));
-    let mut calls = Vec::new();
+    let mut requests = Vec::new();
     for step in &plan.steps {
         let mut ask = ask.clone();
         if step.action == Action::Request && step.subjects.len() < subjects.len() {
@@ -502,354 +473,15 @@ pub(crate) async fn enter(
         }
         let found = step
             .uses_search
-            .then(|| about_found(&draft, step.jurisdiction, &ask, &given.0));
-        calls.push(EntryCall {
+            .then(|| about_found(draft, step.jurisdiction, &ask, &given.0));
+        requests.push(PlannedRequest {
             jurisdiction: step.jurisdiction,
-            arrival: id,
-            ask,
+            request: found.is_none().then_some(ask),
             found,
-            periods: given.periods(step.jurisdiction, period)?,
+            periods: given.periods(step.jurisdiction)?,
         });
     }
-    if calls.len() > 1
-        && let Some(mut failure) = Box::pin(announce(&visit, &calls)).await
-    {
-        failure
-            .lines
-            .push(visit.say(desk::ENTERED_NOWHERE).to_owned());
-        return Ok(entered_page(
-            &visit,
-            visit.say(desk::NOT_READY),
-            vec![failure],
-        ));
-    }
-    let entries: Vec<_> = calls
-        .iter()
-        .map(|call| enter_periods(&visit, &draft, call))
-        .collect();
-    let outcomes: Vec<Attempt> = join_all(entries).await.into_iter().flatten().collect();
-    let is_entered = outcomes.iter().any(|attempt| attempt.outcome.is_ok());
-    let has_failure = outcomes.iter().any(|attempt| attempt.outcome.is_err());
-    if is_entered && !has_failure {
-        visit.optional(Box::pin(voided::finish(&visit, id, &draft, ask.search.is_some())).await);
-    }
-    let allowed = policy.map_or(u32::MAX, |policy| policy.limits().max_records);
-    let mut requests = Vec::new();
-    let mut raisable = Vec::new();
-    let mut proposed = Vec::new();
-    for Attempt {
-        jurisdiction,
-        part,
-        outcome,
-    } in outcomes
-    {
-        // The limit of a search counts sessions, and is always the highest possible.
-        let error = outcome.as_ref().err().filter(|_| ask.search.is_none());
-        let matched = error.and_then(over_cap::matched_records);
-        let mut result = outcome.unwrap_or_else(|error| not_done(&visit, jurisdiction, error));
-        if let Some(part) = part {
-            result.lines.insert(
-                0,
-                over_cap::describe_period(visit.language, part.from, part.to),
-            );
-        }
-        if let Some(matched) = matched {
-            let parts = period
-                .filter(|_| matched > allowed && part.is_none())
-                .and_then(|period| period.divide(matched.div_ceil(allowed.max(1))));
-            result.reason = Some(over_cap::explain(
-                visit.language,
-                matched,
-                allowed,
-                parts.is_some(),
-            ));
-            if let Some(parts) = parts {
-                proposed = parts;
-                raisable.push((jurisdiction, matched));
-            } else if matched <= allowed && part.is_none() {
-                result.link = Some(format!("#{CAP_FIELD}"));
-                result.link_text = visit.say(words::arrival::RAISE_CAP);
-                raisable.push((jurisdiction, matched));
-            }
-        }
-        requests.push(result);
-    }
-    for warning in &plan.warnings {
-        add_warning(&visit, id, warning, &mut requests);
-    }
-    let (entered, again) = match ask.search {
-        Some(true) => (
-            visit.say(desk::SEARCH_ENTERED),
-            visit.say(desk::SEARCH_ENTERED_AGAIN),
-        ),
-        _ => (visit.say(desk::ENTERED), visit.say(desk::ENTERED_AGAIN)),
-    };
-    let title = match requests.iter().any(|request| request.is_new) {
-        _ if is_entered && has_failure => visit.say(desk::PARTLY_ENTERED),
-        true => entered,
-        false if is_entered => again,
-        false => visit.say(desk::NOT_READY),
-    };
-    let raise = RaiseForm::new(visit.language, &given.0, &raisable, allowed, &proposed);
-    if is_entered && raise.is_none() {
-        return Ok(case_page::after_entry(&visit, id, title, requests).await);
-    }
-    Ok(page(&EnteredPage {
-        shell: Shell::for_visit(&visit, title),
-        requests,
-        raise,
-    }))
-}
-
-/// The desk's reply to entering an order.
-#[derive(serde::Deserialize)]
-struct EntryReply {
-    #[serde(flatten)]
-    detail: RequestDetail,
-    #[serde(default)]
-    warnings: Vec<EntryWarning>,
-}
-
-#[derive(serde::Deserialize)]
-struct EntryWarning {
-    code: String,
-    jurisdiction: Option<Jurisdiction>,
-}
-
-/// The call that enters an order in one jurisdiction.
-#[derive(Clone)]
-struct EntryCall {
-    jurisdiction: Jurisdiction,
-    arrival: Digest,
-    ask: EnterRequest,
-    /// The body to send instead, if the request is about the subjects that a search found.
-    found: Option<EnterFound>,
-    /// The consecutive periods that each get a request. It is empty if one request covers the order.
-    periods: Vec<Period>,
-}
-
-impl EntryCall {
-    /// Makes the call, with `query` after its own parameters.
-    async fn send<Reply: DeserializeOwned>(
-        &self,
-        visit: &Visit,
-        query: &str,
-    ) -> Result<Reply, PageError> {
-        let (jurisdiction, arrival) = (self.jurisdiction, self.arrival);
-        if let Some(found) = &self.found {
-            let path = format!("/v1/found/{jurisdiction}/requests?arrival={arrival}{query}");
-            visit.post(&path, found).await
-        } else {
-            let path = format!("/v1/requests/{jurisdiction}?arrival={arrival}{query}");
-            visit.post(&path, &self.ask).await
-        }
-    }
-}
-
-/// Has the desk check all requests, and then note that the case needs them all. Returns the first
-/// failure, after which nothing may be entered.
-async fn announce(visit: &Visit, calls: &[EntryCall]) -> Option<EntryResult> {
-    for query in ["&only=check", "&only=announce"] {
-        for call in calls {
-            match call.send::<Value>(visit, query).await {
-                Ok(_) => {}
-                // A desk of an earlier release does not know the parameter.
-                Err(PageError::Refused { error, .. }) if error.is_about_parameters() => {
-                    return None;
-                }
-                Err(error) => return Some(not_done(visit, call.jurisdiction, error)),
-            }
-        }
-    }
-    None
-}
-
-/// The result of entering one request.
-struct Attempt {
-    jurisdiction: Jurisdiction,
-    /// The request's period, if it is one of several.
-    part: Option<Period>,
-    outcome: Result<EntryResult, PageError>,
-}
-
-/// Enters an order in one jurisdiction, as one request or as one for each period. A period with too
-/// many records is halved, because the vaults do not say when the records are from.
-async fn enter_periods(visit: &Visit, draft: &OrderDraft, call: &EntryCall) -> Vec<Attempt> {
-    let attempt = |part, outcome| Attempt {
-        jurisdiction: call.jurisdiction,
-        part,
-        outcome,
-    };
-    if call.periods.is_empty() {
-        return vec![attempt(None, enter_in(visit, draft, call).await)];
-    }
-    let mut attempts = Vec::new();
-    let mut waiting: Vec<Period> = call.periods.iter().rev().copied().collect();
-    while let Some(part) = waiting.pop() {
-        let mut call = call.clone();
-        let ask = call
-            .found
-            .as_mut()
-            .map_or(&mut call.ask, |found| &mut found.enter);
-        (ask.from, ask.to) = (Some(Moment(part.from)), Some(Moment(part.to)));
-        let outcome = enter_in(visit, draft, &call).await;
-        let matched = outcome.as_ref().err().and_then(over_cap::matched_records);
-        let has_room = attempts.len() + waiting.len() + 2 <= MAX_PERIODS as usize;
-        match part.divide(2).filter(|_| matched.is_some() && has_room) {
-            Some(halves) => waiting.extend(halves.into_iter().rev()),
-            None => attempts.push(attempt(Some(part), outcome)),
-        }
-    }
-    attempts
-}
-
-/// Enters one request.
-async fn enter_in(
-    visit: &Visit,
-    draft: &OrderDraft,
-    call: &EntryCall,
-) -> Result<EntryResult, PageError> {
-    let (jurisdiction, ask) = (call.jurisdiction, &call.ask);
-    let EntryReply { detail, warnings } = call.send(visit, "").await?;
-    let has = |code: &str| warnings.iter().any(|it| it.code == code);
-    let mut result = success_result(visit, &detail, has("not_applied"));
-    if has("replaces_request") {
-        let text = visit.say(words::office::mail::REPLACES_REQUEST);
-        result.lines.push(text.to_owned());
-    }
-    let lead = warnings.iter().find(|it| it.code == "lead_missing");
-    if let Some(lead) = lead.and_then(|it| it.jurisdiction) {
-        let text = desk::lead_missing(visit.language, lead.as_str());
-        result.lines.push(text);
-    }
-    if has("needs_time_of_issue") {
-        let text = crate::texts::service_error::CODE_NEEDS_TIME_OF_ISSUE;
-        result.lines.insert(0, visit.say(text).to_owned());
-    }
-    if has("shares_case") {
-        let text = visit.say(words::office::mail::SHARES_CASE);
-        result.lines.insert(0, text.to_owned());
-        result.colour = "problem";
-    }
-    if has("panel_refused") {
-        result
-            .lines
-            .insert(0, visit.say(desk::PANEL_REFUSED_PART).to_owned());
-        result.colour = "problem";
-    }
-    if has("before_restore") {
-        let text = if has("answered_before") {
-            desk::ANSWERED_BEFORE
-        } else {
-            desk::BEFORE_RESTORE
-        };
-        result.lines.insert(0, visit.say(text).to_owned());
-        result.colour = "problem";
-    }
-    if let Some(hold) = draft.follows.as_ref().filter(|_| ask.search.is_none()) {
-        result
-            .lines
-            .extend(link_entered(visit, hold, jurisdiction, detail.id).await);
-    }
-    Ok(result)
-}
-
-/// Describes an entered request. `is_dropped` says that it existed, and lacks the clerk's changes.
-fn success_result(visit: &Visit, detail: &RequestDetail, is_dropped: bool) -> EntryResult {
-    let language = visit.language;
-    let standing = RequestStatus::new(&Reader::new(visit, None), detail);
-    let records = describe_selection(language, detail);
-    let is_search = detail.purpose == Purpose::Search;
-    let before = match detail.entered_by == visit.person {
-        _ if is_dropped => Some(visit.say(desk::NOT_APPLIED).to_owned()),
-        false => Some(desk::entered_before(
-            visit.language,
-            detail.entered_by.as_str(),
-        )),
-        true if detail.entered_before == Some(true) => {
-            Some(visit.say(desk::ENTERED_YOURSELF).to_owned())
-        }
-        true => None,
-    };
-    let elsewhere = detail
-        .elsewhere
-        .as_ref()
-        .map_or(0, |others| others.requests.len());
-    let elsewhere = (elsewhere > 0).then(|| desk::asked_elsewhere(visit.language, elsewhere));
-    let unchecked = detail.elsewhere.as_ref().and_then(|others| {
-        crate::pages::jurisdiction_sentence(language, &others.missing, case::earlier_missing)
-    });
-    let places = detail
-        .records
-        .as_ref()
-        .map(|places| place_lines(visit.language, places));
-    let first = [format!("{}: {records}", visit.say(case::FOUND))];
-    let link = format!("/requests/{}/{}", detail.jurisdiction, detail.id);
-    EntryResult {
-        is_new: before.is_none(),
-        jurisdiction: detail.jurisdiction.to_string(),
-        colour: if is_dropped {
-            "problem"
-        } else {
-            standing.banner()
-        },
-        lines: first
-            .into_iter()
-            .chain(is_search.then(|| visit.say(desk::SEARCH_HINT).to_owned()))
-            .chain(before)
-            .chain(elsewhere)
-            .chain(unchecked)
-            .chain(places.into_iter().flatten())
-            .collect(),
-        reason: None,
-        link: Some(visit.console.address(&link)),
-        link_text: visit.say(desk::SEE_REQUEST),
-    }
-}
-
-/// Adds a warning of the plan to the result of its jurisdiction, or explains why that has no request.
-fn add_warning(visit: &Visit, order: Digest, warning: &Warning, results: &mut Vec<EntryResult>) {
-    let (jurisdiction, subjects) = match warning {
-        Warning::Undecided(jurisdiction, subjects) => (*jurisdiction, &subjects[..]),
-        Warning::Nobody(jurisdiction) => (*jurisdiction, &[][..]),
-        _ => return,
-    };
-    let is_there = |result: &&mut EntryResult| result.jurisdiction == jurisdiction.as_str();
-    if let Some(result) = results.iter_mut().find(is_there) {
-        if result.is_new {
-            let left_out = |subject: &String| found::left_out(visit.language, subject);
-            result.lines.extend(subjects.iter().map(left_out));
-        }
-        return;
-    }
-    let lines = match subjects {
-        [] => vec![visit.say(found::NOBODY_SELECTED).to_owned()],
-        _ => vec![
-            desk::meant_hint(visit.language, &subjects.join(", ")),
-            visit.say(found::CHOOSE).to_owned(),
-        ],
-    };
-    results.push(EntryResult {
-        link: Some(visit.console.address(&format!("/orders/{order}/case"))),
-        link_text: visit.say(words::office::order_case::TITLE),
-        ..EntryResult::problem(jurisdiction, lines)
-    });
-}
-
-pub(super) fn not_done(
-    visit: &Visit,
-    jurisdiction: Jurisdiction,
-    page_error: PageError,
-) -> EntryResult {
-    let (_, why) = page_errors::title_and_explanation(
-        visit.language,
-        &page_error,
-        &visit.console.config.origin,
-    );
-    EntryResult {
-        reason: Some(why),
-        ..EntryResult::problem(jurisdiction, vec![visit.say(desk::NOT_ENTERED).to_owned()])
-    }
+    Ok((requests, plan.warnings))
 }
 
 #[cfg(test)]

@@ -19,9 +19,11 @@ mod assignment;
 mod authority_search;
 mod call_back;
 mod case_page;
+mod comments;
 mod compat;
 mod draft;
 mod drop;
+mod entered;
 mod entry;
 mod extent;
 mod fields;
@@ -58,6 +60,8 @@ mod zones;
 mod arrival_tests;
 #[cfg(test)]
 mod as_written_tests;
+#[cfg(test)]
+mod entered_tests;
 #[cfg(test)]
 mod register_tests;
 mod targets;
@@ -101,6 +105,12 @@ pub(crate) fn routes() -> Router<Arc<Console>> {
         .route("/orders/{order}/preserve", post(preservation::enter))
         .route("/orders/{order}/arrived", post(arrival::correct_time))
         .route("/orders/{order}/hand-over", post(assignment::hand_over))
+        .route("/orders/{order}/takeover", post(entered::take_over))
+        .route("/orders/{order}/comments", post(comments::add))
+        .route(
+            "/orders/{order}/passphrase",
+            post(office::case_mail::note_passphrase),
+        )
         .route("/orders/{order}/close", post(arrival::close))
         .merge(original::routes("/orders/{order}"))
         .merge(original::routes(&request("")))

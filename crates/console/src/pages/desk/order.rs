@@ -28,7 +28,7 @@ use super::draft::{DraftStatus, OrderDraft, ReplacedRequest, is_only_in_form};
 use super::entry::{EntryForm, HiddenFields, accounts_of};
 use super::found::{self, SearchResults};
 use super::merge::{self, Merged};
-use super::office::changes;
+use super::office::message_page;
 use super::office::question::asks_for_current_number;
 use super::office::waiting::Wait;
 use super::plan;
@@ -42,7 +42,7 @@ use crate::pages::case::facts::{Fact, describe_extent, instant};
 use crate::visit::{Fields, PathParameters, Visit};
 use crate::words::errors::{self, Explanation};
 use crate::words::reasons::LocalisedReason;
-use crate::words::{self, desk, team};
+use crate::words::{self, Text, desk, team};
 
 /// The HTTP status with which the desk rejects an invalid order.
 const INVALID_ORDER_STATUS: StatusCode = StatusCode::UNPROCESSABLE_ENTITY;
@@ -63,8 +63,6 @@ pub(super) struct OrderSection {
     pub(super) head: OrderHead,
     /// Whether the session has results of the order's searches. They stay after their request is entered.
     pub(super) has_found: bool,
-    /// Whether the form asks if the order's e-mail changes any order.
-    pub(super) asks_about_changes: bool,
     /// The heading and text that describe the next step for the order.
     ready: [&'static str; 2],
     /// Whether the policy's rules would refuse the order in its current form.
@@ -125,7 +123,7 @@ impl OrderSection {
     }
 
     /// Returns whether the page shows the form for typing the order.
-    pub(super) fn is_typing(&self) -> bool {
+    fn is_typing(&self) -> bool {
         self.typing.as_ref().is_some_and(TypingForm::is_open)
     }
 }
@@ -218,6 +216,9 @@ pub(crate) async fn show(
     PathParameters(id): PathParameters<Digest>,
     RawQuery(query): RawQuery,
 ) -> Result<Response, PageError> {
+    if let Some(page) = Box::pin(message_page::in_place_of_case(&visit, id)).await? {
+        return Ok(page);
+    }
     order_page(visit, id, &[], query.as_deref().unwrap_or_default()).await
 }
 
@@ -231,6 +232,120 @@ async fn order_page(
     Box::pin(case_page::with_order(&visit, id, section)).await
 }
 
+/// What stands in the way of entering an order, and what entering it would do.
+struct OrderCheck<'a> {
+    evidence: Evidence,
+    /// The jurisdictions in which the order needs a search first.
+    search: Vec<Jurisdiction>,
+    has_people: bool,
+    /// The order, if it can be entered.
+    order: Option<&'a Order>,
+    problems: Vec<Problem>,
+    rules: Option<RuleTrial>,
+    preview: plan::Preview,
+    can_preserve: bool,
+    /// Whether the order's authority waits to be registered.
+    is_waiting: bool,
+}
+
+impl<'a> OrderCheck<'a> {
+    async fn new(
+        visit: &Visit,
+        id: Digest,
+        draft: &OrderDraft,
+        stand: &'a DraftStatus,
+        query: &str,
+    ) -> Result<Self, PageError> {
+        let (evidence, mut search) = evidence(visit, draft, stand).await?;
+        if query == "only=accounts"
+            && matches!(&stand.order, Some(Ok((order, _))) if !accounts_of(&order.scope.subjects).is_empty())
+        {
+            search.clear();
+        }
+        let mut problems = problems(visit, draft, stand, &evidence);
+        if let Some(order) = stand.whole().filter(|_| !search.is_empty()) {
+            problems.extend(
+                found::without_time(visit.language, order)
+                    .into_iter()
+                    .map(problem),
+            );
+        }
+        let wait = Wait::of(draft, stand)
+            .filter(|wait| wait.is_known() || evidence != Evidence::Signature);
+        let obstacle =
+            |places: &[Jurisdiction]| wait.as_ref()?.obstacle(visit.language, places).map(problem);
+        if !draft.is_preservation() || stand.is_unregistered() {
+            problems.extend(obstacle(&search));
+        }
+        let rules = rules::try_rules(visit, draft, stand, !search.is_empty()).unwrap_or_else(
+            |jurisdiction| {
+                problems.push(problem(desk::no_policy(
+                    visit.language,
+                    jurisdiction.as_str(),
+                )));
+                None
+            },
+        );
+        let people = if search.is_empty() || !problems.is_empty() {
+            Vec::new()
+        } else {
+            people(visit, draft, &search, &mut problems).await?
+        };
+        let order = match &stand.order {
+            Some(Ok((order, _))) if problems.is_empty() => Some(order),
+            _ => None,
+        };
+        // What prevents a search does not prevent preserving the accounts.
+        let can_preserve =
+            draft.is_preservation() && (problems.is_empty() || stand.order.is_some());
+        let preview = match order {
+            _ if can_preserve => {
+                plan::preservation(visit, id, draft, stand, order, &search, &people).await?
+            }
+            Some(order) => {
+                let preview = plan::disclosure(visit, id, draft, order, &search, &people).await?;
+                problems.extend(obstacle(&preview.with_records));
+                preview
+            }
+            None => plan::Preview::default(),
+        };
+        let is_waiting = wait.is_some();
+        Ok(Self {
+            evidence,
+            search,
+            has_people: !people.is_empty(),
+            order,
+            problems,
+            rules,
+            preview,
+            can_preserve,
+            is_waiting,
+        })
+    }
+
+    fn would_fail(&self) -> bool {
+        let mut objections = self.rules.iter().flat_map(|tried| &tried.objections);
+        objections.any(|objection| objection.refuses)
+    }
+
+    /// Returns the heading and the text that describe the next step.
+    fn ready(&self, draft: &OrderDraft) -> [Text; 2] {
+        use words::arrival as w;
+        match self.evidence {
+            _ if self.preview.has_holds => [w::PRESERVED, w::PRESERVED_HINT],
+            _ if !self.preview.unprotected.is_empty() => {
+                [w::PRESERVATION_PARTIAL, w::PRESERVATION_HINT]
+            }
+            _ if draft.is_preservation() => [w::PRESERVATION_READY, w::PRESERVATION_HINT],
+            _ if self.would_fail() => [w::WOULD_FAIL, w::WOULD_FAIL_HINT],
+            _ if !self.search.is_empty() && !self.has_people => [desk::SEARCH, desk::SEARCH_HINT],
+            Evidence::Seal => [desk::READY, w::SEALED],
+            Evidence::CallBack => [desk::READY, w::BY_CALL],
+            _ => [desk::READY, desk::READY_HINT],
+        }
+    }
+}
+
 /// Builds an order's form. `unsaved` has the fields that the clerk has just submitted in vain. With
 /// the query `only=accounts`, it offers to enter the accounts of an order that also names numbers or addresses.
 pub(super) async fn section(
@@ -241,67 +356,12 @@ pub(super) async fn section(
 ) -> Result<OrderSection, PageError> {
     let draft = arrival::load(visit, id).await?;
     let stand = draft.stand();
-    let (evidence, mut search) = evidence(visit, &draft, &stand).await?;
-    if query == "only=accounts"
-        && matches!(&stand.order, Some(Ok((order, _))) if !accounts_of(&order.scope.subjects).is_empty())
-    {
-        search.clear();
-    }
-    let mut problems = problems(visit, &draft, &stand, &evidence);
-    if let Some(order) = stand.whole().filter(|_| !search.is_empty()) {
-        problems.extend(
-            found::without_time(visit.language, order)
-                .into_iter()
-                .map(problem),
-        );
-    }
-    let wait =
-        Wait::of(&draft, &stand).filter(|wait| wait.is_known() || evidence != Evidence::Signature);
-    let obstacle =
-        |places: &[Jurisdiction]| wait.as_ref()?.obstacle(visit.language, places).map(problem);
-    if !draft.is_preservation() || stand.is_unregistered() {
-        problems.extend(obstacle(&search));
-    }
-    let rules = rules::try_rules(visit, &draft, &stand, !search.is_empty()).unwrap_or_else(
-        |jurisdiction| {
-            problems.push(problem(desk::no_policy(
-                visit.language,
-                jurisdiction.as_str(),
-            )));
-            None
-        },
-    );
-    let people = if search.is_empty() || !problems.is_empty() {
-        Vec::new()
-    } else {
-        people(visit, &draft, &search, &mut problems).await?
-    };
-    let order = match &stand.order {
-        Some(Ok((order, _))) if problems.is_empty() => Some(order),
-        _ => None,
-    };
-    // What prevents a search does not prevent preserving the accounts.
-    let can_preserve = draft.is_preservation() && (problems.is_empty() || stand.order.is_some());
-    let preview = match order {
-        _ if can_preserve => {
-            plan::preservation(visit, id, &draft, &stand, order, &search, &people).await?
-        }
-        Some(order) => {
-            let preview = plan::disclosure(visit, id, &draft, order, &search, &people).await?;
-            problems.extend(obstacle(&preview.with_records));
-            preview
-        }
-        None => plan::Preview::default(),
-    };
-    let (places, entry) = (preview.lines, preview.entry.filter(|_| problems.is_empty()));
-    let facts = said::facts(visit, &draft, &stand);
-    let would_fail = rules
-        .iter()
-        .flat_map(|tried| &tried.objections)
-        .any(|objection| objection.refuses);
+    let mut check = Box::pin(OrderCheck::new(visit, id, &draft, &stand, query)).await?;
+    let entry = check.preview.entry.take();
+    let would_fail = check.would_fail();
     let is_entered = draft.arrival.iter().any(|it| it.entered_order.is_some());
     let mut warnings = warnings(visit, &draft, &stand, query);
-    let asked = [&search[..], &preview.with_records].concat();
+    let asked = [&check.search[..], &check.preview.with_records].concat();
     warnings.extend(rules::victim_warning(visit, &draft, &stand, &asked).await);
     let is_for_current_number = !is_entered
         && !draft.is_preservation()
@@ -311,7 +371,8 @@ pub(super) async fn section(
             title: headline(visit, &draft, &stand),
             arrival: draft.arrival.clone(),
             is_emergency: stand.is_emergency(),
-            expires: order
+            expires: check
+                .order
                 .zip(draft.arrival.as_ref())
                 .filter(|(order, arrival)| order.valid_until < arrival.due.0)
                 .map(|(order, _)| instant(visit.language, order.valid_until)),
@@ -324,42 +385,19 @@ pub(super) async fn section(
                 || !query.is_empty(),
         },
         has_found: !draft.found.is_empty(),
-        asks_about_changes: false,
-        ready: match evidence {
-            _ if preview.has_holds => [
-                visit.say(words::arrival::PRESERVED),
-                visit.say(words::arrival::PRESERVED_HINT),
-            ],
-            _ if !preview.unprotected.is_empty() => [
-                visit.say(words::arrival::PRESERVATION_PARTIAL),
-                visit.say(words::arrival::PRESERVATION_HINT),
-            ],
-            _ if draft.is_preservation() => [
-                visit.say(words::arrival::PRESERVATION_READY),
-                visit.say(words::arrival::PRESERVATION_HINT),
-            ],
-            _ if would_fail => [
-                visit.say(words::arrival::WOULD_FAIL),
-                visit.say(words::arrival::WOULD_FAIL_HINT),
-            ],
-            _ if !search.is_empty() && people.is_empty() => {
-                [visit.say(desk::SEARCH), visit.say(desk::SEARCH_HINT)]
-            }
-            Evidence::Seal => [visit.say(desk::READY), visit.say(words::arrival::SEALED)],
-            Evidence::CallBack => [visit.say(desk::READY), visit.say(words::arrival::BY_CALL)],
-            _ => [visit.say(desk::READY), visit.say(desk::READY_HINT)],
-        },
+        ready: check.ready(&draft).map(|text| visit.say(text)),
         would_fail,
-        unprotected: preview.unprotected,
+        unprotected: check.preview.unprotected,
         warnings,
-        can_preserve,
+        can_preserve: check.can_preserve,
         can_ask: !is_entered
             && stand.authority().is_some()
             && (stand.stated.is_some() || would_fail || is_for_current_number),
         is_for_current_number,
-        is_waiting: wait.is_some() && !is_entered,
-        problems,
-        facts,
+        is_waiting: check.is_waiting && !is_entered,
+        entry: entry.filter(|_| check.problems.is_empty()),
+        problems: check.problems,
+        facts: said::facts(visit, &draft, &stand),
         readings: stand
             .targets
             .iter()
@@ -370,14 +408,13 @@ pub(super) async fn section(
                     .and_then(|order| describe_extent(visit.language, order)),
             )
             .collect(),
-        rules,
-        places,
+        rules: check.rules,
+        places: check.preview.lines,
         remarks: said::remarks(visit.language, &draft),
         typing: TypingForm::new(visit, &draft, &stand, query, unsaved),
         seen: merge::fingerprints(&draft.typed),
         may_widen: draft.replaces.iter().any(|earlier| earlier.is_partial),
-        is_to_sign: matches!(&stand.order, Some(Ok(_))) && evidence == Evidence::Missing,
-        entry,
+        is_to_sign: matches!(&stand.order, Some(Ok(_))) && check.evidence == Evidence::Missing,
         shell: Shell::for_visit(visit, visit.say(desk::AN_ORDER)),
     })
 }
@@ -581,7 +618,6 @@ pub(crate) async fn fill_in(
     };
     let seen = typed.iter().find(|(key, _)| key == merge::SEEN).cloned();
     let query = typing::after_saving(&typed);
-    let statement = changes::parse(&typed)?;
     let choice = typed.iter().find(|(key, _)| key == ASKED).cloned();
     let mut submitted: Vec<_> = typed.into_iter().filter(is_given).collect();
     let unsaved = arrival::retype(&visit, id, |saved| {
@@ -594,11 +630,10 @@ pub(crate) async fn fill_in(
         unsaved
     })
     .await?;
-    let asks_for_note = changes::answer_in_form(&visit, id, statement).await?;
     if !unsaved.is_empty() {
         return order_page(visit, id, &unsaved, "").await;
     }
-    let next = asks_for_note.unwrap_or_else(|| format!("/orders/{id}{query}"));
+    let next = format!("/orders/{id}{query}");
     Ok(Redirect::to(&visit.console.address(&next)).into_response())
 }
 

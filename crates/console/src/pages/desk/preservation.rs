@@ -21,7 +21,8 @@ use bailiwick_types::account::{has_mark, number_or_address, plain, unmarked};
 use bailiwick_types::{Category, Digest, Jurisdiction, RejectionCode, Timestamp};
 
 use super::draft::{DraftStatus, OrderDraft};
-use super::entry::{EntryResult, accounts_of, entered_page, not_done};
+use super::entered::{EntryResult, entered_page, not_done};
+use super::entry::accounts_of;
 use super::found::SearchResults;
 use super::lookup::Lookup;
 use super::office::holds;

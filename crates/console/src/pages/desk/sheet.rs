@@ -64,6 +64,12 @@ pub(super) enum Part {
     Downloads(Vec<Link>),
     Table(Table),
     Form(Form),
+    /// A button that records a step, and sends no fields.
+    Tick {
+        id: &'static str,
+        action: String,
+        button: &'static str,
+    },
     /// The button that asks for a passkey's signature.
     Sign {
         ticket: String,

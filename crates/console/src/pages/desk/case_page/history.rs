@@ -2,6 +2,7 @@
 //! history, oldest first.
 
 use bailiwick_api::desk::{OfRequest, RequestDetail};
+use bailiwick_casework::mail::messages::Conversation;
 use bailiwick_daemon::clock;
 use bailiwick_types::Timestamp;
 use futures::future::join_all;
@@ -14,8 +15,8 @@ use crate::pages::case::facts::{Value, instant};
 use crate::pages::case::timeline::timeline;
 use crate::pages::desk::office::messages::{MessageLine, Messages};
 use crate::visit::Visit;
-use crate::words::cases;
 use crate::words::office::mail as w;
+use crate::words::{case_page, cases};
 
 /// One entry of a case's history.
 pub(super) struct Entry {
@@ -197,5 +198,29 @@ fn desk_entries(visit: &Visit, messages: &Messages) -> Vec<Entry> {
             ..Entry::new(visit, hold.at, visit.say(w::EVENT_HOLD).to_owned())
         }
     });
-    received.chain(sent).chain(changes).chain(holds).collect()
+    let remarks = remarks(visit, conversation);
+    received
+        .chain(sent)
+        .chain(changes)
+        .chain(holds)
+        .chain(remarks)
+        .collect()
+}
+
+/// Returns the clerks' comments, and their calls about a passphrase.
+fn remarks(visit: &Visit, conversation: &Conversation) -> Vec<Entry> {
+    let comments = conversation.comments.iter().map(|comment| Entry {
+        who: comment.by.to_string(),
+        note: Some(comment.text.clone()),
+        ..Entry::new(
+            visit,
+            comment.at,
+            visit.say(case_page::COMMENTED).to_owned(),
+        )
+    });
+    let calls = conversation.passphrase_calls.iter().map(|(by, at)| Entry {
+        who: by.to_string(),
+        ..Entry::new(visit, *at, visit.say(w::EVENT_PASSPHRASE).to_owned())
+    });
+    comments.chain(calls).collect()
 }

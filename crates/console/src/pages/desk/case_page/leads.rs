@@ -20,7 +20,7 @@ pub(super) async fn read(visit: &Visit, id: Digest) -> Option<CaseTasks> {
 pub(super) fn links(visit: &Visit, case: &CaseTasks, part: Option<OfRequest>) -> Vec<Link> {
     let reader = Reader::new(visit, None);
     let is_elsewhere = |task: &&CaseTask| match task.duty {
-        Duty::ReadMessage | Duty::CheckRestored | Duty::SortMail => false,
+        Duty::ReadMessage | Duty::CheckRestored | Duty::SortMail | Duty::GivePassphrase => false,
         Duty::Enter | Duty::Preserve => part.is_some(),
         // One answer settles all parts.
         duty => {

@@ -12,6 +12,7 @@
 
 mod answer;
 mod answers_given;
+mod errands;
 mod head;
 mod history;
 mod leads;
@@ -26,16 +27,18 @@ use std::time::{Duration, Instant};
 use askama::Template;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
-use bailiwick_api::desk::{OfRequest, RequestDetail};
+use bailiwick_api::desk::{Assignment, KeptOrder, OfRequest, RequestDetail};
+use bailiwick_casework::tasks::CaseTasks;
 use bailiwick_types::{Digest, RequestState};
 
 pub(super) use answer::open_and_send;
 pub(super) use head::OrderHead;
 
 use super::assignment::{self, AssignmentForm};
-use super::entry::{EntryResult, entered_page};
+use super::comments::CommentForm;
+use super::entered::{EntryResult, entered_page};
 use super::office::messages::Messages;
-use super::office::{mailbox, order_case};
+use super::office::{mailbox, message_page, order_case};
 use super::order::{self, OrderSection};
 use super::request::kept_order;
 use super::sheet::{Link, Sheet, SheetParts};
@@ -45,6 +48,7 @@ use crate::pages::{Shell, page};
 use crate::visit::{CasePath, PathParameters, Visit};
 use crate::words::{self, case, cases};
 use answer::Answer;
+use errands::Errand;
 use head::CaseHead;
 use history::Entry;
 use part::{PartView, ShownRequest};
@@ -73,6 +77,9 @@ struct CasePage {
     missing: Option<MissingStep>,
     /// Whether the case is held back or lacks a request, so that its next step is above the part's.
     is_held_back: bool,
+    /// Whether the next step is to compare the sender's open e-mails with the order.
+    is_mail_next: bool,
+    errands: Vec<Errand>,
     /// The tasks that are done elsewhere.
     leads: Vec<Link>,
     /// The table of parts, unless the page shows the only one.
@@ -80,22 +87,94 @@ struct CasePage {
     /// The answer, if sending it is not the next step.
     answer: Option<Answer>,
     history: Vec<Entry>,
+    comment: Option<CommentForm>,
     has_original: bool,
 }
 
 impl CasePage {
-    /// Returns whether the next step is one of the part's own.
+    /// Returns whether the next step is one of the part's own, or an errand.
     fn has_own_step(&self) -> bool {
         self.part
             .as_ref()
-            .is_some_and(|part| !part.steps.is_empty())
+            .is_some_and(|part| !part.steps.is_empty() || !self.errands.is_empty())
+    }
+
+    /// Returns whether the visitor comes from the page that compares the typed order with its original.
+    fn has_just_compared(&self) -> bool {
+        self.entered.iter().any(|entered| !entered.is_takeover)
+    }
+
+    fn is_errand_next(&self) -> bool {
+        !self.is_held_back && self.part.as_ref().is_some_and(|part| part.steps.is_empty())
     }
 }
 
+/// What the desk keeps about the case of a request, besides its parts.
+#[derive(Default)]
+struct DeskFacts {
+    /// The case, if the visitor may work on it.
+    id: Option<Digest>,
+    messages: Messages,
+    assignment: Option<Assignment>,
+    tasks: Option<CaseTasks>,
+    is_held_back: bool,
+    is_restored: bool,
+}
+
+impl DeskFacts {
+    /// Reads the facts, and adds the reasons for which the case is held back to `alerts`.
+    async fn read(
+        visit: &Visit,
+        of: &OfRequest,
+        kept: Option<&KeptOrder>,
+        alerts: &mut Sheet,
+    ) -> Result<Self, PageError> {
+        let Some(kept) = kept else {
+            return Ok(Self::default());
+        };
+        if !visit.is_clerk() {
+            if kept.has_unread_mail == Some(true) {
+                alerts.note(visit.say(words::office::mail::UNREAD));
+            }
+            return Ok(Self::default());
+        }
+        Ok(Self {
+            id: Some(kept.arrival),
+            messages: Messages::read(visit, kept.arrival).await?,
+            is_held_back: mailbox::add_obstacles(visit, alerts, of).await?,
+            assignment: assignment::read(visit, kept.arrival).await?,
+            tasks: leads::read(visit, kept.arrival).await,
+            is_restored: kept.restored_from.is_some(),
+        })
+    }
+
+    fn passphrase(&self, visit: &Visit) -> Option<Errand> {
+        Errand::passphrase(visit, self.id?, self.tasks.as_ref()?)
+    }
+
+    fn takeover(&self, visit: &Visit, requests: &[RequestDetail]) -> Option<Errand> {
+        Errand::takeover(visit, self.id?, requests).filter(|_| !self.messages.is_withdrawn())
+    }
+
+    /// Later e-mails hold back only the records, so a transcription or a call stays the next step.
+    fn holds_back(&self, uses_records: bool) -> bool {
+        self.is_held_back
+            && (uses_records || self.is_restored || !self.messages.has_only_later_mail())
+    }
+}
+
+fn comment_form(visit: &Visit, messages: &Messages) -> Option<CommentForm> {
+    let id = messages.conversation.own.id;
+    let form = || CommentForm::new(visit, id, format!("/orders/{id}/case"));
+    messages.own.is_some().then(form)
+}
+
 /// What became of an order that the visitor has just entered.
-struct Entered {
-    title: &'static str,
-    results: Vec<EntryResult>,
+pub(super) struct Entered {
+    pub(super) title: &'static str,
+    pub(super) results: Vec<EntryResult>,
+    /// Whether the visitor has entered it in a colleague's place, and so has not seen its form.
+    pub(super) is_takeover: bool,
 }
 
 /// `GET /orders/{order}/case`: shows a case.
@@ -103,6 +182,9 @@ pub(super) async fn show(
     visit: Visit,
     PathParameters(id): PathParameters<Digest>,
 ) -> Result<Response, PageError> {
+    if let Some(page) = Box::pin(message_page::in_place_of_case(&visit, id)).await? {
+        return Ok(page);
+    }
     let shown = match WholeCase::read(&visit, id).await? {
         Some(whole) => Box::pin(at_next_part(&visit, whole)).await?,
         None => {
@@ -165,18 +247,13 @@ pub(super) async fn with_order(
 }
 
 /// Shows the case after its order was entered. If the case cannot be read, it shows only the results.
-pub(super) async fn after_entry(
-    visit: &Visit,
-    id: Digest,
-    title: &'static str,
-    results: Vec<EntryResult>,
-) -> Response {
+pub(super) async fn after_entry(visit: &Visit, id: Digest, entered: Entered) -> Response {
     match Box::pin(after_check(visit, id)).await {
         Ok(shown) => page(&CasePage {
-            entered: Some(Entered { title, results }),
+            entered: Some(entered),
             ..shown
         }),
-        Err(_) => entered_page(visit, title, results),
+        Err(_) => entered_page(visit, entered.title, entered.results),
     }
 }
 
@@ -198,13 +275,12 @@ async fn after_check(visit: &Visit, id: Digest) -> Result<CasePage, PageError> {
 async fn at_order(
     visit: &Visit,
     id: Digest,
-    mut section: OrderSection,
+    section: OrderSection,
     whole: Option<WholeCase>,
 ) -> Result<CasePage, PageError> {
     let mut alerts = Sheet::new(visit, case::TITLE);
     let assignment = assignment::read(visit, id).await?;
-    let mut messages = Messages::read(visit, id).await?;
-    section.asks_about_changes = section.is_typing() && std::mem::take(&mut messages.is_asked);
+    let messages = Messages::read(visit, id).await?;
     let history = if let Some(whole) = &whole {
         mailbox::add_obstacles(visit, &mut alerts, &whole.next_part()?).await?;
         history::of_case(visit, &whole.case.requests, &messages).await
@@ -228,6 +304,13 @@ async fn at_order(
         part: None,
         missing: None,
         is_held_back: false,
+        is_mail_next: false,
+        errands: Vec::from_iter(
+            tasks
+                .as_ref()
+                .and_then(|tasks| Errand::passphrase(visit, id, tasks)),
+        ),
+        comment: comment_form(visit, &messages),
         leads: tasks.map_or_else(Vec::new, |tasks| leads::links(visit, &tasks, None)),
         parts: whole.map_or_else(Vec::new, |whole| whole.rows),
         answer: None,
@@ -253,32 +336,17 @@ async fn at_part(
     open: Option<&OpenInput>,
 ) -> Result<CasePage, PageError> {
     let kept = kept_order(visit, &of).await?;
-    let own_arrival = kept
-        .as_ref()
-        .map(|kept| kept.arrival)
-        .filter(|_| visit.is_clerk());
-    let is_restored = kept.iter().any(|kept| kept.restored_from.is_some());
     let mut alerts = Sheet::new(visit, case::TITLE);
-    let mut is_held_back = false;
-    let mut assignment = None;
-    let mut tasks = None;
-    let mut messages = Messages::default();
-    if let Some(id) = own_arrival {
-        messages = Messages::read(visit, id).await?;
-        is_held_back = mailbox::add_obstacles(visit, &mut alerts, &of).await?;
-        assignment = assignment::read(visit, id).await?;
-        tasks = leads::read(visit, id).await;
-        if whole.is_none() {
-            // Work on this part can go on while another part's vaults are away.
-            whole = WholeCase::read(visit, id).await.unwrap_or_else(|_| {
-                alerts.note(visit.say(cases::INCOMPLETE_LOOK));
-                None
-            });
-        }
-    } else if kept.iter().any(|kept| kept.has_unread_mail == Some(true)) {
-        alerts.note(visit.say(words::office::mail::UNREAD));
+    let facts = DeskFacts::read(visit, &of, kept.as_ref(), &mut alerts).await?;
+    if let Some(id) = facts.id.filter(|_| whole.is_none()) {
+        // Work on this part can go on while another part's vaults are away.
+        whole = WholeCase::read(visit, id).await.unwrap_or_else(|_| {
+            alerts.note(visit.say(cases::INCOMPLETE_LOOK));
+            None
+        });
     }
-    let assignee = assignment
+    let assignee = facts
+        .assignment
         .as_ref()
         .and_then(|taken| taken.assignee.as_ref());
     let request = ShownRequest::read(visit, of, detail, kept, assignee).await?;
@@ -287,20 +355,21 @@ async fn at_part(
         Some(whole) => [vec![request.detail().clone()], whole.case.requests.clone()].concat(),
         None => vec![request.detail().clone()],
     };
-    let history = history::of_case(visit, &requests, &messages).await;
+    let history = history::of_case(visit, &requests, &facts.messages).await;
     let mut head = CaseHead::of_part(visit, &request, whole.as_ref());
-    if is_held_back {
+    if facts.is_held_back {
         head.note_hold(visit);
     }
-    head.note_changes(visit, &messages);
+    head.note_changes(visit, &facts.messages);
     let mut answer = Answer::read(visit, &requests, whole.as_ref()).await;
     let has_original = request.has_original();
     let mut part = PartView::new(visit, request, open).await;
     part.add_answer(visit, &of, &mut answer);
-    // Later e-mails hold back only the records, so a transcription or a call stays the next step.
-    if messages.has_only_later_mail() && !is_restored && !part.uses_records() {
-        is_held_back = false;
-    }
+    let passphrase = facts.passphrase(visit);
+    let is_held_back = facts.holds_back(part.uses_records() || passphrase.is_some());
+    let errands = passphrase
+        .into_iter()
+        .chain(facts.takeover(visit, &requests));
     let mut missing = None;
     if let Some(whole) = whole.as_ref().filter(|_| !is_held_back) {
         if !part.lead_to_order(visit, whole) {
@@ -316,20 +385,26 @@ async fn at_part(
         head,
         entered: None,
         alerts: alerts.into_parts(),
-        assignment: own_arrival
-            .zip(assignment)
+        assignment: facts
+            .id
+            .zip(facts.assignment)
             .map(|(id, assignment)| AssignmentForm::new(visit, id, assignment)),
         order: None,
         part: Some(part),
         is_held_back: is_held_back || missing.is_some(),
+        is_mail_next: is_held_back && !facts.messages.later.is_empty(),
         missing,
-        leads: tasks.map_or_else(Vec::new, |tasks| leads::links(visit, &tasks, Some(of))),
+        errands: errands.collect(),
+        leads: facts
+            .tasks
+            .map_or_else(Vec::new, |tasks| leads::links(visit, &tasks, Some(of))),
         parts: whole
             .filter(|_| requests.len() > 1)
             .map_or_else(Vec::new, |whole| whole.rows),
         answer,
         history,
         has_original,
-        messages,
+        comment: comment_form(visit, &facts.messages),
+        messages: facts.messages,
     })
 }

@@ -31,6 +31,9 @@ use crate::visit::{Fields, PathParameters, Visit, parse_field};
 use crate::words::office::mail as w;
 use crate::words::{Text, desk};
 
+/// The id of the button with which a clerk says that the passphrase has been given.
+pub(in crate::pages::desk) const PASSPHRASE_BUTTON: &str = "passphrase-given";
+
 /// Returns the desk's path for the correspondence of a request's case.
 pub(in crate::pages::desk) fn path(visit: &Visit, of: &OfRequest) -> String {
     format!("{}/mail", visit.upstream_path(of))
@@ -237,5 +240,21 @@ pub(in crate::pages::desk) async fn send(
         fact(visit.say(w::PASSPHRASE), passphrase.as_str()),
     ]));
     sheet.note(visit.say(w::SHOWN_ONCE));
+    sheet.add(Part::Tick {
+        id: PASSPHRASE_BUTTON,
+        action: visit.console.address(&format!("/orders/{id}/passphrase")),
+        button: visit.say(w::PASSPHRASE_GIVEN),
+    });
     Ok(sheet.show())
+}
+
+/// `POST /orders/{order}/passphrase`: records that the authority has been given the answer's passphrase.
+pub(in crate::pages::desk) async fn note_passphrase(
+    visit: Visit,
+    PathParameters(id): PathParameters<Digest>,
+) -> Result<Response, PageError> {
+    let path = format!("/v1/arrivals/{id}/passphrase");
+    let _: Nothing = visit.post(&path, &Nothing {}).await?;
+    let page = visit.console.address(&format!("/orders/{id}/case"));
+    Ok(Redirect::to(&page).into_response())
 }

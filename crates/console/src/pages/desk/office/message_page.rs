@@ -1,23 +1,26 @@
-//! The page of one message. It shows the message as it was sent, next to everything that a clerk can
-//! decide about it. Opening the page decides nothing.
+//! The page of one message. It shows the message as it was sent, next to what a clerk can decide
+//! about it now. Opening the page decides nothing.
 
 use askama::Template;
 use axum::extract::Query;
 use axum::response::{IntoResponse, Redirect, Response};
-use bailiwick_casework::mail::changes::ChangeAnswer;
 use bailiwick_casework::mail::messages::{
-    Conversation, Filing, FilingAction, FilingResult, MessageState,
+    Comment, Conversation, Filing, FilingAction, FilingResult, MessageState,
 };
-use bailiwick_types::Digest;
+use bailiwick_types::{Digest, Name};
 use serde::Deserialize;
 
-use super::changes::{self, Changes};
+use super::changes::{self, OpenChange};
+use super::decisions::{self, Choice, Decisions, Subject};
 use super::messages::{MessageLine, conversation};
+use super::sheet::FormInput;
 use crate::page_error::PageError;
+use crate::pages::case::facts::{Value, instant};
+use crate::pages::desk::comments::CommentForm;
 use crate::pages::{Shell, page};
 use crate::visit::{Fields, PathParameters, Visit};
+use crate::words;
 use crate::words::office::mail as w;
-use crate::words::{self, Text};
 
 #[derive(Template)]
 #[template(path = "desk/message.html")]
@@ -26,32 +29,79 @@ struct MessagePage {
     shell: Shell,
     message: MessageLine,
     state: &'static str,
-    /// Whether the message is shown as the order of its case. It then rarely needs a decision.
-    is_order: bool,
-    /// The case that the message is in, or its own if it is an order.
-    case: Option<Digest>,
-    /// The case from which the clerk has come, or else `case`.
+    /// The URL to which the page's decisions are posted.
+    action: String,
+    /// The case from which the clerk has come, or else the one that the message belongs to.
     back: Option<Digest>,
-    changes: Option<Changes>,
-    /// The other cases in which the message is unread.
+    /// Whether the message is among the unsorted or the discarded e-mails.
+    is_stranger: bool,
+    /// Whether the page only asks what the e-mail contains.
+    is_asked: bool,
+    /// The answers to that question.
+    contents: Vec<Choice>,
+    change: Option<OpenChange>,
+    decisions: Decisions,
+    /// The cases in which the message is unread, and which the page does not show otherwise.
     unread_in: Vec<Digest>,
-    /// The question that the decisions answer.
-    question: String,
-    /// The decisions, the most likely first.
-    choices: Vec<Choice>,
-    /// The number that the form for a move suggests, if the message can be moved.
-    move_to: Option<String>,
+    comments: Vec<CommentLine>,
+    comment: Option<CommentForm>,
 }
 
-/// A button with its explanation.
-struct Choice {
-    /// The JSON name of the [`FilingAction`].
-    action: &'static str,
-    button: String,
-    hint: &'static str,
+struct CommentLine {
+    by: Name,
+    at: Value,
+    text: String,
 }
 
-/// The query that selects one of the cases that a message names.
+impl MessagePage {
+    fn new(visit: &Visit, subject: &Subject<'_>, from: Option<Digest>) -> Self {
+        let (mail, id) = (subject.mail, subject.mail.own.id);
+        let (is_asked, change) = (decisions::is_asked(mail), OpenChange::new(visit, mail));
+        let is_shown = |case: &Digest| {
+            is_asked
+                || subject.case_id() == Some(*case)
+                || mail.earlier.iter().any(|listed| listed.id == *case)
+        };
+        let line = |comment: &Comment| CommentLine {
+            by: comment.by.clone(),
+            at: instant(visit.language, comment.at),
+            text: comment.text.clone(),
+        };
+        let state = match subject.message.state {
+            _ if changes::is_unread(mail) => w::STATE_UNREAD,
+            _ if change.is_some() => w::OPEN_CHANGE,
+            state => w::state(state),
+        };
+        let is_aside = [MessageState::Unsorted, MessageState::Discarded].contains(&mail.own.state);
+        let unread_in = mail.unread_in.iter().copied();
+        Self {
+            shell: Shell {
+                here: visit.console.address(&format!("/orders/{id}")),
+                ..Shell::in_section(visit, visit.say(w::MESSAGE), "/")
+            },
+            message: MessageLine::new(visit, subject.message),
+            state: visit.say(state),
+            action: visit.console.address(&changes::page_of(id, from)),
+            back: from
+                .or(subject.case_id())
+                .filter(|case| *case != id || !replaces_case(mail)),
+            is_stranger: is_aside && change.is_none(),
+            is_asked,
+            contents: decisions::contents(visit, mail),
+            change,
+            decisions: subject.decisions(visit),
+            unread_in: unread_in.filter(|case| !is_shown(case)).collect(),
+            comments: mail.comments.iter().map(line).collect(),
+            comment: Some(CommentForm::new(visit, id, changes::page_of(id, None))),
+        }
+    }
+
+    fn is_open_change(&self) -> bool {
+        self.change.is_some()
+    }
+}
+
+/// The query that selects one of the cases that a message may be about.
 #[derive(Deserialize)]
 pub(super) struct CaseQuery {
     case: Option<Digest>,
@@ -63,151 +113,85 @@ pub(super) async fn show(
     PathParameters(id): PathParameters<Digest>,
     Query(query): Query<CaseQuery>,
 ) -> Result<Response, PageError> {
-    let own = conversation(&visit, id).await?;
-    let asked = match query.case {
-        Some(case) => Some(conversation(&visit, case).await?),
-        None => None,
-    };
-    let home = match own.own.case.filter(|case| Some(*case) != query.case) {
-        Some(case) => Some(conversation(&visit, case).await?),
-        None => None,
-    };
-    let (case, message) = asked
-        .iter()
-        .chain(&home)
-        .find_map(|case| {
-            let mut messages = case.messages.iter();
-            Some((case, messages.find(|message| message.id == id)?))
-        })
-        .unwrap_or((&own, &own.own));
-    let state = message.state;
-    let is_in_case = message.case.is_some();
-    let is_order = state == MessageState::Order;
-    let is_about_order =
-        (is_in_case && !message.is_bounce && case.own.state == MessageState::Order) || is_order;
-    let is_withdrawn = case.withdrawal.is_some();
-    let mut changes = case.corrections.iter().chain(&case.withdrawal);
-    let is_free = !own.is_entered && (is_order || changes.all(|change| change.message != id));
-    let is_aside = own.own.case.is_some() || own.own.state == MessageState::Unsorted;
-    let withdrawal = if is_order {
-        w::WITHDRAW_OWN
-    } else {
-        w::WITHDRAW
-    };
-    let choices: [(bool, &'static str, [Text; 2]); 8] = [
-        (
-            matches!(state, MessageState::Unread | MessageState::Suggested),
-            "read",
-            [w::MARK_READ, w::MARK_READ_HINT],
-        ),
-        (
-            is_about_order && (is_withdrawn || case.order().id != id),
-            "correct",
-            [w::CORRECT, w::CORRECT_HINT],
-        ),
-        (
-            is_about_order && !is_withdrawn,
-            "withdraw",
-            [withdrawal, w::WITHDRAW_HINT],
-        ),
-        (
-            is_aside && is_free && !message.is_bounce,
-            "new-order",
-            [w::TAKE, w::TAKE_HINT],
-        ),
-        (
-            is_about_order,
-            "further-order",
-            [w::FURTHER, w::FURTHER_HINT],
-        ),
-        (
-            is_in_case && is_free,
-            "dismiss",
-            [w::DISMISS, w::DISMISS_HINT],
-        ),
-        (
-            state == MessageState::Unsorted,
-            "discard",
-            [w::DISCARD, w::DISCARD_HINT],
-        ),
-        (
-            state == MessageState::Discarded,
-            "restore",
-            [w::UNDO, w::UNDO_HINT],
-        ),
-    ];
-    // These decisions take a follow-up off all lists, so their buttons also rule out a new order.
-    let is_follow_up = is_in_case && message.case == own.own.case;
-    let label = |action, button| match action {
-        "read" | "correct" | "withdraw" if is_follow_up => {
-            w::without_order(visit.language, visit.say(button))
-        }
-        _ => visit.say(button).to_owned(),
-    };
-    let own_case = message.case.or(is_order.then_some(id));
-    let suggested = message.case.filter(|_| !is_follow_up && !own.is_entered);
-    let unread_in = own.unread_in.iter().copied();
-    Ok(page(&MessagePage {
-        shell: Shell {
-            here: visit.console.address(&format!("/orders/{id}")),
-            ..Shell::in_section(&visit, visit.say(w::MESSAGE), "/")
-        },
-        message: MessageLine::new(&visit, message),
-        state: visit.say(w::state(state)),
-        is_order,
-        case: own_case,
-        back: query.case.or(own_case),
-        changes: Changes::new(&visit, &own, query.case.or(own_case)),
-        unread_in: unread_in
-            .filter(|case| Some(*case) != message.case)
-            .collect(),
-        question: match message.case {
-            Some(id) if case.reference.is_empty() => w::decide_for(visit.language, &id.short()),
-            Some(id) => w::decide_for(
-                visit.language,
-                &format!("{} ({})", id.short(), case.reference),
-            ),
-            None => visit.say(w::DECIDE).to_owned(),
-        },
-        choices: choices
-            .into_iter()
-            .filter(|(is_offered, ..)| *is_offered)
-            .map(|(_, action, [button, hint])| Choice {
-                action,
-                button: label(action, button),
-                hint: visit.say(hint),
-            })
-            .collect(),
-        move_to: suggested
-            .map(|case| case.short())
-            .or_else(|| is_free.then(String::new)),
-    }))
+    render(&visit, &conversation(&visit, id).await?, query.case).await
 }
 
-fn parse_filing(fields: &[(String, String)]) -> Option<Filing> {
-    let values = |wanted: &'static str| {
-        let named = fields.iter().filter(move |(name, _)| name == wanted);
-        named.map(|(_, value)| value.as_str())
+/// Returns whether an arrival is an e-mail that is not known to be an order, and so has no case's page.
+fn replaces_case(mail: &Conversation) -> bool {
+    (changes::is_unread(mail) && !mail.is_entered)
+        || (changes::is_open_change(mail) && !changes::is_order(mail))
+}
+
+/// Returns the page of the e-mail `id`, if that is shown in the place of its case.
+pub(in crate::pages::desk) async fn in_place_of_case(
+    visit: &Visit,
+    id: Digest,
+) -> Result<Option<Response>, PageError> {
+    match conversation(visit, id).await {
+        Ok(mail) if replaces_case(&mail) => render(visit, &mail, None).await.map(Some),
+        Ok(_) | Err(PageError::NotFound) => Ok(None),
+        Err(page_error) => Err(page_error),
+    }
+}
+
+/// Shows a message to a clerk who comes from the case `from`.
+async fn render(
+    visit: &Visit,
+    mail: &Conversation,
+    from: Option<Digest>,
+) -> Result<Response, PageError> {
+    let id = mail.own.id;
+    let home = mail.own.case.filter(|case| Some(*case) != from);
+    for case in from.into_iter().chain(home).filter(|case| *case != id) {
+        let case = conversation(visit, case).await?;
+        let listed = case.messages.iter().find(|message| message.id == id);
+        // An open change can correct or withdraw a case that does not list it.
+        if listed.is_some() || changes::is_open_change(mail) {
+            let subject = Subject {
+                mail,
+                case: &case,
+                message: listed.unwrap_or(&mail.own),
+            };
+            return Ok(page(&MessagePage::new(visit, &subject, from)));
+        }
+    }
+    let subject = Subject {
+        mail,
+        case: mail,
+        message: &mail.own,
     };
-    let action = serde_json::from_value(values("action").next()?.into()).ok()?;
+    Ok(page(&MessagePage::new(visit, &subject, from)))
+}
+
+fn parse_filing(form: &FormInput) -> Option<Filing> {
+    let action = serde_json::from_value(form.text("action").into()).ok()?;
     (action != FilingAction::Compare).then(|| Filing {
         action,
-        case: values("case").next().map(str::to_owned),
+        case: Some(form.text("case")).filter(|case| !case.is_empty()),
         shown: Vec::new(),
         changed: Vec::new(),
     })
 }
 
-/// Returns the path of the page that asks the next question about a message, if one is left.
-fn next_question(mail: &Conversation, action: FilingAction, case: Digest) -> Option<String> {
+/// Returns the path of the page on which the work goes on after a decision about `mail` and `case`.
+fn after_filing(mail: &Conversation, action: FilingAction, case: Digest) -> String {
+    let id = mail.own.id;
     let is_listed = matches!(mail.own.state, MessageState::Order | MessageState::Unsorted);
-    let is_change = matches!(action, FilingAction::Correct | FilingAction::Withdraw);
-    // A correction or a withdrawal stays listed until the clerk says that it contains no new order.
-    let may_be_order = is_change && is_listed && !mail.is_entered && mail.own.id != case;
-    let is_unsettled = changes::is_asked(mail) || (is_change && changes::has_open_note(mail));
-    let same_case = (may_be_order || is_unsettled).then_some(case);
-    let next = mail.unread_in.first().copied().or(same_case)?;
-    Some(changes::page_of(mail.own.id, Some(next)))
+    // An upload that has changed an order stays listed until the clerk moves it into the case.
+    let may_be_order = mail.answer.is_none() && is_listed && !mail.is_entered && id != case;
+    let stays = may_be_order || changes::is_open_change(mail);
+    match (action, mail.unread_in.first()) {
+        (FilingAction::NewOrder, _) => format!("/orders/{id}"),
+        (FilingAction::FurtherOrder, _) => format!("/orders/{case}"),
+        (FilingAction::Restore, _) => changes::page_of(id, None),
+        (FilingAction::Discard, _) => "/mail".to_owned(),
+        (_, Some(next)) => changes::page_of(id, Some(*next)),
+        (FilingAction::Correct | FilingAction::Withdraw, None) if stays => {
+            changes::page_of(id, Some(case))
+        }
+        (FilingAction::Correct, None) => format!("/orders/{case}"),
+        (_, None) => format!("/orders/{case}/case"),
+    }
 }
 
 /// `POST /mail/{message}`: carries out a decision, and leads to the page on which the work goes on.
@@ -217,24 +201,17 @@ pub(super) async fn file(
     Query(query): Query<CaseQuery>,
     Fields(fields): Fields<Vec<(String, String)>>,
 ) -> Result<Response, PageError> {
-    if let Some(statement) = changes::parse(&fields)? {
-        let next = changes::state(&visit, id, query.case, &statement).await?;
-        return Ok(Redirect::to(&visit.console.address(&next)).into_response());
-    }
-    let filing = parse_filing(&fields).ok_or(PageError::Malformed)?;
-    let path = format!("/v1/arrivals/{id}/filing");
-    let FilingResult { case } = visit.post(&path, &filing).await?;
-    let case = case.or(query.case).unwrap_or(id);
-    let question = next_question(&conversation(&visit, id).await?, filing.action, case);
-    let next = match (filing.action, question) {
-        (FilingAction::NewOrder, _) => format!("/orders/{id}"),
-        (FilingAction::FurtherOrder, _) | (FilingAction::Correct, None) => {
-            format!("/orders/{case}")
-        }
-        (FilingAction::Restore, _) => format!("/mail/{id}"),
-        (FilingAction::Discard, _) => "/mail".to_owned(),
-        (_, Some(question)) => question,
-        (_, None) => format!("/orders/{case}/case"),
+    let form = FormInput::new(fields);
+    let mail = conversation(&visit, id).await?;
+    let next = if let Some(statement) = changes::parse(&form, &mail)? {
+        let back = query.case.filter(|case| *case != id);
+        changes::state(&visit, id, back, &statement).await?
+    } else {
+        let filing = parse_filing(&form).ok_or(PageError::Malformed)?;
+        let path = format!("/v1/arrivals/{id}/filing");
+        let FilingResult { case } = visit.post(&path, &filing).await?;
+        let case = case.or(query.case).unwrap_or(id);
+        after_filing(&conversation(&visit, id).await?, filing.action, case)
     };
     Ok(Redirect::to(&visit.console.address(&next)).into_response())
 }

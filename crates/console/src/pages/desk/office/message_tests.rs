@@ -3,17 +3,21 @@
 use std::sync::Arc;
 
 use axum::http::StatusCode;
-use bailiwick_api::desk::{KeptOrder, Nothing};
-use bailiwick_casework::mail::changes::{ChangeAnswer, ChangeNote, ChangeStatement};
+use bailiwick_api::desk::{KeptOrder, Nothing, RequestDetail};
+use bailiwick_casework::mail::changes::{ChangeAnswer, ChangeNote, ChangeStatement, Content};
 use bailiwick_casework::mail::messages::{
-    Conversation, EarlierCase, Filing, FilingAction, FilingResult, Message, MessageState,
-    OrderChange, SenderCheck,
+    Comment, Conversation, EarlierCase, Filing, FilingAction, FilingResult, Message, MessageState,
+    NewComment, OrderChange, SenderCheck,
 };
+use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty, Urgency};
 use bailiwick_daemon::clock;
-use bailiwick_types::{Digest, RequestId, Timestamp};
+use bailiwick_envelope::case::{Correction, PendingStep};
+use bailiwick_types::{Digest, RequestId, RequestState, Timestamp};
 
-use crate::testing::{World, name};
+use crate::testing::desk::Desk;
+use crate::testing::{World, name, request};
 
+const ORDER: &str = include_str!("../../../../../../config/order.json");
 const CASE: Digest = Digest([1; 32]);
 const MESSAGE: Digest = Digest([3; 32]);
 /// A request whose records the mock desk has released.
@@ -42,8 +46,7 @@ fn serve(world: &World, state: MessageState, change: impl FnOnce(&mut Conversati
     world
         .office
         .answer(&format!("/v1/arrivals/{CASE}/messages"), &case);
-    let order = include_str!("../../../../../../config/order.json");
-    let mut kept = KeptOrder::new(order.to_owned(), CASE);
+    let mut kept = KeptOrder::new(ORDER.to_owned(), CASE);
     kept.has_unread_mail = Some(state != MessageState::Read);
     let path = format!("/requests/DE/{REQUEST}");
     world.office.answer(&format!("/v1{path}/order"), &kept);
@@ -114,78 +117,217 @@ async fn a_case_shows_its_first_arrival_and_what_its_messages_call_for() {
     assert!(refused.text.contains(&format!("/orders/{CASE}/case")));
 }
 
+/// Makes the desk describe an e-mail that belongs to no case, and accept every statement about it.
+fn serve_mail(world: &World, answer: ChangeAnswer, change: impl FnOnce(&mut Conversation)) {
+    let mut mail = Conversation::default();
+    (mail.own.id, mail.answer) = (MESSAGE, Some(answer));
+    change(&mut mail);
+    let path = format!("/v1/arrivals/{MESSAGE}");
+    world.office.answer(&format!("{path}/messages"), &mail);
+    world.office.answer(&format!("{path}/changes"), &Nothing {});
+}
+
+fn statements(world: &World) -> Vec<ChangeStatement> {
+    world
+        .office
+        .posted(&format!("/v1/arrivals/{MESSAGE}/changes"))
+}
+
+fn has_button(page: &str, id: &str) -> bool {
+    page.contains(&format!(r#"<button id="{id}""#))
+}
+
 #[tokio::test]
-async fn a_later_e_mail_is_decided_only_on_its_own_page() {
+async fn an_unread_e_mail_asks_one_question_in_the_place_of_its_form() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();
-    let path = format!("/mail/{MESSAGE}?case={CASE}");
-    for is_emergency in [false, true] {
+    let (mail, form) = (format!("/mail/{MESSAGE}"), format!("/orders/{MESSAGE}"));
+    let answers = [
+        ("new-order", Content::NewOrder, form.as_str()),
+        ("change", Content::Change, mail.as_str()),
+        ("both", Content::Both, mail.as_str()),
+        ("neither", Content::Neither, "/"),
+    ];
+    serve_mail(&world, ChangeAnswer::Open, |_| {});
+    for path in [&mail, &form, &format!("{form}/case")] {
+        let page = world.get(path, &ada).await.text;
+        assert!(
+            answers.iter().all(|(id, ..)| has_button(&page, id)),
+            "{page}"
+        );
+        assert!(!page.contains(r#"id="typing""#) && !has_button(&page, "withdraw"));
+    }
+    assert_eq!(statements(&world), []);
+    for (action, content, next) in answers {
+        let path = format!("{mail}?case={MESSAGE}");
+        let reply = world.post(&path, &[("action", action)], &ada).await;
+        assert_eq!(reply.location(), next);
+        assert_eq!(
+            statements(&world).pop(),
+            Some(ChangeStatement::Read { content })
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_change_offers_its_orders_and_is_done_only_when_all_are_typed() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    for (has_untyped, has_changed) in [(true, false), (false, false), (false, true)] {
+        serve_mail(&world, ChangeAnswer::Yes(ChangeNote::default()), |mail| {
+            mail.own.state = MessageState::Unsorted;
+            mail.earlier.push(EarlierCase {
+                id: Digest([4; 32]),
+                orders: vec![ORDER.to_owned()],
+                ..EarlierCase::default()
+            });
+            mail.untyped.extend(has_untyped.then(Message::default));
+            mail.changed.extend(has_changed.then_some(CASE));
+        });
+        let page = world.get(&format!("/orders/{MESSAGE}"), &ada).await.text;
+        assert!(
+            has_button(&page, "withdraw-1") && page.contains("account-4711"),
+            "{page}"
+        );
+        assert!(!page.contains(r#"id="typing""#) && !has_button(&page, "neither"));
+        assert_eq!(has_button(&page, "done"), !has_untyped);
+        assert_eq!(page.contains("say why"), !has_untyped && !has_changed);
+    }
+    let fields = [("changes", "close"), ("changes-note", " by telephone ")];
+    let reply = world.post(&format!("/mail/{MESSAGE}"), &fields, &ada).await;
+    assert_eq!(reply.location(), "/");
+    let note = "by telephone".to_owned();
+    assert_eq!(statements(&world), [ChangeStatement::Close { note }]);
+}
+
+#[tokio::test]
+async fn a_case_asks_about_each_open_e_mail_without_a_default() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let clearance = Digest([9; 32]);
+    for is_entered in [false, true] {
         let request = serve(&world, MessageState::Suggested, |case| {
             case.later = std::mem::take(&mut case.messages);
-            case.is_emergency = is_emergency;
+            case.subjects = "account-4711".to_owned();
+            case.clearance = is_entered.then_some(clearance);
         });
         let page = world.get(&request, &ada).await.text;
-        assert!(page.contains(&format!(r#"href="{path}""#)), "{page}");
-        assert!(!page.contains(&format!(r#"action="/mail/{MESSAGE}"#)));
-        assert_eq!(page.contains("An emergency does not wait"), is_emergency);
+        let (_, later) = page.split_once(r#"id="later" open"#).expect("an open list");
+        let (later, _) = later.split_once("</details>").expect("its end");
+        assert!(later.contains(&format!("/orders/{MESSAGE}/original")));
+        assert!(later.contains("account-4711") && !later.contains("checked"));
+        assert!(!page.contains(r#"id="next""#), "{page}");
+        for id in ["about-1", "not-about-1"] {
+            assert_eq!(has_button(later, id), is_entered);
+        }
     }
-    let other = Digest([4; 32]);
-    let mut own = Conversation::default();
-    own.own.id = MESSAGE;
-    own.answer = Some(ChangeAnswer::Open);
-    own.earlier.extend([CASE, other].map(|id| EarlierCase {
-        id,
-        is_open: true,
-        orders: vec![include_str!("../../../../../../config/order.json").to_owned()],
-        clearance: (id == CASE).then_some(id),
-        ..EarlierCase::default()
-    }));
-    let messages = format!("/v1/arrivals/{MESSAGE}/messages");
-    world.office.answer(&messages, &own);
-    let page = world.get(&path, &ada).await.text;
-    assert!(page.contains(r#"value="no""#) && !page.contains(r#"name="changed""#));
-
-    own.answer = Some(ChangeAnswer::Yes(ChangeNote {
-        text: "<b>withdrawn".to_owned(),
-        ..ChangeNote::default()
-    }));
-    world.office.answer(&messages, &own);
-    let page = world.get(&path, &ada).await.text;
-    assert_eq!(page.matches(r#"name="changed""#).count(), 2);
-    assert_eq!(page.matches(r#"name="cleared""#).count(), 1);
-    assert!(page.contains("account-4711") && !page.contains("<b>withdrawn"));
-    assert!(!page.contains(r#"value="no""#) && !page.contains(r#"value="read""#));
-    assert!(page.contains(r#"id="none-named""#));
-    own.earlier[1].is_named = true;
-    world.office.answer(&messages, &own);
-    let page = world.get(&path, &ada).await.text;
-    assert!(!page.contains(r#"id="none-named""#));
-
-    let changes = format!("/v1/arrivals/{MESSAGE}/changes");
-    world.office.answer(&changes, &Nothing {});
-    let [first, second] = [CASE, other].map(|id| id.to_string());
-    let fields = [
-        ("changes", "mark"),
-        ("cleared", first.as_str()),
-        ("changed", second.as_str()),
-    ];
-    serve(&world, MessageState::Read, |_| {});
-    for (unread_in, next) in [
-        (vec![other], format!("/mail/{MESSAGE}?case={other}")),
-        (vec![], format!("/orders/{CASE}/case")),
+    serve_mail(&world, ChangeAnswer::Open, |_| {});
+    let path = format!("/mail/{MESSAGE}?case={CASE}");
+    for (name, value, next) in [
+        ("cleared", clearance, format!("/orders/{CASE}/case")),
+        ("changed", CASE, path.clone()),
     ] {
-        own.unread_in = unread_in;
-        world.office.answer(&messages, &own);
-        assert_eq!(world.post(&path, &fields, &ada).await.location(), next);
+        let value = value.to_string();
+        let reply = world
+            .post(&path, &[("changes", "mark"), (name, &value)], &ada)
+            .await;
+        assert_eq!(reply.location(), next);
     }
-    let posted: Vec<ChangeStatement> = world.office.posted(&changes);
-    let (changed, cleared) = (vec![other], vec![CASE]);
-    assert_eq!(posted[0], ChangeStatement::Mark { changed, cleared });
-
-    // A page from before the question must not release anything.
-    for garbled in [("changes", "mark"), ("action", "compare")] {
+    // A page of an earlier release must not release anything.
+    for garbled in [
+        ("changes", "mark"),
+        ("changes", "no"),
+        ("action", "compare"),
+    ] {
         let refused = world.post(&path, &[garbled, ("changed", "x")], &ada).await;
         assert!(refused.status.is_client_error());
+    }
+    let mark = |changed, cleared| ChangeStatement::Mark { changed, cleared };
+    assert_eq!(
+        statements(&world),
+        [mark(vec![], vec![clearance]), mark(vec![CASE], vec![])]
+    );
+}
+
+#[tokio::test]
+async fn a_comment_is_sent_as_typed_and_shown_as_text() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let request = serve(&world, MessageState::Read, |case| {
+        case.comments.push(Comment {
+            by: name("noah"),
+            at: clock::now(),
+            text: "<i>Call after two".to_owned(),
+        });
+    });
+    let page = world.get(&request, &ada).await.text;
+    assert!(page.contains("<b>noah</b> commented") && page.contains("Call after two"));
+    assert!(has_button(&page, "add-comment") && !page.contains("<i>Call"));
+
+    let route = format!("/v1/arrivals/{CASE}/comments");
+    world.office.answer(&route, &Nothing {});
+    let fields = [("text", "One\r\nTwo "), ("back", request.as_str())];
+    let reply = world
+        .post(&format!("/orders/{CASE}/comments"), &fields, &ada)
+        .await;
+    assert_eq!(reply.location(), request);
+    let posted: Vec<NewComment> = world.office.posted(&route);
+    assert!(matches!(&posted[..], [comment] if comment.text == "One\nTwo"));
+}
+
+#[tokio::test]
+async fn the_passphrase_stays_a_task_until_it_is_ticked() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    for is_given in [false, true] {
+        let request = serve(&world, MessageState::Read, |case| {
+            case.passphrase_calls
+                .extend(is_given.then(|| (name("ada"), clock::now())));
+        });
+        let mut case = CaseTasks::new(clock::now().into());
+        let task = CaseTask::new(Duty::GivePassphrase, Urgency::Routine, None);
+        case.tasks.extend((!is_given).then_some(task));
+        world
+            .office
+            .answer(&format!("/v1/arrivals/{CASE}/tasks"), &case);
+        let page = world.get(&request, &ada).await.text;
+        assert_eq!(has_button(&page, "passphrase-given"), !is_given);
+        assert_eq!(page.contains("gave the authority the passphrase"), is_given);
+    }
+    let route = format!("/v1/arrivals/{CASE}/passphrase");
+    world.office.answer(&route, &Nothing {});
+    let reply = world
+        .post(&format!("/orders/{CASE}/passphrase"), &[], &ada)
+        .await;
+    assert_eq!(reply.location(), format!("/orders/{CASE}/case"));
+    assert_eq!(world.office.posted::<Nothing>(&route).len(), 1);
+}
+
+#[tokio::test]
+async fn only_a_colleague_can_take_over_an_unsigned_transcription() {
+    let desk = Arc::new(Desk::default());
+    let world = World::at(&desk);
+    let ada = world.cookie();
+    let path = serve(&world, MessageState::Read, |_| {});
+    for (clerk, is_signed) in [("noah", false), ("noah", true), ("ada", false)] {
+        let mut detail = RequestDetail {
+            id: REQUEST,
+            state: RequestState::Incomplete,
+            entered_by: name(clerk),
+            ..request()
+        };
+        let missing = if is_signed {
+            Correction::CallBack(name(clerk))
+        } else {
+            Correction::Transcription(name(clerk))
+        };
+        detail.set_steps(&[PendingStep::Correction(missing, detail.lapses.0)]);
+        *desk.changed.lock().expect("unpoisoned") = Some(detail);
+        let page = world.get(&path, &ada).await.text;
+        assert_eq!(
+            has_button(&page, "take-over"),
+            clerk == "noah" && !is_signed
+        );
     }
 }
 
@@ -215,7 +357,6 @@ async fn a_message_offers_only_the_decisions_that_fit_it() {
             }));
         });
         let page = world.get(&path, &ada).await.text;
-        assert!(page.contains("withdrawn the order. It contains no new order."));
         for action in all {
             let is_offered = page.contains(&format!(r#"<button id="{action}""#));
             assert_eq!(is_offered, offered.contains(&action), "{state:?} {action}");

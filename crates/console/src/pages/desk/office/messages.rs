@@ -9,6 +9,7 @@ use crate::page_error::PageError;
 use crate::pages::case::facts::{Value, instant};
 use crate::visit::Visit;
 use crate::words::office::mail as w;
+use crate::words::{case_page, todo};
 
 /// What a case's page shows of its messages. The default shows nothing.
 #[derive(Default)]
@@ -16,7 +17,7 @@ pub(in crate::pages::desk) struct Messages {
     pub(in crate::pages::desk) conversation: Conversation,
     pub(in crate::pages::desk) unread: Vec<MessageLine>,
     pub(in crate::pages::desk) suggested: Vec<MessageLine>,
-    /// The authority's other e-mails that may change the case.
+    /// The sender's open e-mails, which must be compared with the order.
     pub(in crate::pages::desk) later: Vec<MessageLine>,
     /// The sentences about the order's present version, each after its CSS class.
     pub(in crate::pages::desk) notes: Vec<(&'static str, &'static str)>,
@@ -24,8 +25,8 @@ pub(in crate::pages::desk) struct Messages {
     pub(in crate::pages::desk) order: Option<MessageLine>,
     /// The arrival itself, unless the desk has not described it.
     pub(in crate::pages::desk) own: Option<MessageLine>,
-    /// Whether the top of the page asks if the order's e-mail changes any order.
-    pub(in crate::pages::desk) is_asked: bool,
+    /// The task of the order's own e-mail, while that is open.
+    pub(in crate::pages::desk) own_task: Option<&'static str>,
 }
 
 /// One message, as a page shows it.
@@ -45,7 +46,7 @@ pub(in crate::pages::desk) struct MessageLine {
     pub(in crate::pages::desk) is_emergency: bool,
     /// Whether it also has a case of its own.
     pub(in crate::pages::desk) is_order: bool,
-    pub(in crate::pages::desk) is_holding: bool,
+    /// The latest comment on it.
     pub(in crate::pages::desk) note: Option<String>,
 }
 
@@ -68,7 +69,6 @@ impl MessageLine {
             is_doubtful: message.sender.is_doubtful(),
             is_emergency: message.is_emergency,
             is_order: message.is_order,
-            is_holding: message.is_holding,
             note: message.note.clone(),
         }
     }
@@ -98,6 +98,7 @@ impl Messages {
         let order = conversation.order();
         let notes = [
             (conversation.awaits_entry, "note", w::CORRECTED),
+            (conversation.is_entering, "note", case_page::ENTERING),
             (conversation.is_withdrawing, "problem", w::STILL_STOPPING),
             (conversation.has_damaged_message, "problem", w::DAMAGED),
             (
@@ -106,6 +107,11 @@ impl Messages {
                 w::NO_ORDER,
             ),
         ];
+        let own_task = if changes::is_unread(&conversation) {
+            Some(todo::READ_MAIL)
+        } else {
+            changes::is_open_change(&conversation).then_some(todo::FINISH_CHANGE)
+        };
         Ok(Self {
             unread: in_state(MessageState::Unread),
             suggested: in_state(MessageState::Suggested),
@@ -121,8 +127,7 @@ impl Messages {
                 .collect(),
             order: (order.sender != SenderCheck::Uploaded).then(|| MessageLine::new(visit, order)),
             own: Some(MessageLine::new(visit, &conversation.own)),
-            // A corrected case shows another e-mail as its original.
-            is_asked: changes::is_asked(&conversation) && conversation.corrections.is_empty(),
+            own_task: own_task.map(|task| visit.say(task)),
             conversation,
         })
     }
@@ -139,9 +144,15 @@ impl Messages {
             && !self.conversation.has_damaged_message
     }
 
-    /// Returns whether the order's own e-mail has an open note.
-    pub(in crate::pages::desk) fn has_open_note(&self) -> bool {
-        changes::has_open_note(&self.conversation)
+    /// Returns the reference and the subjects of the order, as far as they are known.
+    pub(in crate::pages::desk) fn order_summary(&self) -> Option<String> {
+        let facts = [&self.conversation.reference, &self.conversation.subjects];
+        let known: Vec<&str> = facts
+            .into_iter()
+            .map(String::as_str)
+            .filter(|fact| !fact.is_empty())
+            .collect();
+        (!known.is_empty()).then(|| known.join(" · "))
     }
 
     /// Returns whether this order may really be a message about another case.

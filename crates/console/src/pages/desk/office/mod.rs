@@ -18,12 +18,13 @@
 mod accounts;
 mod authority_form;
 pub(super) mod case_mail;
-pub(super) mod changes;
+mod changes;
 mod confirmation;
+mod decisions;
 mod erasure;
 pub(super) mod holds;
 pub(super) mod mailbox;
-mod message_page;
+pub(super) mod message_page;
 pub(super) mod messages;
 mod moderation;
 pub(super) mod order_case;

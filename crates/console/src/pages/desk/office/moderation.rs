@@ -6,7 +6,7 @@ use bailiwick_types::account;
 
 use super::sheet::{Form, FormInput, Part, Sheet};
 use crate::page_error::PageError;
-use crate::pages::desk::entry::entered_page;
+use crate::pages::desk::entered::entered_page;
 use crate::pages::desk::preservation::place_everywhere;
 use crate::visit::{Fields, Visit};
 use crate::words::arrival;

@@ -23,7 +23,7 @@ use crate::pages::case::facts::{Fact, NOT_LISTED, Value};
 use crate::pages::desk::arrival;
 use crate::pages::desk::authority_search::AUTHORITY_NAME;
 use crate::pages::desk::draft::{DraftStatus, OrderDraft};
-use crate::pages::desk::entry::entered_page;
+use crate::pages::desk::entered::entered_page;
 use crate::pages::desk::letter::{Editor, EditorFields, as_mail};
 use crate::pages::desk::preservation::{ENDED, account_id, place_everywhere};
 use crate::visit::{Fields, PathParameters, Visit};

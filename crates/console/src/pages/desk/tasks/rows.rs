@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use bailiwick_api::desk::RequestDetail;
 use bailiwick_api::packages::PackageLine;
-use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty, LISTED_MAILS, TodoList, Urgency};
+use bailiwick_casework::tasks::{
+    CaseTask, CaseTasks, Duty, LISTED_MAILS, Phase, TodoList, Urgency,
+};
 use bailiwick_daemon::clock;
 use bailiwick_types::{Jurisdiction, Name, Slot, Timestamp};
 
@@ -83,7 +85,11 @@ pub(in crate::pages::desk) fn task_link(
         (_, Some(id), Duty::TellUsers | Duty::ChaseNotice | Duty::SettleNotice) => {
             user_notice::path(id)
         }
-        (_, Some(id), _) if task.message == Some(id) => format!("/mail/{id}?case={id}"),
+        // This page asks what the e-mail contains, and has the order's form afterwards.
+        (_, Some(id), _) if task.message == Some(id) && case.phase == Some(Phase::Unread) => {
+            format!("/orders/{id}")
+        }
+        (_, Some(id), _) if task.message == Some(id) => format!("/mail/{id}"),
         (_, Some(id), Duty::ConfirmHolds) => format!("/orders/{id}/confirmation"),
         (_, Some(id), _) if is_unentered => format!("/orders/{id}"),
         (_, Some(id), _) => format!("/orders/{id}/case"),
