@@ -30,6 +30,7 @@ const PURE: &[&str] = &[
     "health",
     "shard",
     "disclosure",
+    "case",
 ];
 
 /// The libraries that a pure crate must not depend on directly.
@@ -276,7 +277,7 @@ fn the_modules_of_a_case_do_not_import_each_other_in_a_cycle() {
 
 #[test]
 fn the_modules_of_the_desk_keep_their_layers() {
-    assert_no_import_cycle("desk", ["inbox", "case"]);
+    assert_no_import_cycle("desk", ["arrivals", "inbox"]);
     assert_layers("desk");
 }
 
@@ -635,6 +636,70 @@ fn a_vault_proposes_in_one_place() {
         }
     }
     assert_eq!(places, ["versions.rs"]);
+}
+
+/// Returns the code of each source file of a crate, without its tests and its spaces.
+fn production_code(package: &str) -> BTreeMap<String, String> {
+    let folder = root().join("crates").join(package).join("src");
+    let mut files = BTreeMap::new();
+    for file in sources(&folder) {
+        let path = file.strip_prefix(&folder).unwrap().to_str().unwrap();
+        let text = std::fs::read_to_string(&file).unwrap();
+        let code = text.split("mod tests {").next().unwrap();
+        if !path.contains("test") {
+            files.insert(path.to_owned(), code.split_whitespace().collect());
+        }
+    }
+    files
+}
+
+/// The desk's cases are behind a private lock, and their files have one writer. That writer stores only what
+/// `apply` returns, and the crate `case` offers no other way to change a case.
+#[test]
+fn only_apply_changes_a_case() {
+    let desk = production_code("desk");
+    for (word, allowed) in [
+        ("bailiwick_case::apply(", &["inbox/effects.rs"][..]),
+        ("Effect::Save", &["inbox/effects.rs"]),
+        ("&mutCase", &["inbox/effects.rs"]),
+        (".store(&mut", &["inbox/effects.rs"]),
+        (",CASE,", &["inbox/effects.rs"]),
+        ("Mutex<Cases>", &["inbox/mod.rs"]),
+        ("MutexGuard<'_,Cases>", &["inbox/mod.rs"]),
+        (".set_lone(", &["inbox/effects.rs", "inbox/load.rs"]),
+    ] {
+        let mut users = Vec::from_iter(desk.keys().map(String::as_str));
+        users.retain(|path| {
+            let code = desk[*path].replace("::{CASE,", "").replace("&mutCaseTasks", "");
+            code.contains(word)
+        });
+        assert_eq!(users, allowed, "the users of {word}");
+    }
+    assert!(desk["inbox/mod.rs"].contains("}fnlock(&self)"), "the lock is private");
+    let store = &desk["inbox/effects.rs"];
+    assert!(store.contains("#[cfg(test)]pub(crate)fnupdate("));
+    assert_eq!(store.matches("self.store(").count(), 2, "`apply`, and the tests' `update`");
+    for (path, code) in production_code("case") {
+        let heads = code.split("pubfn").skip(1);
+        let mut heads = heads.map(|rest| rest.split('{').next().unwrap());
+        let can_change = heads.any(|head| head.contains("&mutself") || head.contains("&mutCase"));
+        // These change the index, a list of users and a part that is being read from an old list.
+        let is_known = ["cases.rs", "findings.rs", "part.rs"].contains(&path.as_str());
+        assert_eq!(can_change, is_known, "public functions in {path}");
+    }
+}
+
+/// `casework` also has code that calls the vaults, so the pure crate `case` may use only these of its modules.
+#[test]
+fn the_state_machine_uses_only_pure_parts_of_casework() {
+    let pure = ["entry", "entry_plan", "form_times", "mail", "search", "standing", "tasks", "whole_order"];
+    let mut used = BTreeSet::new();
+    for (path, code) in production_code("case") {
+        assert!(!code.contains(".await"), "{path} waits");
+        let paths = code.split("bailiwick_casework::").skip(1);
+        used.extend(paths.map(|rest| rest.split(':').next().unwrap().to_owned()));
+    }
+    assert_eq!(Vec::from_iter(used), pure);
 }
 
 /// The writers of letters are deprecated, so that only the gate compiles with them. This lists who

@@ -137,6 +137,8 @@ fn work_of(case: &CaseTasks, task: &CaseTask) -> Option<Work> {
     // A clerk who has begun a piece of work is not told of its next step.
     let step = match task.duty {
         Duty::SortMail | Duty::Preserve => Duty::Enter,
+        Duty::ReadMessage if task.message == case.arrival => Duty::Enter,
+        Duty::GivePassphrase => return None,
         Duty::Open | Duty::Find | Duty::Missed | Duty::Compare | Duty::Letter => Duty::Send,
         duty => duty,
     };

@@ -1,5 +1,4 @@
 //! The HTTP handlers of the desk's inbox, which keeps an order's files from the moment they arrive.
-//! This module also computes the deadline that starts with an arrival.
 
 use std::io;
 use std::sync::Arc;
@@ -10,109 +9,26 @@ use bailiwick_api::desk::{
     ArrivalDetail, ArrivalList, ArrivalNotes, ArrivalTime, KeptOrder, NewArrival, Nothing,
     OfArrival, OfArrivalFile, OfOrderFile, OfRequest, OrderFile, RequestDetail,
 };
-use bailiwick_casework::form_times::{self, OWN_DEADLINE};
+use bailiwick_case::deadline::{due_of, due_since_entry};
+use bailiwick_case::{Case, Change, Event, PartChange, Refused, RequestKey};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::order::{ATTACHMENTS, ORIGINALS_BYTES};
 use bailiwick_envelope::sha256;
-use bailiwick_envelope::ticket::{DRILL, TicketPriority};
-use bailiwick_policy::vocabulary::DataCategory;
-use bailiwick_policy::{Order, Policy};
+use bailiwick_policy::Order;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::limits::{ORDER_BYTES, TEXT_BYTES};
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::Desk;
-use super::case::Case;
-use super::inbox::Inbox;
+use super::inbox::{Inbox, not_saved, problem};
 
 /// The maximum number of arrivals that may be waiting to be entered.
 const MAX_WAITING_ARRIVALS: usize = 1000;
-/// The deadline for an answer, in hours, if no policy sets one.
-const USUAL_HOURS: u32 = 240;
-/// The default deadline for an emergency order, in hours.
-const EMERGENCY_HOURS: u32 = 8;
-/// The deadline for a preservation order, in hours. Laws require it "without undue delay", and
-/// records expire every day.
-const PRESERVATION_HOURS: u32 = 24;
 const HOUR: Duration = Duration::from_secs(3600);
 
-/// Returns the shortest deadline that any of the policies sets for an order that matches the
-/// clerk's notes.
-fn time_allowed<'a>(policies: impl Iterator<Item = &'a Policy>, notes: &ArrivalNotes) -> Duration {
-    if notes.preservation {
-        return HOUR
-            * if notes.emergency {
-                EMERGENCY_HOURS
-            } else {
-                PRESERVATION_HOURS
-            };
-    }
-    let hours = policies
-        .filter(|policy| {
-            notes
-                .forum
-                .is_none_or(|forum| forum == policy.jurisdiction())
-        })
-        .filter_map(Policy::law)
-        .flat_map(|law| &law.instruments)
-        .filter(|(name, _)| match &notes.instrument {
-            Some(known) => known == *name,
-            None => name.as_str() != DRILL,
-        })
-        .flat_map(|(_, instrument)| {
-            DataCategory::ALL
-                .iter()
-                .filter_map(|category| instrument.terms(*category))
-        })
-        .filter_map(|terms| {
-            if notes.emergency {
-                terms.emergency_hours
-            } else {
-                Some(terms.deadline_hours)
-            }
-        })
-        .min();
-    let otherwise = if notes.emergency {
-        EMERGENCY_HOURS
-    } else {
-        USUAL_HOURS
-    };
-    HOUR * hours.unwrap_or(otherwise)
-}
-
-/// Returns a case's legal deadline, counted from its arrival, or the order's own if that is earlier.
-pub(super) fn due_of<'a>(case: &Case, policies: impl Iterator<Item = &'a Policy>) -> Timestamp {
-    let legal = case.deadline(time_allowed(policies, &case.notes));
-    form_times::read(&case.notes, OWN_DEADLINE).map_or(legal, |own| own.min(legal))
-}
-
-/// Returns when the reply to a request is due, counted from its entry.
-///
-/// A request has a deadline of its own only once both committees' approvers have agreed on one.
-/// They never do for an unsigned order, for one that their policy has no terms for, or for one that
-/// is refused before all of them have read it. The desk's own policies then decide.
-fn due_since_entry<'a>(
-    policies: impl Iterator<Item = &'a Policy>,
-    detail: &RequestDetail,
-) -> Timestamp {
-    let case = detail.case.as_ref();
-    let due = case.and_then(|case| case.due).map_or_else(
-        || {
-            let mut notes = ArrivalNotes::default();
-            notes.forum = Some(detail.forum);
-            notes.instrument = case.map(|case| case.instrument.clone());
-            notes.emergency =
-                case.is_some_and(|case| case.priority == TicketPriority::Emergency.as_str());
-            detail.received_at.0.plus(time_allowed(policies, &notes))
-        },
-        |due| due.0,
-    );
-    due.min(detail.lapses.0)
-}
-
 pub(super) fn no_such_arrival() -> Problem {
-    Problem::missing("arrival", "the desk's inbox does not have it")
+    problem(Refused::NO_ARRIVAL)
 }
 
 impl Desk {
@@ -125,27 +41,23 @@ impl Desk {
         let inbox = self.inbox.clone();
         let done = tokio::task::spawn_blocking(move || work(&inbox)).await;
         done.unwrap_or_else(|error| Err(io::Error::other(error)))
-            .map_err(|error| {
-                if error.kind() == io::ErrorKind::NotFound {
-                    return no_such_arrival();
-                }
-                let reason = format!("the desk cannot use its inbox: {error}");
-                Problem::new(StatusCode::SERVICE_UNAVAILABLE, "arrival", "disk", &reason)
-            })
+            .map_err(not_saved)
     }
 
-    /// Changes an arrival under the inbox's lock. `change` must leave it as it is if it fails.
-    pub(super) async fn try_update(
+    /// Applies an event to the case `id`.
+    pub(super) async fn change(&self, id: Digest, change: Change) -> Result<(), Problem> {
+        self.in_inbox(move |inbox| inbox.change(id, change, clock::now()))
+            .await
+    }
+
+    /// Applies an event to a request.
+    pub(super) async fn change_part(
         &self,
-        id: Digest,
-        change: impl FnOnce(&mut Case) -> Result<(), Problem> + Send + 'static,
+        request: RequestKey,
+        change: PartChange,
     ) -> Result<(), Problem> {
-        self.in_inbox(move |inbox| {
-            let mut outcome = Ok(());
-            inbox.update(id, |arrival| outcome = change(arrival))?;
-            Ok(outcome)
-        })
-        .await?
+        self.in_inbox(move |inbox| inbox.change_part(request, change))
+            .await
     }
 
     pub(super) fn due(&self, arrival: &Case) -> Timestamp {
@@ -233,7 +145,7 @@ pub(super) async fn tidy(desk: Arc<Desk>) {
     loop {
         desk.refresh_notices().await;
         let kept = desk.config.kept_time();
-        let tidied = desk.in_inbox(move |inbox| inbox.forget_closed(kept, clock::now()));
+        let tidied = desk.in_inbox(move |inbox| inbox.apply(Event::Expired(kept), clock::now()));
         if tidied.await.is_err() {
             tracing::warn!("the desk cannot delete old arrivals from its inbox");
         }
@@ -263,7 +175,7 @@ pub(super) async fn add(
             "1 to 64 files, with at most 32 MiB in all",
         ));
     }
-    if desk.inbox.select(Case::is_waiting).len() >= MAX_WAITING_ARRIVALS {
+    if desk.inbox.measure(Case::is_waiting).0 >= MAX_WAITING_ARRIVALS {
         let reason = "1,000 arrivals are waiting: enter or close some of them first";
         return Err(Problem::new(
             StatusCode::CONFLICT,
@@ -279,8 +191,7 @@ pub(super) async fn add(
         .await?
         .ok_or_else(|| {
             tracing::warn!("the inbox is full, and refuses new orders: raise inbox_gib");
-            let reason = "the inbox is full: ask the desk's operator to raise inbox_gib";
-            Problem::new(StatusCode::CONFLICT, "files", "inbox_full", reason)
+            problem(Refused::INBOX_FULL)
         })?;
     desk.arrival(id)
 }
@@ -311,8 +222,7 @@ pub(super) async fn note(
     if length > ORDER_BYTES {
         return Err(Problem::input("typed", "length", "more than 128 KiB"));
     }
-    desk.in_inbox(move |inbox| inbox.update(asked.arrival, |arrival| arrival.notes = notes))
-        .await?;
+    desk.change(asked.arrival, Change::Typed(notes)).await?;
     desk.arrival(asked.arrival)
 }
 
@@ -323,28 +233,8 @@ pub(super) async fn correct_time(
     asked: OfArrival,
     time: ArrivalTime,
 ) -> Result<ArrivalDetail, Problem> {
-    let received_at = time.received_at.0;
-    if received_at > clock::now() {
-        return Err(Problem::input(
-            "received_at",
-            "future",
-            "it is in the future",
-        ));
-    }
-    desk.try_update(asked.arrival, move |arrival| {
-        if arrival.current_entries().next().is_some() {
-            let reason = "the order has been entered, so its time of arrival is fixed";
-            return Err(Problem::new(
-                StatusCode::CONFLICT,
-                "received_at",
-                "conflict",
-                reason,
-            ));
-        }
-        arrival.set_received_at(received_at);
-        Ok(())
-    })
-    .await?;
+    desk.change(asked.arrival, Change::Dated(time.received_at.0))
+        .await?;
     desk.arrival(asked.arrival)
 }
 
@@ -353,19 +243,7 @@ pub(super) async fn close(
     asked: OfArrival,
     _: Nothing,
 ) -> Result<Nothing, Problem> {
-    let now = clock::now();
-    let has_console = desk.config.console.is_some();
-    let close = move |arrival: &mut Case| {
-        // An arrival that has requests is closed automatically when they are finished.
-        if arrival.is_waiting() {
-            arrival.closed_at = Some(now);
-            arrival.mail.versions.end_wait();
-            if !has_console {
-                arrival.waive_comparison();
-            }
-        }
-    };
-    desk.in_inbox(move |inbox| inbox.update(asked.arrival, close))
+    desk.change(asked.arrival, Change::Closed(desk.caller.id.clone()))
         .await?;
     tracing::info!(by = %desk.caller.id, "an arrival was closed without a request");
     Ok(Nothing {})
@@ -385,9 +263,12 @@ pub(super) async fn order(desk: Call<Desk>, asked: OfRequest) -> Result<KeptOrde
         .of_request(asked.jurisdiction, asked.request)
         .ok_or_else(no_such_arrival)?;
     let mut kept = KeptOrder::new(entry.order, id);
-    kept.has_unread_mail = Some(desk.inbox.is_held_by_mail(id));
+    kept.has_unread_mail = Some(desk.inbox.look(|cases| cases.is_held_by_mail(id)));
     kept.findings = entry.findings;
-    kept.restored_from = desk.inbox.unchecked_since(id).map(Into::into);
+    kept.restored_from = desk
+        .inbox
+        .look(|cases| cases.unchecked_since(id))
+        .map(Into::into);
     Ok(kept)
 }
 
@@ -399,81 +280,4 @@ pub(super) async fn order_file(desk: Call<Desk>, asked: OfOrderFile) -> Result<O
         .of_request(asked.jurisdiction, asked.request)
         .ok_or_else(no_such_arrival)?;
     desk.file(id, &entry.files, asked.file).await
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_deadline_is_the_shortest_that_fits_what_is_known() {
-        let european = include_str!("../../../config/policies/EU.toml");
-        let hasty = european
-            .replace("jurisdiction = \"DE\"", "jurisdiction = \"FR\"")
-            .replace("deadline_hours = 240", "deadline_hours = 72")
-            .replace("emergency_hours = 8", "emergency_hours = 6");
-        let policies = [european, &hasty].map(|text| Policy::parse(text).expect("a policy"));
-        let hours = |notes: &ArrivalNotes| time_allowed(policies.iter(), notes).as_secs() / 3600;
-        let mut notes = ArrivalNotes::default();
-        assert_eq!(hours(&notes), 72);
-        notes.emergency = true;
-        assert_eq!(hours(&notes), 6);
-        notes.forum = "DE".parse().ok();
-        assert_eq!(hours(&notes), 8);
-        notes.emergency = false;
-        assert_eq!(hours(&notes), 240);
-        notes.preservation = true;
-        assert_eq!(hours(&notes), 24);
-    }
-
-    #[test]
-    fn an_orders_own_deadline_counts_only_if_it_is_earlier() {
-        for (own, due) in [(48, 48), (300, USUAL_HOURS)] {
-            let mut case = Case::default();
-            let [own, due] = [own, due].map(|hours| case.received_at.plus(HOUR * hours));
-            form_times::add(&mut case.notes, OWN_DEADLINE, Some(own));
-            assert_eq!(due_of(&case, std::iter::empty()), due);
-        }
-    }
-
-    /// An order without an end of its own is valid for a year, which is not a deadline.
-    #[test]
-    fn a_request_without_agreed_terms_is_due_within_the_policys_time() {
-        use bailiwick_api::desk::CaseDetail;
-        use bailiwick_casework::review::views;
-        use bailiwick_testkit::views::view_about;
-        use bailiwick_types::RequestState;
-
-        let policy = Policy::parse(include_str!("../../../config/policies/EU.toml"));
-        let policy = policy.expect("a policy");
-        let mut view = view_about(&[]);
-        view.state = RequestState::Refused;
-        view.request.not_after = view.logged_at.plus(HOUR * 24 * 365);
-        let mut detail = views::detail(&view);
-        let hours = |detail: &RequestDetail| {
-            let due = due_since_entry(std::iter::once(&policy), detail);
-            due.since(view.logged_at).as_secs() / 3600
-        };
-        assert_eq!(hours(&detail), 240, "an unsigned order");
-        let agreed = view.logged_at.plus(HOUR * 72);
-        for (instrument, priority, due, expected) in [
-            ("european-production-order", "routine", None, 240),
-            ("european-production-order", "emergency", None, 8),
-            ("subpoena", "routine", None, 240),
-            ("european-production-order", "routine", Some(agreed), 72),
-        ] {
-            detail.case = Some(CaseDetail {
-                order: Digest([5; 32]),
-                instrument: instrument.parse().expect("a name"),
-                officer: "officer-1".parse().expect("a name"),
-                priority: priority.to_owned(),
-                due: due.map(Into::into),
-                secret_until: None,
-                assessments: Vec::new(),
-                statements: Vec::new(),
-                panel: Vec::new(),
-            });
-            assert_eq!(hours(&detail), expected, "{instrument} {priority}");
-        }
-    }
 }

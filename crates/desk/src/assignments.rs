@@ -5,9 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use axum::http::StatusCode;
 use bailiwick_api::cases::AssignedRequest;
 use bailiwick_api::desk::{Assignment, Handover, OfArrival, RequestDetail};
+use bailiwick_case::Change;
 use bailiwick_daemon::access::Post;
 use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
@@ -57,22 +57,6 @@ impl Desk {
     }
 }
 
-/// Applies a handover to a case's assignee, unless another clerk has changed that in the meantime.
-/// Repeating a handover has no further effect.
-fn apply(assignee: &mut Option<Name>, handover: &Handover) -> Result<(), Problem> {
-    if *assignee != handover.from && *assignee != handover.to {
-        let reason = "a colleague has taken the case or handed it over in the meantime";
-        return Err(Problem::new(
-            StatusCode::CONFLICT,
-            "from",
-            "conflict",
-            reason,
-        ));
-    }
-    assignee.clone_from(&handover.to);
-    Ok(())
-}
-
 pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<Assignment, Problem> {
     desk.assignment(asked.arrival)
 }
@@ -92,33 +76,7 @@ pub(super) async fn hand_over(
         let reason = "this person is not a clerk in every jurisdiction of the case";
         return Err(Problem::input("to", "unknown", reason));
     }
-    desk.try_update(asked.arrival, move |arrival| {
-        apply(&mut arrival.assignee, &handover)
-    })
-    .await?;
+    desk.change(asked.arrival, Change::HandedOver(handover))
+        .await?;
     desk.assignment(asked.arrival)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_the_first_of_two_clerks_gets_a_case() {
-        let name = |text: &str| text.parse::<Name>().ok();
-        for (current, from, to, is_applied) in [
-            ("", "", "mila", true),
-            ("mila", "", "mila", true),
-            ("mila", "", "noah", false),
-            ("mila", "mila", "noah", true),
-            ("noah", "mila", "", false),
-            ("mila", "mila", "", true),
-        ] {
-            let mut handover = Handover::default();
-            (handover.from, handover.to) = (name(from), name(to));
-            let mut assignee = name(current);
-            assert_eq!(apply(&mut assignee, &handover).is_ok(), is_applied);
-            assert_eq!(assignee, name(if is_applied { to } else { current }));
-        }
-    }
 }

@@ -5,6 +5,7 @@ use bailiwick_api::cases::{
     CaseEvent, CaseHistory, CaseList, CaseSearch, REQUESTS_AT_ONCE, ReadRequests, WantedRequests,
 };
 use bailiwick_api::desk::{ArrivalDetail, Nothing, OfRequest, RequestDetail};
+use bailiwick_case::Case;
 use bailiwick_casework::review::cases::Search;
 use bailiwick_casework::review::history::{self, Signers};
 use bailiwick_casework::review::views;
@@ -15,7 +16,6 @@ use bailiwick_types::{Digest, Jurisdiction};
 use futures::future::join_all;
 
 use super::Desk;
-use super::case::Case;
 
 /// The maximum number of waiting arrivals, and of closed ones, that a search returns.
 const MAX_ARRIVALS: usize = 50;

@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use bailiwick_api::desk::{CorrectionTask, Nothing, OfRequest, Pending, RetractionCase};
+use bailiwick_case::{PartChange, RequestKey};
 use bailiwick_casework::losses::has_result;
 use bailiwick_casework::retractions::{AnswerFacts, Retractions};
 use bailiwick_casework::same_case::refusing_places;
@@ -15,7 +16,6 @@ use bailiwick_types::{Jurisdiction, Timestamp};
 use futures::future::join_all;
 
 use super::Desk;
-use super::case::RequestKey;
 
 /// How long after a retraction an authority must have been told.
 const TELL_WITHIN: Duration = Duration::from_secs(5 * 24 * 3600);
@@ -113,8 +113,7 @@ impl Desk {
     }
 
     async fn note_corrected(&self, request: RequestKey, at: Timestamp) -> Result<(), Problem> {
-        self.in_inbox(move |inbox| inbox.update_part(request, |part| part.corrected_at = Some(at)))
-            .await
+        self.change_part(request, PartChange::Corrected(at)).await
     }
 }
 

@@ -2,14 +2,17 @@
 
 use axum::http::StatusCode;
 use bailiwick_api::desk::{EnterRequest, OrderPackage, RequestDetail};
+use bailiwick_api::edge::ErrorBody;
+use bailiwick_api::moment::Moment;
 use bailiwick_api::schema::{Described, Object, Schemas};
+use bailiwick_case::plan::Step;
 use bailiwick_casework::entry::read_package;
 use bailiwick_casework::order_schema::{self, locate};
 use bailiwick_casework::standing::{Cause, MissingPart};
 use bailiwick_casework::submission::{MissingFilesCause, SubmissionError, Warning};
 use bailiwick_daemon::failure::FailureKind;
 use bailiwick_policy::{Order, OrderRefusal};
-use bailiwick_service::http::Problem;
+use bailiwick_service::http::{ApiErrorBody, Problem};
 use bailiwick_types::{Jurisdiction, RequestId};
 use serde::Serialize;
 use serde_json::Value;
@@ -48,6 +51,102 @@ impl Described for EntryPreparation {
         Object::new("The reply to checking or announcing a request.")
             .field::<Vec<WarningLine>>(schemas, "warnings", "What may need attention.", true)
             .finish(true)
+    }
+}
+
+/// The reply to entering all requests of an order.
+#[derive(Serialize)]
+pub(super) struct EntryOutcomes {
+    pub(super) requests: Vec<EntryOutcome>,
+}
+
+impl Described for EntryOutcomes {
+    const NAME: Option<&'static str> = Some("EntryOutcomes");
+
+    fn schema(schemas: &mut Schemas) -> Value {
+        Object::new("What has become of the requests of an entry.")
+            .field::<Vec<EntryOutcome>>(
+                schemas,
+                "requests",
+                "The requests, in the order of sending.",
+                false,
+            )
+            .finish(false)
+    }
+}
+
+/// What has become of one planned request.
+#[derive(Serialize)]
+pub(super) struct EntryOutcome {
+    pub(super) jurisdiction: Jurisdiction,
+    #[serde(skip)]
+    pub(super) is_search: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    from: Option<Moment>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    to: Option<Moment>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    entered: Option<EntryReply>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    status: Option<u16>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    problem: Option<ApiErrorBody>,
+}
+
+impl EntryOutcome {
+    /// Describes the reply to the next request of `step`.
+    pub(super) fn new(step: &Step, reply: Result<EntryReply, Problem>) -> Self {
+        let (entered, failure) = match reply {
+            Ok(entered) => (Some(entered), None),
+            Err(problem) => (None, Some(problem.into_parts())),
+        };
+        Self {
+            jurisdiction: step.jurisdiction,
+            is_search: step.is_search,
+            from: step.periods.first().map(|period| period.from.into()),
+            to: step.periods.first().map(|period| period.to.into()),
+            entered,
+            status: failure.as_ref().map(|(status, _)| status.as_u16()),
+            problem: failure.map(|(_, error)| ApiErrorBody { error }),
+        }
+    }
+
+    /// Returns whether the request stays planned, because a server has failed.
+    pub(super) fn is_pending(&self) -> bool {
+        self.status.is_some_and(|status| status >= 500)
+    }
+
+    pub(super) fn is_refused(&self) -> bool {
+        self.entered.is_none() && !self.is_pending()
+    }
+
+    pub(super) fn is_too_large(&self) -> bool {
+        self.problem
+            .iter()
+            .any(|body| body.error.matched_records().is_some())
+    }
+}
+
+impl Described for EntryOutcome {
+    const NAME: Option<&'static str> = Some("EntryOutcome");
+
+    fn schema(schemas: &mut Schemas) -> Value {
+        let status = "The status of the failure. From 500 on, the request stays planned, and the desk tries it again.";
+        Object::new(
+            "What has become of one request. It has either `entered`, or `status` and `problem`.",
+        )
+        .field::<Jurisdiction>(schemas, "jurisdiction", "The jurisdiction.", false)
+        .field::<Moment>(
+            schemas,
+            "from",
+            "The start of its part of a divided period.",
+            true,
+        )
+        .field::<Moment>(schemas, "to", "The end of that part.", true)
+        .field::<RequestDetail>(schemas, "entered", "The request.", true)
+        .field::<u32>(schemas, "status", status, true)
+        .field::<ErrorBody>(schemas, "problem", "The reason for the failure.", true)
+        .finish(false)
     }
 }
 

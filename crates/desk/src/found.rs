@@ -1,10 +1,13 @@
 //! The desk's HTTP handlers for the results of an order's searches. They say whom the order means, and
 //! enter the request about those people.
 
+use std::sync::Arc;
+
 use axum::http::StatusCode;
 use bailiwick_api::desk::{
     AskedFound, EnterFound, MatchedBy, MatchedPeople, OfJurisdiction, PersonFound,
 };
+use bailiwick_case::PartChange;
 use bailiwick_casework::found::{
     FoundError, FoundFile, FoundPerson, SearchTotals, accounts_of, compare,
 };
@@ -12,12 +15,11 @@ use bailiwick_casework::missing_searches::MissingSearches;
 use bailiwick_casework::search::search_places;
 use bailiwick_policy::{IntakeFindings, Order};
 use bailiwick_service::http::{Call, Problem};
-use bailiwick_types::{Jurisdiction, Timestamp};
+use bailiwick_types::{Identity, Jurisdiction, Timestamp};
 
 use super::Desk;
+use super::entering::{EnterIn, EntryCall, Preparation};
 use super::entry_reply::{EntryPreparation, EntryReply, findings_problem, read_order};
-use super::inbox::not_saved;
-use super::orders::{EnterIn, Preparation};
 
 pub(super) async fn read_people(
     desk: Call<Desk>,
@@ -51,6 +53,16 @@ pub(super) async fn read_people(
 pub(super) async fn enter(
     desk: Call<Desk>,
     asked: EnterIn,
+    ask: EnterFound,
+) -> Result<EntryReply, Problem> {
+    enter_people(desk.service(), &desk.caller, &asked, ask).await
+}
+
+/// Enters the request about the people whom searches have found.
+pub(super) async fn enter_people(
+    desk: &Arc<Desk>,
+    caller: &Identity,
+    asked: &EnterIn,
     mut ask: EnterFound,
 ) -> Result<EntryReply, Problem> {
     let jurisdiction = asked.jurisdiction;
@@ -89,18 +101,21 @@ pub(super) async fn enter(
     let found = accounts_of(proofs)?;
     let totals = SearchTotals::new(&searches, &order, key);
     totals.check(&found)?;
-    desk.check_officer(&desk.caller, &enter.package).await?;
-    let entered = desk.prepare(&asked, &desk.caller, enter, &ask, |entry| {
+    desk.check_officer(caller, &enter.package).await?;
+    let entered = desk.prepare(asked, caller, enter, &ask, |entry| {
         entry.prepare_found(enter, found)
     })?;
     let mut entered = entered.with_totals(totals).with_missing(&missing);
     for search in &searches {
         entered.limits.add_search(search);
     }
-    let reply = desk
-        .service()
-        .enter(&desk.caller, entered, enter, &asked)
-        .await?;
+    let call = EntryCall {
+        caller,
+        place: asked,
+        ask: enter,
+        found: Some(&ask),
+    };
+    let reply = desk.enter(call, entered).await?;
     if asked.only.is_some() {
         return Ok(reply);
     }
@@ -112,9 +127,8 @@ pub(super) async fn enter(
     // The new request now has the order's deadline, so the searches that preceded it need no reply
     // of their own.
     for search in searches {
-        desk.inbox
-            .settle((jurisdiction, search.request))
-            .map_err(not_saved)?;
+        desk.change_part((jurisdiction, search.request), PartChange::Settled)
+            .await?;
     }
     Ok(reply)
 }

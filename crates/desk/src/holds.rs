@@ -12,6 +12,7 @@ use bailiwick_api::desk::{
 };
 use bailiwick_api::desk::{OfJurisdiction, SignedObject};
 use bailiwick_api::hold::{DecideHold, HoldStep, HoldView};
+use bailiwick_case::PartChange;
 use bailiwick_casework::holds::NewHold;
 use bailiwick_casework::holds::cases::{self, Listing, detail as hold};
 use bailiwick_casework::holds::found::HoldFound;
@@ -40,7 +41,6 @@ use super::Desk;
 use super::access::attributed;
 use super::entry_reply::read_order;
 use super::found::own_files;
-use super::inbox::not_saved;
 use super::orders::salts;
 
 const HOUR: Duration = Duration::from_secs(3600);
@@ -277,9 +277,8 @@ pub(super) async fn place_found(
     let placed = place_with(&desk, jurisdiction, ask.hold, &people).await?;
     // The hold has answered the request, so its searches need no letter of their own.
     for search in searches {
-        desk.inbox
-            .settle((jurisdiction, search.request))
-            .map_err(not_saved)?;
+        desk.change_part((jurisdiction, search.request), PartChange::Settled)
+            .await?;
     }
     Ok(placed)
 }

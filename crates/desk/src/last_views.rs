@@ -4,13 +4,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use bailiwick_case::{PartChange, RequestKey};
 use bailiwick_client::Cluster;
 use bailiwick_client::intake::find_request;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_types::RequestState;
 use futures::future::join_all;
 
-use super::case::RequestKey;
 use super::inbox::Inbox;
 
 /// The maximum number of requests that are read from the vaults at a time.
@@ -79,9 +79,12 @@ impl LastViews {
 
     /// `view` is `None` if the request ended so long ago that the vaults have deleted it.
     fn note(&self, inbox: &Inbox, request: RequestKey, view: Option<RequestView>) {
-        if let Some(view) = view.filter(|view| is_owed(view.state)) {
-            self.lock().insert(request, view);
-        } else if let Err(error) = inbox.settle(request) {
+        let change = match view {
+            Some(view) if is_owed(view.state) => return drop(self.lock().insert(request, view)),
+            Some(_) => PartChange::TakenBack,
+            None => PartChange::Settled,
+        };
+        if let Err(error) = inbox.change_part(request, change) {
             tracing::warn!(%error, "a request that needs no letter stays on the list");
         }
     }
@@ -111,7 +114,7 @@ mod tests {
             (RequestState::Recalled, false, false),
         ] {
             let views = LastViews::default();
-            inbox.note_due(key)?;
+            inbox.change_part(key, PartChange::Due)?;
             view.state = state;
             views.note(&inbox, key, Some(view.clone()));
             let next = views.to_read(&inbox, &BTreeSet::new());

@@ -10,17 +10,17 @@
 //! # Layers
 //! A module imports only from its own layer and from those below it, and never in a cycle.
 //! `tests/architecture.rs` checks the imports against this table. The calls and tasks also share
-//! the running `Desk` and its methods. A case and its store do not know the `Desk`.
+//! the running `Desk` and its methods. The store does not know the `Desk`, and leaves
+//! every change of a case to `bailiwick-case`.
 //!
 //! ```text
 //! service   openapi reload routes
 //! tasks     announcements backup order_book reminders
-//! calls     accounts arrivals assignments authorities call_backs cases corrections erasures found
-//!           holds letters mail missing_parts objections office order_case orders pending
-//!           preservations reports requests scans signers todo user_notice yearly_report
+//! calls     accounts arrivals assignments authorities call_backs cases corrections entering entry_plan
+//!           erasures found holds letters mail missing_parts objections office order_case orders
+//!           pending preservations reports requests scans signers todo user_notice yearly_report
 //! shared    access entry_reply inbox_keys last_views others_requests own_register voided
 //! store     inbox
-//! case      case part
 //! base      compat config texts
 //! ```
 
@@ -32,11 +32,12 @@ mod assignments;
 mod authorities;
 mod backup;
 mod call_backs;
-mod case;
 mod cases;
 mod compat;
 pub mod config;
 mod corrections;
+mod entering;
+mod entry_plan;
 mod entry_reply;
 mod erasures;
 mod found;
@@ -55,7 +56,6 @@ mod order_case;
 mod orders;
 mod others_requests;
 mod own_register;
-mod part;
 mod pending;
 mod preservations;
 mod reload;
@@ -80,6 +80,7 @@ use anyhow::Context;
 use arc_swap::ArcSwap;
 use bailiwick_api::compat::NO_DESK_BACKUP;
 use bailiwick_api::services::JurisdictionReport;
+use bailiwick_case::Event;
 use bailiwick_client::leaders::LeaderWatch;
 use bailiwick_client::{Cluster, ClusterOptions, TrustFile};
 use bailiwick_daemon::access::{ACCESS_LOG, AccessLog, TrustedPeople};
@@ -89,7 +90,7 @@ use bailiwick_daemon::data_lock::DataLock;
 use bailiwick_daemon::health::{self, Health, ServiceKind};
 use bailiwick_daemon::reporting::{Reporting, TrustComparison};
 use bailiwick_daemon::trust_source::TrustSource;
-use bailiwick_daemon::{disk_space, files, process, reporting, revocations, service};
+use bailiwick_daemon::{clock, disk_space, files, process, reporting, revocations, service};
 use bailiwick_envelope::request::Recipient;
 use bailiwick_policy::Policy;
 use bailiwick_service::http;
@@ -151,6 +152,7 @@ struct Desk {
     backup: Arc<Mutex<BackupHealth>>,
     /// Held while an extension of secrecy goes to the vaults, so that an outdated one is not sent last.
     sending_extension: Arc<tokio::sync::Mutex<()>>,
+    turns: Arc<entry_plan::Turns>,
     /// Whether all vaults are known to support passkey signatures on statements and panel
     /// decisions.
     has_passkeys: AtomicBool,
@@ -190,6 +192,10 @@ fn inbox(
     let inbox = Inbox::open(&config.data, keys.all(), u64::from(config.inbox_gib) << 30)
         .context("cannot read the inbox")?;
     keys.save(inbox.unreadable)?;
+    inbox.set_unattended(config.console.is_none());
+    inbox
+        .apply(Event::Started, clock::now())
+        .context("cannot upgrade the inbox")?;
     Ok(inbox)
 }
 
@@ -311,16 +317,13 @@ impl Desk {
             source,
             access_log: AccessLog::new(config.data.join(ACCESS_LOG)),
             recipients: recipients(&config)?,
-            mailroom: Arc::new(Mailroom::new(
-                inbox.clone(),
-                config.kept_time(),
-                config.console.is_some(),
-            )),
+            mailroom: Arc::new(Mailroom::new(inbox.clone(), config.kept_time())),
             inbox,
             custodies,
             register: register(&config)?,
             last_views: Arc::default(),
             sending_extension: Arc::default(),
+            turns: Arc::default(),
             others: Arc::default(),
             backup: Arc::default(),
             has_passkeys: AtomicBool::new(false),
@@ -337,6 +340,7 @@ impl Desk {
         let mut tasks = JoinSet::new();
         tasks.spawn(arrivals::tidy(self.clone()));
         tasks.spawn(mail::vaults::keep_informed(self.clone()));
+        tasks.spawn(entry_plan::keep_entering(self.clone()));
         tasks.spawn(order_book::keep_book(self.clone()));
         // Only the console needs to find requests that were entered elsewhere for this desk's
         // recipients. A case management system keeps track of its own requests.

@@ -9,6 +9,8 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_api::desk::{AskedHoldings, EnterRequest, Nothing, OfArrival, RecordPlaces};
+use bailiwick_case::plan::{self, add_findings};
+use bailiwick_case::{Case, Change, PartChange};
 use bailiwick_casework::plan::Demand;
 use bailiwick_casework::same_case::refusing_places;
 use bailiwick_casework::standing::{
@@ -26,7 +28,6 @@ use bailiwick_types::{Category, Digest, Identity, Jurisdiction};
 use futures::future::join_all;
 
 use super::Desk;
-use super::case::Case;
 use super::office::{HoldingsIn, look_up};
 use super::order_case::{covers, no_case};
 
@@ -108,16 +109,36 @@ impl EntryPlaces {
             .collect()
     }
 
-    /// Records the entry. The other jurisdictions count as failed until they have answered.
-    pub(super) fn add_to(&self, whereabouts: &mut Whereabouts) {
-        whereabouts.refusing = self.refusing.iter().copied().collect();
-        whereabouts.searchable.extend(&self.searchable);
-        for account in &self.accounts {
-            whereabouts.note(self.here, account, Finding::Requested);
+    /// Returns what the order's case keeps about the entry.
+    pub(super) fn for_case(&self) -> plan::EntryPlaces {
+        plan::EntryPlaces {
+            accounts: self.accounts.clone(),
+            others: self.others.clone(),
+            refusing: self.refusing.clone(),
+            searchable: self.searchable.clone(),
         }
-        for place in &self.others {
-            whereabouts.expect(*place, &self.accounts);
+    }
+
+    /// Converts the result of the entry's own look-up. A jurisdiction with records has yet to say of which accounts.
+    fn findings(&self, known: &RecordPlaces) -> Findings {
+        let found = known
+            .found
+            .iter()
+            .map(|place| (*place, Finding::Failed(String::new())));
+        let empty = known
+            .empty
+            .iter()
+            .filter(|_| self.is_whole)
+            .map(|place| (*place, Finding::Empty));
+        let mut findings = Vec::new();
+        for (place, finding) in found.chain(empty) {
+            findings.extend(
+                self.accounts
+                    .iter()
+                    .map(|account| (place, account.clone(), finding.clone())),
+            );
         }
+        findings
     }
 }
 
@@ -145,20 +166,6 @@ impl<'a> Lookups<'a> {
             announced,
             silent: &[],
         }
-    }
-}
-
-impl Case {
-    /// Returns the parts that the order lacks because their requests, which are among `views`, were taken back.
-    pub(super) fn taken_back(&self, views: &[RequestView]) -> Vec<PartStanding> {
-        let versions = &self.mail.versions;
-        let mut current = views.to_vec();
-        current.retain(|view| self.current_entries().any(|entry| entry.request == view.id));
-        let mut parts = PartStanding::taken_back(&current, clock::now());
-        parts.retain(|part| {
-            !versions.is_withdrawn() && !versions.whereabouts.left_out.contains(&part.jurisdiction)
-        });
-        parts
     }
 }
 
@@ -241,19 +248,7 @@ impl Desk {
             ..Lookups::of_case(&case, &order)
         };
         let findings = self.make_lookups(caller, lookups, known).await;
-        if findings.is_empty() {
-            return Ok(());
-        }
-        self.in_inbox(move |inbox| {
-            inbox.update(id, |case| {
-                // The order may have been corrected in the meantime.
-                let versions = &mut case.mail.versions;
-                if !versions.is_replaced(request) {
-                    resolve(&mut versions.whereabouts, findings);
-                }
-            })
-        })
-        .await
+        self.change(id, Change::LookedUp(request, findings)).await
     }
 
     /// Looks for the requests that an order lacks after the entry of `view`, and returns them. `records`
@@ -267,32 +262,10 @@ impl Desk {
         records: Option<&RecordPlaces>,
     ) -> Result<Vec<MissingPart>, Problem> {
         let known = records.cloned().unwrap_or_default();
-        let add_known = {
-            let (places, known) = (places.clone(), known.clone());
-            move |whereabouts: &mut Whereabouts| {
-                for place in &known.found {
-                    whereabouts.expect(*place, &places.accounts);
-                }
-                for place in known.empty.iter().filter(|_| places.is_whole) {
-                    for account in &places.accounts {
-                        whereabouts.resolve(*place, account, Finding::Empty);
-                    }
-                }
-            }
-        };
         let request = (places.here, view.id);
         if let Some(id) = arrival {
-            if records.is_some() {
-                self.in_inbox(move |inbox| {
-                    inbox.update(id, |case| {
-                        // The order may have been corrected in the meantime.
-                        if !case.mail.versions.is_replaced(request.1) {
-                            add_known(&mut case.mail.versions.whereabouts);
-                        }
-                    })
-                })
+            self.change(id, Change::LookedUp(view.id, places.findings(&known)))
                 .await?;
-            }
             self.look_up_case(caller, id, &places.silent, &known)
                 .await?;
             let case = self.inbox.get(id).filter(Case::is_partly_entered);
@@ -304,8 +277,8 @@ impl Desk {
             return Ok(Vec::new());
         }
         let mut whereabouts = Whereabouts::default();
-        places.add_to(&mut whereabouts);
-        add_known(&mut whereabouts);
+        places.for_case().add_to(places.here, &mut whereabouts);
+        add_findings(&mut whereabouts, places.findings(&known));
         let lookups = Lookups {
             order: &places.order,
             whereabouts: &whereabouts,
@@ -314,7 +287,7 @@ impl Desk {
             silent: &places.silent,
         };
         let findings = self.make_lookups(caller, lookups, &known).await;
-        resolve(&mut whereabouts, findings);
+        add_findings(&mut whereabouts, findings);
         let own = PartStanding {
             jurisdiction: places.here,
             is_search,
@@ -326,16 +299,9 @@ impl Desk {
             .iter()
             .map(|part| part.jurisdiction)
             .collect();
-        self.in_inbox(move |inbox| inbox.update_part(request, |part| part.needs = needs))
-            .await?;
+        self.change_part(request, PartChange::Needs(needs)).await?;
         // The desk cannot tell whether the caller has already entered those requests.
         Ok(Vec::new())
-    }
-}
-
-fn resolve(whereabouts: &mut Whereabouts, findings: Findings) {
-    for (place, account, finding) in findings {
-        whereabouts.resolve(place, &account, finding);
     }
 }
 
@@ -361,26 +327,13 @@ pub(super) async fn settle(
             views.push(read_request(&desk.cluster, entry.jurisdiction, entry.request).await?);
         }
     }
-    let taken_back = case.taken_back(&views);
-    desk.try_update(id, move |case| {
-        let missing = case.missing_parts();
-        let versions = &mut case.mail.versions;
-        let is_known = |place: &Jurisdiction| {
-            versions.whereabouts.left_out.contains(place)
-                || missing.iter().any(|part| part.jurisdiction == *place)
-                || taken_back.iter().any(|part| part.jurisdiction == *place)
-        };
-        if let Some(place) = choice.leave_out.iter().find(|place| !is_known(place)) {
-            let reason = format!("the order lacks no request in {place}");
-            return Err(Problem::input("leave_out", "not_missing", &reason));
-        }
-        versions
-            .missing
-            .retain(|(place, _)| !choice.leave_out.contains(place));
-        versions.whereabouts.left_out.extend(choice.leave_out);
-        Ok(())
-    })
-    .await?;
+    let taken_back = case.taken_back(&views, clock::now());
+    let left_out = Change::LeftOut {
+        places: choice.leave_out,
+        taken_back: taken_back.iter().map(|part| part.jurisdiction).collect(),
+        by: desk.caller.id.clone(),
+    };
+    desk.change(id, left_out).await?;
     let known = RecordPlaces::default();
     Box::pin(desk.look_up_case(&desk.caller, id, &[], &known)).await?;
     Ok(Nothing {})

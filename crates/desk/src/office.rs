@@ -11,6 +11,7 @@ use bailiwick_answer::reply::is_wrongly_entered;
 use bailiwick_api::desk::{AskedHoldings, Nothing, OfRequest, OfficeDetail, OfficePart};
 use bailiwick_api::moment::Moment;
 use bailiwick_api::schema::{Described, Object, Schemas};
+use bailiwick_case::PartChange;
 use bailiwick_casework::confirmations::ConfirmationLookup;
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::correspondence::language::registered_language;
@@ -174,12 +175,14 @@ pub(super) async fn mark_sent(
     if completion.is_none() || !desk.inbox.is_due(request) {
         return Err(Problem::missing("request", "no letter about it is due"));
     }
-    let by = desk.caller.id.clone();
-    desk.in_inbox(move |inbox| match completion {
-        Some(Completion::Reply) => inbox.note_sent(request, &by, clock::now()),
-        _ => inbox.settle(request),
-    })
-    .await?;
+    let change = match completion {
+        Some(Completion::Reply) => PartChange::Sent(desk.caller.id.clone()),
+        _ if view.state.is_disclosed() && view.request.purpose == Purpose::Search => {
+            PartChange::Settled
+        }
+        _ => PartChange::TakenBack,
+    };
+    desk.change_part(request, change).await?;
     desk.refresh_notice_of(asked).await;
     Ok(Nothing {})
 }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::request::RequestSummary;
+use bailiwick_case::{Event, PartChange};
 use bailiwick_client::intake::{find_request, list_requests};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::case::RequestView;
@@ -16,7 +17,6 @@ use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 use futures::future::try_join_all;
 
 use super::Desk;
-use super::case::Case;
 use super::inbox::Inbox;
 
 /// The number of requests that are listed at a time.
@@ -50,17 +50,16 @@ impl Inbox {
         is_due: bool,
         now: Timestamp,
     ) -> io::Result<()> {
-        let case = arrival.and_then(|id| Some((id, self.get(id)?)));
-        self.update_part((view.request.jurisdiction, view.id), |part| {
-            part.is_due |= is_due;
-            let facts = part
-                .facts
-                .get_or_insert_with(|| RequestFacts::new(view, now));
-            add_order(facts, order);
-            if let Some((id, case)) = &case {
-                add_arrival(facts, *id, case);
-            }
-        })
+        let request = (view.request.jurisdiction, view.id);
+        if is_due {
+            self.change_part(request, PartChange::Due)?;
+        }
+        let booked = PartChange::Booked {
+            facts: Some(RequestFacts::new(view, now)),
+            order: order.cloned().map(Box::new),
+            case: arrival,
+        };
+        self.change_part(request, booked)
     }
 
     /// Records the state of the requests in `summaries`. `new` has those that lack a line.
@@ -70,19 +69,12 @@ impl Inbox {
         new: &[RequestView],
         now: Timestamp,
     ) -> io::Result<()> {
+        for view in new {
+            self.note_request(view, None, None, false, now)?;
+        }
         for summary in summaries {
-            self.update_part((summary.jurisdiction, summary.id), |part| {
-                if part.facts.is_none() {
-                    let view = new.iter().find(|view| view.id == summary.id);
-                    part.facts = view.map(|view| RequestFacts::new(view, now));
-                }
-                let sent_at = part.sent_at();
-                if let Some(facts) = &mut part.facts {
-                    facts.set_state(summary.state, summary.not_after <= now);
-                    facts.replied_at = facts.replied_at.or(sent_at);
-                }
-                part.forget_old(now);
-            })?;
+            let listed = PartChange::Listed(summary.state, summary.not_after <= now);
+            self.apply(Event::Part((summary.jurisdiction, summary.id), listed), now)?;
         }
         Ok(())
     }
@@ -91,39 +83,16 @@ impl Inbox {
     fn note_arrivals(&self) -> io::Result<()> {
         for (id, case) in self.select(|case| !case.entries.is_empty()) {
             for entry in &case.entries {
-                let order = Order::parse(&entry.order).ok();
-                self.update_part((entry.jurisdiction, entry.request), |part| {
-                    if let Some(facts) = &mut part.facts {
-                        add_order(facts, order.as_ref());
-                        add_arrival(facts, id, &case);
-                    }
-                })?;
+                let order = Order::parse(&entry.order).ok().map(Box::new);
+                let booked = PartChange::Booked {
+                    facts: None,
+                    order,
+                    case: Some(id),
+                };
+                self.change_part((entry.jurisdiction, entry.request), booked)?;
             }
         }
         Ok(())
-    }
-}
-
-fn add_order(facts: &mut RequestFacts, order: Option<&Order>) {
-    if let Some(order) = order
-        && facts.case_type.is_none()
-    {
-        facts.case_type = Some(order.case_type.to_string());
-        facts.set_instrument(&order.instrument);
-    }
-}
-
-/// If an order arrived twice, the first arrival counts. Its e-mails are read anew each time, because
-/// one may have bounced.
-fn add_arrival(facts: &mut RequestFacts, id: Digest, case: &Case) {
-    facts.order_ids.insert(id);
-    if facts
-        .arrived_at
-        .is_none_or(|known| case.received_at <= known)
-    {
-        facts.arrived_at = Some(case.received_at);
-        facts.acknowledged_at = case.mail.first_sent(true);
-        facts.written_at = case.mail.first_sent(false);
     }
 }
 
@@ -198,11 +167,12 @@ mod tests {
             (RequestState::Delivered, Some(view.id)),
         ] {
             view.state = state;
-            inbox.update_part((view.request.jurisdiction, view.id), |part| {
-                part.facts = Some(RequestFacts::new(&view, entered));
-            })?;
+            let data = tempfile::tempdir()?;
+            let inbox = crate::inbox::testing::open(data.path(), 1)?;
+            inbox.note_request(&view, None, None, false, entered)?;
             assert_eq!(inbox.answered_before(&view, restored), found);
         }
+        inbox.note_request(&view, None, None, false, entered)?;
         let found = inbox.answered_before(&view, entered);
         assert_eq!(found, None, "the vaults have it");
         view.request.reference.push('1');

@@ -6,6 +6,7 @@ use bailiwick_answer::Language;
 use bailiwick_answer::order::Outline;
 use bailiwick_api::cases::{OfOrderCase, OrderCase, OrderPart, SearchToNote};
 use bailiwick_api::desk::{Nothing, OfArrival, OfRequest, RequestDetail};
+use bailiwick_case::{Case, Change};
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::found::FoundFile;
 use bailiwick_casework::gate::Notes;
@@ -14,6 +15,7 @@ use bailiwick_casework::sources::Sources;
 use bailiwick_casework::whole_order::{SearchSummary, WholeOrder};
 use bailiwick_client::intake::read_request;
 use bailiwick_daemon::access::Post;
+use bailiwick_daemon::clock;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_policy::{Order, Policy};
 use bailiwick_service::access::forbidden;
@@ -22,7 +24,6 @@ use bailiwick_types::{Digest, RequestId};
 
 use super::Desk;
 use super::access::Reach;
-use super::case::Case;
 
 pub(super) fn no_case() -> Problem {
     Problem::missing(
@@ -98,13 +99,7 @@ impl Desk {
             Ok(summary) => summary,
             Err(_) => SearchSummary::new(file, &Order::parse(&entry.order)?, key)?,
         };
-        self.in_inbox(move |inbox| {
-            inbox.update(id, |arrival| {
-                arrival.searches.retain(|it| it.request != summary.request);
-                arrival.searches.push(summary);
-            })
-        })
-        .await
+        self.change(id, Change::Searched(summary)).await
     }
 }
 
@@ -152,12 +147,12 @@ impl Desk {
     /// Returns what the case `id` knows beyond its requests, which are among `views`.
     pub(super) fn notes(&self, id: Digest, case: &Case, views: &[RequestView]) -> Notes {
         let mut standing = case.standing();
-        standing.add_taken_back(&case.taken_back(views));
+        standing.add_taken_back(&case.taken_back(views, clock::now()));
         Notes {
             missing: standing.missing().to_vec(),
             left_out: case.mail.versions.whereabouts.left_out.clone(),
             contradiction: None,
-            has_unread_mail: self.inbox.is_held_by_mail(id),
+            has_unread_mail: self.inbox.look(|cases| cases.is_held_by_mail(id)),
         }
     }
 }

@@ -13,6 +13,7 @@ use std::time::Duration;
 use bailiwick_api::desk::EnteredRequest;
 use bailiwick_api::queue::Urgency;
 use bailiwick_api::request::RequestList;
+use bailiwick_case::PartChange;
 use bailiwick_client::intake::{list_requests, read_request};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::case::RequestView;
@@ -170,7 +171,10 @@ async fn scan_next_page(desk: &Desk, jurisdiction: Jurisdiction) {
             let waits = is_ours && view.state == RequestState::Disclosed;
             if waits && view.request.purpose != Purpose::Search {
                 // This desk's clerks send the answer, so track the request until they have.
-                if let Err(error) = desk.inbox.note_due((jurisdiction, request)) {
+                if let Err(error) = desk
+                    .inbox
+                    .change_part((jurisdiction, request), PartChange::Due)
+                {
                     tracing::error!(%error, "cannot list an answer as due");
                     continue;
                 }

@@ -1,9 +1,8 @@
 //! The desk's HTTP handlers for the confirmation that an authority gets for its order to preserve records.
 
-use std::time::Duration;
-
 use bailiwick_api::desk::{Nothing, OfArrival};
 use bailiwick_api::hold::HoldView;
+use bailiwick_case::{Case, Change};
 use bailiwick_casework::holds::coverage::{AskedCoverage, HoldCoverage, cover, is_of_order};
 use bailiwick_casework::mail::messages::EnteredHold;
 use bailiwick_casework::whole_order::SearchSummary;
@@ -20,11 +19,7 @@ use bailiwick_types::limits::SCOPE_LINES;
 
 use super::Desk;
 use super::arrivals::no_such_arrival;
-use super::case::Case;
 use super::order_case::covers;
-
-/// The time for reviewers to agree to a hold, and for a clerk to confirm it.
-const CONFIRMATION_TIME: Duration = Duration::from_secs(24 * 3600);
 
 impl Desk {
     /// Notes that a hold has to be confirmed, if its order is in the inbox.
@@ -33,10 +28,7 @@ impl Desk {
             HoldOrigin::Authority(ticket) if self.inbox.get(ticket.order).is_some() => ticket.order,
             _ => return Ok(()),
         };
-        let due = clock::now().plus(CONFIRMATION_TIME);
-        let note =
-            move |case: &mut Case| case.confirm_holds_by = case.confirm_holds_by.or(Some(due));
-        self.in_inbox(move |inbox| inbox.update(id, note)).await
+        self.change(id, Change::Preserving).await
     }
 
     /// Adds a hold to the history of its case, which [`Self::note_hold`] has marked.
@@ -56,8 +48,7 @@ impl Desk {
             by: hold.order.entered_by.clone(),
             at: hold.logged_at,
         };
-        self.in_inbox(move |inbox| inbox.update(id, |case| case.holds.push(entered)))
-            .await
+        self.change(id, Change::Preserved(entered)).await
     }
 }
 
@@ -115,8 +106,6 @@ pub(super) async fn confirm(
     _: Nothing,
 ) -> Result<Nothing, Problem> {
     own_case(&desk, of.arrival)?;
-    let confirm = |case: &mut Case| case.confirm_holds_by = None;
-    desk.in_inbox(move |inbox| inbox.update(of.arrival, confirm))
-        .await?;
+    desk.change(of.arrival, Change::HoldsConfirmed).await?;
     Ok(Nothing {})
 }

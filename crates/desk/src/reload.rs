@@ -100,6 +100,7 @@ impl Desk {
             last_views: self.last_views.clone(),
             sending_extension: self.sending_extension.clone(),
             mailroom: self.mailroom.clone(),
+            turns: self.turns.clone(),
             others: self.others.clone(),
             backup: self.backup.clone(),
             has_passkeys: AtomicBool::new(false),

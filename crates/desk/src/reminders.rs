@@ -19,6 +19,7 @@ use std::time::Duration;
 use anyhow::Context;
 use bailiwick_api::desk::{Reminder, ReminderEvent};
 use bailiwick_api::queue::{QUEUE_PAGE, QueueEntry};
+use bailiwick_case::{PartChange, RequestKey};
 use bailiwick_client::CallFailure;
 use bailiwick_client::queue::{QueueAsk, review_queue};
 use bailiwick_daemon::current::Current;
@@ -41,7 +42,6 @@ use tokio_rustls::TlsConnector;
 use zeroize::Zeroizing;
 
 use super::Desk;
-use super::case::RequestKey;
 use super::config::RemindersSection;
 use super::inbox::Inbox;
 
@@ -329,8 +329,7 @@ impl Reminders {
 
     fn record(&mut self, request: RequestKey, id: Digest) -> io::Result<()> {
         self.unrecorded.insert(id);
-        self.inbox
-            .update_part(request, |part| part.reminders.extend([id]))?;
+        self.inbox.change_part(request, PartChange::Reminded(id))?;
         self.unrecorded.remove(&id);
         self.reminded.insert(request);
         Ok(())
@@ -340,9 +339,9 @@ impl Reminders {
     fn forget_others(&mut self, due: &[Reminder]) -> io::Result<()> {
         let wanted: BTreeSet<Digest> = due.iter().map(|reminder| reminder.id).collect();
         for request in &self.reminded {
-            self.inbox.update_part(*request, |part| {
-                part.reminders.retain(|id| wanted.contains(id));
-            })?;
+            let given = self.inbox.part(*request).reminders;
+            self.inbox
+                .change_part(*request, PartChange::StillReminded(&given & &wanted))?;
         }
         self.reminded
             .retain(|request| !self.inbox.part(*request).reminders.is_empty());

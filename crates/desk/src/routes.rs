@@ -8,8 +8,8 @@ use bailiwick_service::http::{Route, get, post};
 
 use super::Desk;
 use super::{
-    accounts, arrivals, assignments, authorities, call_backs, cases, erasures, found, holds,
-    letters, mail, objections, office, order_case, orders, own_register, pending, reports,
+    accounts, arrivals, assignments, authorities, call_backs, cases, entry_plan, erasures, found,
+    holds, letters, mail, objections, office, order_case, orders, own_register, pending, reports,
     requests, signers, todo, user_notice, yearly_report,
 };
 
@@ -94,6 +94,30 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "handOverCase",
             "Give the case of an arrival to a clerk, or leave it to any clerk.",
             assignments::hand_over,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/entry",
+            "enterOrder",
+            "Enter all requests of an arrival's order. The desk finishes an interrupted entry by itself, and makes no request twice.",
+            entry_plan::enter,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/takeover",
+            "takeOverEntry",
+            "Enter the requests whose transcription is unsigned again, in the caller's name. Only a clerk can, in the console.",
+            entry_plan::take_over,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/comments",
+            "addComment",
+            "Add a comment to a case. Only a clerk can, in the console.",
+            mail::clerks::comment,
+        ),
+        post(
+            "/v1/arrivals/{arrival}/passphrase",
+            "notePassphraseGiven",
+            "Record that the authority has been given its answer's passphrase. Only a clerk can, in the console.",
+            mail::clerks::passphrase,
         ),
         post(
             "/v1/arrivals/{arrival}/closed",
@@ -182,14 +206,14 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
         post(
             "/v1/arrivals/{arrival}/changes",
             "stateChanges",
-            "Say whether an e-mail changes any order, mark the cases that its note is about, or close the note.",
+            "Say what an e-mail contains, which orders it is about, or that its changes have been made.",
             mail::messages::state,
         ),
         get(
             "/v1/requests/{jurisdiction}/{request}/unread",
             "readUnreadMail",
             "Say whether an e-mail holds a request's records back.",
-            mail::later::read,
+            mail::messages::unread,
         ),
         get(
             "/v1/mail",

@@ -1,6 +1,7 @@
 //! The desk's HTTP handler that builds the yearly sheet for the Digital Services Act.
 
 use bailiwick_api::desk::Nothing;
+use bailiwick_case::part::PAST_YEARS;
 use bailiwick_casework::yearly_report::{WantedYear, YearlyReport};
 use bailiwick_daemon::access::Post;
 use bailiwick_daemon::clock;
@@ -9,7 +10,6 @@ use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Jurisdiction, Quarter, Timestamp};
 
 use super::Desk;
-use super::part::PAST_YEARS;
 
 const MAX_SERVICE_CHARS: usize = 200;
 

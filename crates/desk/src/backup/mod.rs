@@ -24,20 +24,19 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use bailiwick_case::Case;
+use bailiwick_case::part::Part;
 use bailiwick_daemon::files;
 use bailiwick_service::backup_key::{PartPlace, WriterKey};
 use bailiwick_types::{Digest, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
-
-use crate::case::Case;
-use crate::part::Part;
 
 pub use restore::DeskBackup;
 pub(crate) use writer::{BackupHealth, keep_writing};
 
 /// The newest version of [`State`]. It is the first byte of the file's plaintext, and the time of
 /// the copy follows it.
-const VERSION: u8 = 2;
+const VERSION: u8 = 3;
 const STATE: &str = "state";
 /// The start of the name of a state that a desk with damage has written.
 const PARTIAL_STATE: &str = "state-";

@@ -1,6 +1,7 @@
 //! Reads a desk's backup, and adds to a data folder what that lacks.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
@@ -22,6 +23,8 @@ pub struct DeskBackup {
     days: Vec<String>,
     taken_at: Timestamp,
     state: State,
+    /// The time of the state from which each case was taken.
+    copied_at: BTreeMap<Digest, Timestamp>,
     /// The reason for each state that was skipped.
     skipped: Vec<String>,
 }
@@ -31,6 +34,8 @@ struct StateFile {
     taken_at: Timestamp,
     /// Whether the desk had no damage when it wrote the file.
     is_sound: bool,
+    /// The time of the state from which each case was taken.
+    copied_at: BTreeMap<Digest, Timestamp>,
     state: State,
 }
 
@@ -54,10 +59,8 @@ impl StateFile {
             state.parts = serde_json::from_slice::<OldLists>(json)?.into_parts();
         }
         let taken_at = Timestamp(u64::from_be_bytes(time));
-        for case in state.arrivals.values_mut() {
-            case.hold_for_check(taken_at);
-        }
         Ok(Self {
+            copied_at: state.arrivals.keys().map(|id| (*id, taken_at)).collect(),
             taken_at,
             is_sound: path.ends_with(STATE),
             state,
@@ -66,6 +69,9 @@ impl StateFile {
 
     /// Adds what only an earlier state has.
     fn fill_from(&mut self, earlier: Self) {
+        for (id, at) in earlier.copied_at {
+            self.copied_at.entry(id).or_insert(at);
+        }
         let state = &mut self.state;
         for (id, case) in earlier.state.arrivals {
             state.arrivals.entry(id).or_insert(case);
@@ -128,6 +134,7 @@ impl DeskBackup {
             days,
             taken_at: newest.taken_at,
             state: newest.state,
+            copied_at: newest.copied_at,
             skipped,
         })
     }
@@ -190,7 +197,9 @@ impl DeskBackup {
         }
         let mut added = 0;
         for (id, arrival) in &self.state.arrivals {
-            let is_added = inbox.add_missing(*id, arrival, |file| self.original(*id, file))?;
+            let is_added = inbox.add_missing(*id, arrival, self.copied_at[id], |file| {
+                self.original(*id, file)
+            })?;
             added += usize::from(is_added);
         }
         // The desk reads the requests since the backup from the vaults, so its figures are complete again.

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use bailiwick_case::PartChange;
 use bailiwick_envelope::sha256;
 use bailiwick_service::backup_key::{self, BackupKey};
 use tempfile::TempDir;
@@ -72,7 +73,7 @@ fn a_desk_with_other_keys_gets_every_case_and_duty_back() -> anyhow::Result<()> 
 
     // The new desk is started too early, and must leave the backup alone.
     let early = Arc::new(open_at(&site.path("new"), 2, MONDAY.plus(DAY))?);
-    early.note_due(answered)?;
+    early.change_part(answered, PartChange::Due)?;
     let refused = site
         .writer("new", &early)
         .update(MONDAY)
@@ -102,7 +103,7 @@ fn a_restore_mends_damage_and_keeps_newer_work() -> anyhow::Result<()> {
     let (sound, settled) = enter(&old, 2, false)?;
     let mut writer = site.writer("old", &old);
     writer.update(MONDAY)?;
-    old.settle(settled)?;
+    old.change_part(settled, PartChange::Settled)?;
     std::fs::write(site.path(&format!("old/inbox/{sound}/0")), "?")?;
     let refused = writer
         .update(MONDAY.plus(DAY))

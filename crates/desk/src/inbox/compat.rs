@@ -15,14 +15,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, ErrorKind};
 use std::path::Path;
 
+use bailiwick_case::part::Part;
+use bailiwick_case::{PartChange, RequestKey};
 use bailiwick_daemon::files;
 use bailiwick_report::yearly::RequestFacts;
 use bailiwick_types::{Digest, Name, RequestId, Timestamp};
 use serde::Deserialize;
 
 use super::{Inbox, checked};
-use crate::case::RequestKey;
-use crate::part::Part;
 
 const LETTERS: &str = "letters";
 const SENT: &str = "sent";
@@ -187,10 +187,11 @@ pub(super) fn migrate(inbox: &mut Inbox, now: Timestamp) -> io::Result<()> {
 /// Makes the reply to every request in the inbox due, unless it is known to be sent.
 fn list_unanswered(inbox: &Inbox) -> io::Result<()> {
     for request in inbox.collect(|_, case| Some(case.request_keys())).concat() {
-        inbox.update_part(request, |part| {
-            let replied_at = part.facts.as_ref().and_then(|facts| facts.replied_at);
-            part.is_due |= part.sent_at().or(replied_at).is_none();
-        })?;
+        let part = inbox.part(request);
+        let replied_at = part.facts.as_ref().and_then(|facts| facts.replied_at);
+        if part.sent_at().or(replied_at).is_none() {
+            inbox.change_part(request, PartChange::Due)?;
+        }
     }
     Ok(())
 }

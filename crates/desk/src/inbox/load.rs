@@ -1,26 +1,25 @@
 //! Reads the inbox when the desk starts, and finds out what is damaged or lost.
 
-use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
 use arc_swap::ArcSwap;
+use bailiwick_case::part::Part;
+use bailiwick_case::{Case, Cases, PartChange, RequestKey};
 use bailiwick_daemon::{clock, files};
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::{Digest, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::contents::Contents;
 use super::parts::PARTS;
 use super::{CASE, Inbox, OWN_ID, UNREAD, UNWANTED, checked, compat};
-use crate::case::{Case, RequestKey};
-use crate::part::Part;
 
 /// The name of the [`Header`]. It is beside the inbox's folder, so that it shows the loss of that.
 pub(super) const HEADER: &str = "inbox-header";
-/// The newest version of the inbox's format. Version 1 had no header and no parts.
-const VERSION: u32 = 2;
+/// The newest version of the inbox's format. Version 1 had no header and no parts, and version 2 no plans,
+/// comments or readings.
+const VERSION: u32 = 3;
 
 /// What the inbox knows about itself.
 #[derive(Default, Serialize, Deserialize)]
@@ -93,7 +92,6 @@ impl Inbox {
             adding: Mutex::default(),
             unreadable: 0,
             has_hidden_cases: false,
-            with_damaged_message: BTreeSet::new(),
             began_at: header.as_ref().map_or(now, |header| header.began_at),
         };
         files::create_private_folder(&inbox.folder.join(PARTS))?;
@@ -117,7 +115,7 @@ impl Inbox {
         inbox.save_header()?;
         // A clerk can end a task that is not needed, but cannot notice one that is missing.
         for request in damaged {
-            inbox.note_due(request)?;
+            inbox.change_part(request, PartChange::Due)?;
             if !inbox.lock().lone().contains_key(&request.1) {
                 std::fs::remove_file(inbox.part_path(request))?;
             }
@@ -148,7 +146,9 @@ impl Inbox {
                 Err(_) => {
                     self.unreadable += 1;
                     self.has_hidden_cases = true;
-                    self.with_damaged_message.extend(marked_cases(&folder));
+                    self.lock()
+                        .with_damaged_message
+                        .extend(marked_cases(&folder));
                 }
             }
             count += 1;
@@ -236,7 +236,7 @@ impl Inbox {
     }
 
     /// Counts a new case or part. The addition stands even if this fails.
-    pub(super) fn note_growth(&self, contents: &Contents) {
+    pub(super) fn note_growth(&self, contents: &Cases) {
         if let Err(error) = self.write_header(contents.count()) {
             tracing::warn!(%error, "the inbox cannot count its cases");
         }

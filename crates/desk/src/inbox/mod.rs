@@ -5,6 +5,8 @@
 //! inbox/<case>/case         the case, as JSON
 //! inbox/<case>/<number>     each of its files
 //! inbox/<case>/<id>         the attachment of an e-mail that waits to be sent
+//! inbox/<case>/plan-<hash>  the call of a request that has yet to be sent
+//! inbox/<case>/call-<id>    the call that has entered a request, until that is answered
 //! inbox/<case>/unread-<id>  a mark that stands while this message holds another case back
 //! inbox/<case>/unwanted     a mark that stands while the case is being added or deleted
 //! inbox/parts/DE-<request>  a part whose case has been deleted, or was entered elsewhere
@@ -16,7 +18,7 @@
 
 mod checked;
 pub(super) mod compat;
-mod contents;
+mod effects;
 mod load;
 mod parts;
 #[cfg(test)]
@@ -24,26 +26,21 @@ pub(super) mod testing;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
 
 use arc_swap::ArcSwap;
-use axum::http::StatusCode;
-use bailiwick_api::desk::ArrivalNotes;
-use bailiwick_daemon::files;
+use bailiwick_case::correspondence::MailRecord;
+use bailiwick_case::{Case, Cases, Change, EnteredOrder};
+use bailiwick_daemon::{clock, files};
 use bailiwick_envelope::sha256;
 use bailiwick_intake::superseded;
-use bailiwick_service::http::Problem;
 use bailiwick_threshold::{DecapsulationKey, hpke};
 use bailiwick_types::limits::ORDER_BYTES;
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 
-use super::case::{Case, EnteredOrder};
-use crate::case::correspondence::MailRecord;
-use contents::Contents;
+pub(super) use effects::{not_saved, problem};
 
 /// The file in the data folder with the id by which the desk recognises its backup folder.
 pub(crate) const OWN_ID: &str = "backup-owner";
@@ -62,7 +59,7 @@ pub(super) struct Inbox {
     /// The inbox's keys. The first encrypts new data. The others decrypt data that was written
     /// before the desk's keys changed.
     keys: ArcSwap<Vec<DecapsulationKey>>,
-    contents: Mutex<Contents>,
+    contents: Mutex<Cases>,
     /// The maximum size of all arrivals, including closed ones that are still kept.
     pub(super) max_bytes: u64,
     /// A mutex that is locked while an arrival is added, so that two arrivals cannot both claim the
@@ -72,16 +69,8 @@ pub(super) struct Inbox {
     pub(super) unreadable: usize,
     /// Whether some of those are missing from `contents`, and not only lack an original.
     has_hidden_cases: bool,
-    /// The cases in which one of the hidden arrivals was unread.
-    with_damaged_message: BTreeSet<Digest>,
     /// The time since which each request has had a line for the yearly sheet.
     pub(super) began_at: Timestamp,
-}
-
-/// Returns the error for a call whose change could not be saved.
-pub(super) fn not_saved(error: io::Error) -> Problem {
-    let reason = format!("the desk cannot save the change, so repeat it later: {error}");
-    Problem::new(StatusCode::SERVICE_UNAVAILABLE, "arrival", "disk", &reason)
 }
 
 impl Inbox {
@@ -94,50 +83,25 @@ impl Inbox {
         self.keys.store(keys.into());
     }
 
-    fn lock(&self) -> MutexGuard<'_, Contents> {
+    fn lock(&self) -> MutexGuard<'_, Cases> {
         self.contents.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Writes a case to disk, and then puts it into `contents`.
-    fn store(&self, contents: &mut Contents, id: Digest, case: Case) -> io::Result<()> {
-        let unread_in = case.unread_in();
-        let before = contents.cases().get(&id).map(Case::unread_in);
-        self.mark_unread(id, &unread_in)?;
-        self.write(id, CASE, &serde_json::to_vec(&case)?)?;
-        contents.insert(id, case);
-        before
-            .iter()
-            .flatten()
-            .filter(|case| !unread_in.contains(case))
-            .try_for_each(|case| self.remove_file(id, &format!("{UNREAD}{case}")))
+    /// Reads the cases. Every change waits meanwhile, and `read` must not use the inbox.
+    pub(super) fn look<T>(&self, read: impl FnOnce(&Cases) -> T) -> T {
+        read(&self.lock())
     }
 
-    fn mark_unread(&self, message: Digest, cases: &[Digest]) -> io::Result<()> {
-        cases
-            .iter()
-            .map(|case| self.folder.join(format!("{message}/{UNREAD}{case}")))
-            .filter(|mark| !mark.exists())
-            .try_for_each(|mark| files::replace(&mark, &[]))
-    }
-
-    /// Returns whether a message that was unread in the case `id` can no longer be read.
-    pub(super) fn has_damaged_message(&self, id: Digest) -> bool {
-        self.with_damaged_message.contains(&id)
-    }
-
-    /// Returns whether a message about the case `id` is unread, including a damaged one.
-    pub(super) fn has_unread_message(&self, id: Digest) -> bool {
-        let (unread, _) = self.measure(|reply| reply.is_unread_reply(id));
-        unread > 0 || self.has_damaged_message(id)
+    /// Says whether the desk has no console, and so no clerks who could read e-mails.
+    pub(super) fn set_unattended(&self, is_unattended: bool) {
+        self.lock().is_unattended = is_unattended;
     }
 
     /// Adds a case whose originals have been written.
-    fn store_new(&self, id: Digest, case: Case) -> io::Result<()> {
+    fn store_new(&self, id: Digest, change: Change, now: Timestamp) -> io::Result<()> {
         // The sender may delete its copy now, so the case's own folder must survive a power cut.
         files::sync_folder(&self.folder)?;
-        let mut contents = self.lock();
-        self.store(&mut contents, id, case)?;
-        self.note_growth(&contents);
+        self.change(id, change, now)?;
         self.remove_file(id, UNWANTED)
     }
 
@@ -157,14 +121,7 @@ impl Inbox {
             if let Some((case, _)) = self.select(|case| case.mail.versions.rests_on(id)).pop() {
                 return Ok(Some(case));
             }
-            self.update(id, |arrival| {
-                arrival.leave_case();
-                arrival.closed_at = None;
-                arrival.mail.is_aside = false;
-                if arrival.entries.is_empty() {
-                    arrival.received_at = arrival.received_at.min(received_at);
-                }
-            })?;
+            self.change(id, Change::Uploaded(received_at), clock::now())?;
             return Ok(Some(id));
         }
         let id = Digest(bailiwick_random::bytes());
@@ -223,28 +180,25 @@ impl Inbox {
         for (number, file) in contents.iter().enumerate() {
             self.write(id, &number.to_string(), file)?;
         }
-        // An e-mail that calls itself urgent counts as an emergency until a clerk has saved its form.
-        let mut notes = ArrivalNotes::default();
-        notes.emergency = mail.is_emergency();
         let arrival = Case {
             title,
             received_at,
             files: contents.iter().map(|file| sha256(file)).collect(),
-            notes,
             mail,
             bytes: needed as u64,
             ..Case::default()
         };
-        self.store_new(id, arrival)?;
+        self.store_new(id, Change::Arrived(Box::new(arrival)), clock::now())?;
         Ok(true)
     }
 
-    /// Adds an arrival from a backup, or only its unreadable originals if the inbox has the arrival.
+    /// Adds an arrival from the backup of `taken_at`, or only its unreadable originals if the inbox has it.
     /// Returns whether it was added. `original` fetches a file by its SHA-256.
     pub(super) fn add_missing(
         &self,
         id: Digest,
         arrival: &Case,
+        taken_at: Timestamp,
         original: impl Fn(&Digest) -> Option<Vec<u8>>,
     ) -> io::Result<bool> {
         files::create_private_folder(&self.folder.join(id.to_string()))?;
@@ -259,16 +213,13 @@ impl Inbox {
         if self.get(id).is_some() {
             return Ok(false);
         }
-        // The desk may have learnt of the same requests from the vaults in the meantime.
-        let mut case = arrival.clone();
-        for (request, part) in std::mem::take(&mut case.parts) {
-            self.merge_part(request, &part)?;
-        }
-        // The message may have been linked to a case after the backup was written.
-        for marked in load::marked_cases(&self.folder.join(id.to_string())) {
-            case.keep_unread_in(marked);
-        }
-        self.store_new(id, case)?;
+        let restored = Change::Restored {
+            case: Box::new(arrival.clone()),
+            taken_at,
+            // The message may have been linked to a case after the backup was written.
+            unread_in: load::marked_cases(&self.folder.join(id.to_string())),
+        };
+        self.store_new(id, restored, clock::now())?;
         self.gather(arrival.request_keys())?;
         Ok(true)
     }
@@ -276,38 +227,24 @@ impl Inbox {
     /// Returns the number of the arrivals that match a condition, and the room that they take.
     pub(super) fn measure(&self, is_wanted: impl Fn(&Case) -> bool) -> (usize, u64) {
         self.lock()
-            .cases()
-            .values()
-            .filter(|arrival| is_wanted(arrival))
-            .fold((0, 0), |(count, bytes), arrival| {
+            .iter()
+            .filter(|(_, arrival)| is_wanted(arrival))
+            .fold((0, 0), |(count, bytes), (_, arrival)| {
                 (count + 1, bytes + arrival.bytes + CASE_BYTES)
             })
     }
 
-    pub(super) fn has(&self, id: Digest) -> bool {
-        self.lock().cases().contains_key(&id)
-    }
-
     pub(super) fn get(&self, id: Digest) -> Option<Case> {
-        self.lock().cases().get(&id).cloned()
+        self.lock().get(id).cloned()
     }
 
     pub(super) fn select(&self, is_wanted: impl Fn(&Case) -> bool) -> Vec<(Digest, Case)> {
-        self.lock()
-            .cases()
-            .iter()
-            .filter(|(_, arrival)| is_wanted(arrival))
-            .map(|(id, arrival)| (*id, arrival.clone()))
-            .collect()
+        self.collect(|id, case| is_wanted(case).then(|| (id, case.clone())))
     }
 
     /// Collects a value from each arrival that has one, without copying the arrivals.
     pub(super) fn collect<T>(&self, value: impl Fn(Digest, &Case) -> Option<T>) -> Vec<T> {
-        self.lock()
-            .cases()
-            .iter()
-            .filter_map(|(id, arrival)| value(*id, arrival))
-            .collect()
+        self.lock().collect(value)
     }
 
     /// Returns the arrival from which a request was entered, with its id and the request's order.
@@ -318,7 +255,7 @@ impl Inbox {
     ) -> Option<(Digest, Case, EnteredOrder)> {
         let contents = self.lock();
         let id = contents.entered_from(request).next()?;
-        let case = contents.cases().get(&id)?;
+        let case = contents.get(id)?;
         let entry = case
             .entries
             .iter()
@@ -329,28 +266,6 @@ impl Inbox {
     /// Returns all cases from which a request was entered. An order can arrive twice.
     pub(super) fn entered_from(&self, request: RequestId) -> Vec<Digest> {
         self.lock().entered_from(request).collect()
-    }
-
-    /// Changes an arrival, and writes the change to disk before applying it in memory.
-    pub(super) fn update(&self, id: Digest, change: impl FnOnce(&mut Case)) -> io::Result<()> {
-        let mut contents = self.lock();
-        let known = contents.cases().get(&id).ok_or(io::ErrorKind::NotFound)?;
-        let mut changed = known.clone();
-        change(&mut changed);
-        // A clerk who compared an e-mail with an untyped order could not recognise it.
-        if !known.has_typed_reference() && changed.has_typed_reference() {
-            let compared: Vec<(Digest, Case)> = contents
-                .cases()
-                .iter()
-                .filter(|(_, mail)| mail.is_compared_with(id) && !mail.is_in(id))
-                .map(|(other, mail)| (*other, mail.clone()))
-                .collect();
-            for (other, mut mail) in compared {
-                mail.forget_comparison_with(id);
-                self.store(&mut contents, other, mail)?;
-            }
-        }
-        self.store(&mut contents, id, changed)
     }
 
     /// Reads the file that has this SHA-256, from any version of the arrival's order.
@@ -365,46 +280,6 @@ impl Inbox {
             .and_then(|arrival| arrival.files.iter().position(|file| file == digest))
             .ok_or(io::ErrorKind::NotFound)?;
         self.read(id, &number.to_string())
-    }
-
-    /// Deletes the arrivals that have been closed for the time `kept`. A reply is kept as long as its
-    /// case, a case until its replies have been read, and an e-mail while it holds an open case back.
-    /// A note is kept for the same time after it has been closed.
-    pub(super) fn forget_closed(&self, kept: Duration, now: Timestamp) -> io::Result<()> {
-        let open = self.open_orders();
-        for (id, arrival) in self.select(|arrival| arrival.has_expired(kept, now)) {
-            if arrival.has_note_within(kept, now)
-                || open.iter().any(|order| arrival.is_later_mail(order))
-            {
-                continue;
-            }
-            let mut cases = arrival.cases().filter_map(|case| self.get(case));
-            let is_awaited = self.has_unread_message(id) && !arrival.mail.is_aside;
-            if !is_awaited && cases.all(|case| case.mail.is_aside && case.has_expired(kept, now)) {
-                self.remove(id)?;
-            }
-        }
-        self.forget_old_parts(now)
-    }
-
-    /// Deletes a case, except for its parts.
-    pub(super) fn remove(&self, id: Digest) -> io::Result<()> {
-        let mut contents = self.lock();
-        self.detach_parts(&mut contents, id)?;
-        self.write_header(contents.count().saturating_sub(1))?;
-        // After these two steps, the next start deletes the rest.
-        self.mark_unwanted(id)?;
-        self.remove_file(id, CASE)?;
-        contents.remove(id);
-        drop(contents);
-        let folder = self.folder.join(id.to_string());
-        for entry in std::fs::read_dir(&folder)? {
-            let entry = entry?;
-            if entry.file_name() != UNWANTED {
-                std::fs::remove_file(entry.path())?;
-            }
-        }
-        std::fs::remove_dir_all(folder)
     }
 
     fn mark_unwanted(&self, id: Digest) -> io::Result<()> {

@@ -3,15 +3,17 @@
 use std::io;
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
+use bailiwick_case::plan::EntryPlaces;
+use bailiwick_case::{Change, EnteredOrder, Entry, Event, PartChange, RequestKey};
 use bailiwick_policy::Order;
 use bailiwick_testkit::parties::name;
 use bailiwick_testkit::views::view_about;
 use bailiwick_threshold::DecapsulationKey;
-use bailiwick_types::{Digest, RequestId, Timestamp};
+use bailiwick_types::{Digest, Name, RequestId, Timestamp};
 
 use super::Inbox;
-use crate::case::{EnteredOrder, RequestKey};
 
 pub(crate) const MONDAY: Timestamp = Timestamp(1_800_000_000_000_000);
 
@@ -47,11 +49,40 @@ pub(crate) fn enter(
         files: Vec::new(),
         is_search: false,
     };
-    inbox.update(id, |case| case.note_entry(Some(entry), MONDAY))?;
+    let entry = Entry {
+        request,
+        order: Some(entry),
+        corrections: 0,
+        is_search: false,
+        is_signed: false,
+        clerk: None,
+        places: EntryPlaces::default(),
+    };
+    inbox.change(id, Change::Entered(Box::new(entry)), MONDAY)?;
     let order = Order::parse(text).expect("an order");
     inbox.note_request(&view, Some(&order), Some(id), true, MONDAY)?;
     if is_answered {
         inbox.note_sent(request, &name("mila"), MONDAY)?;
     }
     Ok((id, request))
+}
+
+impl Inbox {
+    pub(crate) fn note_sent(
+        &self,
+        request: RequestKey,
+        by: &Name,
+        now: Timestamp,
+    ) -> io::Result<()> {
+        self.apply(Event::Part(request, PartChange::Sent(by.clone())), now)
+            .map(drop)
+    }
+
+    pub(crate) fn forget_closed(&self, kept: Duration, now: Timestamp) -> io::Result<()> {
+        self.apply(Event::Expired(kept), now).map(drop)
+    }
+
+    pub(crate) fn remove(&self, id: Digest) -> io::Result<()> {
+        self.change(id, Change::Evicted, MONDAY)
+    }
 }

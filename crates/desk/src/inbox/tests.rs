@@ -1,14 +1,15 @@
 //! Tests that the inbox keeps its cases, reports damage, and reads what earlier releases stored.
 
 use std::path::Path;
+use std::time::Duration;
 
+use bailiwick_case::RequestKey;
+use bailiwick_case::part::{PAST_YEARS, Part, SENDER_KEPT};
 use bailiwick_testkit::parties::name;
 
 use super::load::HEADER;
 use super::testing::{MONDAY, enter, open_at};
 use super::*;
-use crate::case::RequestKey;
-use crate::part::{PAST_YEARS, Part, SENDER_KEPT};
 
 const KEPT_AFTER_CLOSING: Duration = Duration::from_secs(30 * 24 * 3600);
 const YEAR: Duration = Duration::from_secs(366 * 24 * 3600);
@@ -138,7 +139,14 @@ fn only_the_parts_outlive_a_case_and_not_for_ever() -> io::Result<()> {
     let inbox = reopen(data.path())?;
     let (id, request) = enter(&inbox, 1, true)?;
     let part = inbox.part(request);
-    assert_eq!(inbox.get(id).expect("the case").part_keys(), [request]);
+    assert!(
+        inbox
+            .get(id)
+            .expect("the case")
+            .parts
+            .keys()
+            .eq([&request.1])
+    );
     inbox.remove(id)?;
     let inbox = reopen(data.path())?;
     assert_eq!((inbox.measure(|_| true).0, inbox.part(request)), (0, part));
@@ -303,10 +311,10 @@ fn damaged_old_lists_are_reported_and_lose_no_duty() -> io::Result<()> {
 fn a_later_format_is_left_alone() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let header = data.path().join(HEADER);
-    checked::write(&header, &serde_json::json!({ "version": 3 }))?;
+    checked::write(&header, &serde_json::json!({ "version": 4 }))?;
     let written = std::fs::read(&header)?;
     let error = reopen(data.path()).err().expect("an error");
-    assert!(error.to_string().contains("has format version 3"));
+    assert!(error.to_string().contains("has format version 4"));
     assert_eq!(std::fs::read(header)?, written);
     Ok(())
 }

@@ -1,5 +1,5 @@
-//! The desk's HTTP handlers with which a clerk sorts e-mails, reads a case's correspondence, and
-//! sends a letter or an answer.
+//! The desk's HTTP handlers with which a clerk sorts e-mails, reads a case's correspondence, comments
+//! on a case, and sends a letter or an answer.
 //!
 //! # Security
 //! The address comes from the desk's own register, and never from an order or an
@@ -9,13 +9,15 @@
 use std::time::Instant;
 
 use axum::http::StatusCode;
-use bailiwick_answer::Reply;
+use bailiwick_answer::{Language, Reply};
 use bailiwick_api::cases::CaseSearch;
 use bailiwick_api::desk::{Nothing, OfArrival, OfRequest};
+use bailiwick_case::correspondence::Dispatch;
+use bailiwick_case::{Case, Change, Refused, RequestKey};
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::correspondence::language::mail_language;
 use bailiwick_casework::gate::Facts;
-use bailiwick_casework::mail::messages::OrderChange;
+use bailiwick_casework::mail::messages::NewComment;
 use bailiwick_casework::mail::{
     CaseMail, Delivery, MAILED_FILE_BYTES, MailKind, Mailbox, NewMail, SentMail, Sorting, addresses,
 };
@@ -33,10 +35,9 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::logged_entry::{LoggedEntry, not_logged};
 use super::messages::check_reach;
-use super::outgoing::{NotPosted, subject};
+use super::outgoing::subject;
 use crate::Desk;
-use crate::case::Case;
-use crate::case::correspondence::Dispatch;
+use crate::inbox::problem;
 use crate::letters::refusal;
 use crate::office::Completion;
 use crate::order_case::covers;
@@ -173,13 +174,38 @@ pub(crate) async fn sort(
         .and_then(|stored| stored.mail.reply_to);
     check_reach(&desk, case)?;
     let mailroom = desk.mailroom.clone();
-    let change = OrderChange {
-        message: asked.arrival,
-        by: desk.caller.id.clone(),
-        at: clock::now(),
-    };
-    desk.in_inbox(move |_| mailroom.sort(change, sorting.is_order))
-        .await??;
+    let by = desk.caller.id.clone();
+    desk.in_inbox(move |_| mailroom.sort(asked.arrival, sorting.is_order, by, clock::now()))
+        .await?;
+    Ok(Nothing {})
+}
+
+pub(crate) async fn comment(
+    desk: Call<Desk>,
+    asked: OfArrival,
+    new: NewComment,
+) -> Result<Nothing, Problem> {
+    check_reach(&desk, [asked.arrival])?;
+    desk.change(
+        asked.arrival,
+        Change::Commented(new.text, desk.caller.id.clone()),
+    )
+    .await?;
+    Ok(Nothing {})
+}
+
+/// Records that the caller has given the authority the passphrase of its answer.
+pub(crate) async fn passphrase(
+    desk: Call<Desk>,
+    asked: OfArrival,
+    _: Nothing,
+) -> Result<Nothing, Problem> {
+    check_reach(&desk, [asked.arrival])?;
+    desk.change(
+        asked.arrival,
+        Change::PassphraseGiven(desk.caller.id.clone()),
+    )
+    .await?;
     Ok(Nothing {})
 }
 
@@ -206,6 +232,59 @@ pub(crate) async fn read(desk: Call<Desk>, of: OfRequest) -> Result<CaseMail, Pr
     })
 }
 
+fn denies(view: &RequestView, language: Language) -> bool {
+    is_denial(view) || Reply::nobody_found(view, language).is_some()
+}
+
+/// Returns the requests whose tasks an e-mail about `requests` completes, each with whether it is
+/// their reply, and the views of all that the authority may hear about.
+async fn read_answered(
+    desk: &Desk,
+    arrival: &Case,
+    requests: &[RequestId],
+) -> Result<(Vec<(RequestKey, bool)>, Vec<RequestView>), Problem> {
+    let (mut completes, mut answered) = (Vec::new(), Vec::new());
+    for entry in arrival
+        .entries
+        .iter()
+        .filter(|it| requests.contains(&it.request))
+    {
+        let view = read_request(&desk.cluster, entry.jurisdiction, entry.request).await?;
+        if let Some(completion) = Completion::of(&view, clock::now()) {
+            let request = (entry.jurisdiction, entry.request);
+            completes.push((request, completion == Completion::Reply));
+        }
+        answered.push(view);
+    }
+    Ok((completes, Box::pin(heard(desk, arrival, answered)).await?))
+}
+
+/// Writes the text of an e-mail, which only says what its attachment is.
+fn cover_text(
+    desk: &Desk,
+    reference: &str,
+    kind: MailKind,
+    form: EncryptionForm,
+    language: Language,
+) -> String {
+    let reference: String = reference
+        .chars()
+        .filter(|letter| !letter.is_control())
+        .take(MAX_REFERENCE_CHARS)
+        .collect();
+    let sentence = language.of(match (kind, form) {
+        (MailKind::AnswerForCertificate, EncryptionForm::Oaep) => text::FOR_CERTIFICATE,
+        (MailKind::AnswerForCertificate, EncryptionForm::Pkcs1) => text::FOR_CERTIFICATE_PKCS1,
+        (MailKind::AnswerWithPassphrase, _) => text::WITH_PASSPHRASE,
+        (MailKind::Letter | MailKind::Acknowledgement, _) => text::LETTER,
+    });
+    let (label, sender) = (
+        language.of(text::REFERENCE),
+        desk.config.letterhead.join("\n"),
+    );
+    format!("{label} {reference}\n\n{sentence}\n\n{sender}")
+}
+
 pub(crate) async fn send(
     desk: Call<Desk>,
     of: OfRequest,
@@ -215,7 +294,7 @@ pub(crate) async fn send(
     let (id, arrival) = case_of(&desk, of)?;
     let mut answered = new.requests.iter().chain([&of.request]);
     if answered.any(|request| arrival.mail.versions.is_replaced(*request)) {
-        return Err(NotPosted::OrderChanged.into());
+        return Err(problem(Refused::ORDER_CHANGED));
     }
     let register = desk.register.get();
     let (authority, to) = addressee(&register, &arrival)
@@ -242,42 +321,9 @@ pub(crate) async fn send(
     // The desk must know of a disclosure before a restore can lose it.
     desk.refresh_notice_of(of).await;
     let language = mail_language(&register, authority);
-    let denies =
-        |view: &RequestView| is_denial(view) || Reply::nobody_found(view, language).is_some();
-    let (mut completes, mut answered) = (Vec::new(), Vec::new());
-    for entry in arrival
-        .entries
-        .iter()
-        .filter(|it| new.requests.contains(&it.request))
-    {
-        let view = read_request(&desk.cluster, entry.jurisdiction, entry.request).await?;
-        if let Some(completion) = Completion::of(&view, clock::now()) {
-            let request = (entry.jurisdiction, entry.request);
-            completes.push((request, completion == Completion::Reply));
-        }
-        answered.push(view);
-    }
-    let has_denial = Box::pin(heard(&desk, &arrival, answered))
-        .await?
-        .iter()
-        .any(denies);
+    let (completes, answered) = read_answered(&desk, &arrival, &new.requests).await?;
     let view = read_request(&desk.cluster, of.jurisdiction, of.request).await?;
-    let reference: String = view
-        .request
-        .reference
-        .chars()
-        .filter(|letter| !letter.is_control())
-        .take(MAX_REFERENCE_CHARS)
-        .collect();
-    let sentence = language.of(match new.kind {
-        MailKind::AnswerForCertificate => match register.encryption(&authority.name) {
-            EncryptionForm::Oaep => text::FOR_CERTIFICATE,
-            EncryptionForm::Pkcs1 => text::FOR_CERTIFICATE_PKCS1,
-        },
-        MailKind::AnswerWithPassphrase => text::WITH_PASSPHRASE,
-        MailKind::Letter | MailKind::Acknowledgement => text::LETTER,
-    });
-    let sender = desk.config.letterhead.join("\n");
+    let form = register.encryption(&authority.name);
     let now = clock::now();
     let dispatch = Dispatch {
         mail: SentMail {
@@ -290,18 +336,19 @@ pub(crate) async fn send(
             changed_at: now,
         },
         subject: subject(language, &desk.case_number(of.jurisdiction, of.request)),
-        text: format!(
-            "{} {reference}\n\n{sentence}\n\n{sender}",
-            language.of(text::REFERENCE)
-        ),
+        text: cover_text(&desk, &view.request.reference, new.kind, form, language),
         in_reply_to: None,
         receipt: new.receipt,
         completes,
-        is_denial: has_denial || denies(&view),
+        is_denial: answered
+            .iter()
+            .chain([&view])
+            .any(|view| denies(view, language)),
         is_noted: false,
+        needs_call: false,
     };
     let mailroom = desk.mailroom.clone();
     desk.in_inbox(move |_| mailroom.post(id, dispatch, &file))
-        .await??;
+        .await?;
     Ok(Nothing {})
 }

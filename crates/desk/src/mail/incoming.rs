@@ -5,9 +5,12 @@ use std::io;
 use std::time::Duration;
 
 use bailiwick_answer::Language;
+use bailiwick_case::compat::UNVERIFIED;
+use bailiwick_case::correspondence::{Dispatch, MailRecord};
+use bailiwick_case::{Case, CaseLink, Cases, Change, Decision};
 use bailiwick_casework::correspondence::language::mail_language;
 use bailiwick_casework::gate::{Acknowledgement, Ask, Facts, say};
-use bailiwick_casework::mail::messages::{FilingAction, OrderChange, SenderCheck};
+use bailiwick_casework::mail::messages::{FilingAction, SenderCheck};
 use bailiwick_casework::mail::service::{Incoming, thread_id};
 use bailiwick_casework::mail::{Delivery, ItemKind, MailItem, MailKind, SentMail, addresses};
 use bailiwick_envelope::sha256;
@@ -15,13 +18,7 @@ use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_policy::{AuthorityEntry, Register};
 use bailiwick_types::{Digest, Name, Timestamp};
 
-use super::messages::Decision;
 use super::{Mailroom, State, lock};
-use crate::case::Case;
-use crate::case::comparison::Comparison;
-use crate::case::correspondence::{Dispatch, MailRecord};
-use crate::case::filing::{CaseLink, FilingError};
-use crate::compat::UNVERIFIED;
 
 /// The maximum number of open arrivals that anybody could have sent. They can take only half of the
 /// 1,000 places for waiting arrivals.
@@ -38,6 +35,127 @@ const HOUR: Duration = Duration::from_secs(3600);
 /// The inbox has no room for an e-mail, for this reason.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct NoRoom(pub(super) &'static str);
+
+/// What the mail server and the register say about the sender of an e-mail.
+struct Sender {
+    check: SenderCheck,
+    /// The active authorities that have its address.
+    authorities: Vec<Name>,
+    language: Language,
+}
+
+impl Sender {
+    fn of(mail: &Incoming, register: &Register) -> Self {
+        let address = mail.address.as_deref().unwrap_or_default();
+        let entries: Vec<&AuthorityEntry> = register
+            .authorities()
+            .filter(|entry| {
+                entry.status == AuthorityStatus::Active
+                    && addresses(&entry.callback_contact)
+                        .any(|own| own.eq_ignore_ascii_case(address))
+            })
+            .collect();
+        Self {
+            check: match (mail.is_authenticated, entries.is_empty()) {
+                (true, false) => SenderCheck::Verified,
+                (true, true) => SenderCheck::Unregistered,
+                (false, _) if mail.has_failed_lookup => SenderCheck::LookupFailed,
+                (false, _) => SenderCheck::Unverified,
+            },
+            authorities: entries.iter().map(|entry| entry.name.clone()).collect(),
+            language: entries
+                .first()
+                .map_or(Language::English, |entry| mail_language(register, entry)),
+        }
+    }
+
+    fn is_registered(&self) -> bool {
+        !self.authorities.is_empty()
+    }
+
+    fn is_verified(&self) -> bool {
+        self.check == SenderCheck::Verified
+    }
+
+    /// Returns the words of `mail` that may name an order's reference.
+    fn words<'a>(&self, mail: &'a Incoming) -> &'a str {
+        if self.is_verified() { &mail.words } else { "" }
+    }
+}
+
+/// What an e-mail has to do with the desk's cases.
+struct Matches {
+    /// The case of the desk's e-mail that it answers.
+    answered: Option<Digest>,
+    /// The cases that it matches, the most likely first.
+    cases: Vec<Digest>,
+    /// The further cases whose reference it names.
+    named: Vec<Digest>,
+    /// Whether its sender is known to be a party to one of `cases`.
+    is_follow_up: bool,
+    confirms_receipt: bool,
+}
+
+impl Matches {
+    /// Looks for the cases of `mail`, which is to be stored as the arrival `id`.
+    fn find(
+        all: &Cases,
+        id: Digest,
+        mail: &Incoming,
+        sender: &Sender,
+        answered: Option<Digest>,
+    ) -> Self {
+        let is_own = |case: &Digest| {
+            sender.is_verified()
+                && all
+                    .get(*case)
+                    .is_some_and(|case| case.is_of(&sender.authorities))
+        };
+        let is_receipt = |code: &Digest| {
+            all.find_dispatch(|sent| sent.receipt == Some(*code))
+                .is_some()
+        };
+        let mut cases = all.find_cases(mail, answered);
+        cases.sort_by_cached_key(|case| !is_own(case));
+        Self {
+            answered,
+            named: all.find_by_reference(id, &sender.authorities, sender.words(mail), &cases),
+            is_follow_up: answered.is_some() || cases.iter().any(is_own),
+            confirms_receipt: mail.receipts.iter().any(is_receipt),
+            cases,
+        }
+    }
+
+    /// Returns the facts that are stored with `mail`. Anybody can make an e-mail look like a server's
+    /// report, so it counts as one only if it answers one of the desk's e-mails.
+    fn record(&self, mail: &Incoming, sender: &Sender) -> MailRecord {
+        let is_report = mail.is_report && self.answered.is_some();
+        let others = self.cases.iter().skip(1).chain(&self.named);
+        MailRecord {
+            fingerprint: Some(mail.fingerprint),
+            is_aside: !sender.is_registered() || !self.cases.is_empty(),
+            is_untrusted: !sender.is_verified(),
+            is_bounce: mail.is_bounce && self.answered.is_some(),
+            is_auto_reply: mail.is_auto_reply || is_report,
+            is_report,
+            confirms_receipt: self.confirms_receipt,
+            thread_id: mail.message_id.as_deref().map(thread_id),
+            words: sender.words(mail).to_owned(),
+            sender: sender
+                .authorities
+                .first()
+                .filter(|_| sender.is_verified())
+                .cloned(),
+            authorities: sender.authorities.clone(),
+            address: mail.address.clone(),
+            check: Some(sender.check),
+            is_urgent: mail.is_urgent && sender.is_registered(),
+            reply_to: self.cases.first().copied(),
+            other_cases: others.copied().map(CaseLink::unread).collect(),
+            ..MailRecord::default()
+        }
+    }
+}
 
 impl Mailroom {
     /// Stores an e-mail with its acknowledgement, unless the inbox has it already.
@@ -57,118 +175,59 @@ impl Mailroom {
         if find(mail.fingerprint).is_some() || (mail.has_failed_lookup && twin.is_some()) {
             return Ok(Ok(()));
         }
-        let address = mail.address.as_deref().unwrap_or_default();
-        let entries: Vec<&AuthorityEntry> = register
-            .authorities()
-            .filter(|entry| {
-                entry.status == AuthorityStatus::Active
-                    && addresses(&entry.callback_contact)
-                        .any(|own| own.eq_ignore_ascii_case(address))
-            })
-            .collect();
-        let authorities: Vec<Name> = entries.iter().map(|entry| entry.name.clone()).collect();
-        let is_registered = !authorities.is_empty();
-        let check = match (mail.is_authenticated, is_registered) {
-            (true, true) => SenderCheck::Verified,
-            (true, false) => SenderCheck::Unregistered,
-            (false, _) if mail.has_failed_lookup => SenderCheck::LookupFailed,
-            (false, _) => SenderCheck::Unverified,
-        };
-        let is_verified = check == SenderCheck::Verified;
-        let twin = twin.filter(|(_, twin)| mail.is_authenticated && twin.is_unchecked_copy(files));
-        if !is_verified && twin.is_none() && !self.make_room_for_untrusted(files)? {
+        let sender = Sender::of(mail, register);
+        let twin = twin.filter(|(_, twin)| mail.is_authenticated && is_unchecked_copy(twin, files));
+        if !sender.is_verified() && twin.is_none() && !self.make_room_for_untrusted(files, now)? {
             let reason = "too much mail from unknown or unverified senders waits: have it sorted";
             return Ok(Err(NoRoom(reason)));
         }
-        let answered = self.join_case(mail, now)?;
-        let mut cases = self.find_cases(mail, answered);
-        let is_own = |case: &Digest| {
-            is_verified
-                && self
-                    .inbox
-                    .get(*case)
-                    .is_some_and(|case| case.is_of(&authorities))
-        };
-        cases.sort_by_cached_key(|case| !is_own(case));
-        // Another sender gets the usual acknowledgement, and so cannot test whether a case exists.
-        let is_follow_up = answered.is_some() || cases.iter().any(is_own);
-        let mail_words = if is_verified { mail.words.as_str() } else { "" };
         let id = twin
             .as_ref()
             .map_or_else(|| Digest(bailiwick_random::bytes()), |(id, _)| *id);
-        let named = self.find_by_reference(id, &authorities, mail_words, &cases);
-        // A correction must not get a second case number.
-        let numbered = named.is_empty().then_some(id);
+        let answered = self.join_case(mail, now)?;
+        let matches = self
+            .inbox
+            .look(|cases| Matches::find(cases, id, mail, &sender, answered));
         let received_at = mail.received_at.min(now);
         // The desk may have answered and deleted such an old e-mail. It may also be an order that was
         // found in the junk folder, so it is stored all the same.
         let may_be_forgotten = received_at.plus(self.kept) <= now;
+        let address = mail.address.as_deref().unwrap_or_default();
+        let is_registered = sender.is_registered();
         // Only a registered address is asked to confirm an e-mail, because any other may be a forger's victim.
+        // A stranger who quotes a case's number is acknowledged, and so cannot test whether it exists.
         let is_acknowledged = (mail.is_authenticated || (mail.has_failed_lookup && is_registered))
             && !mail.is_automatic
             && !address.is_empty()
-            && !is_follow_up
+            && !matches.is_follow_up
             && !may_be_forgotten
             && twin
                 .as_ref()
                 .is_none_or(|(_, twin)| twin.mail.dispatches.is_empty())
             && state.may_acknowledge(address, is_registered, now);
-        let language = entries
-            .first()
-            .map_or(Language::English, |entry| mail_language(register, entry));
-        let record = MailRecord {
-            fingerprint: Some(mail.fingerprint),
-            is_aside: !is_registered || !cases.is_empty(),
-            is_untrusted: !is_verified,
-            is_bounce: mail.is_bounce && answered.is_some(),
-            is_auto_reply: mail.is_auto_reply,
-            comparison: Some(Comparison {
-                holds_later_orders: self.has_console,
-                ..Comparison::default()
-            }),
-            confirms_receipt: mail.receipts.iter().any(|code| {
-                self.find_dispatch(|sent| sent.receipt == Some(*code))
-                    .is_some()
-            }),
-            thread_id: mail.message_id.as_deref().map(thread_id),
-            words: mail_words.to_owned(),
-            sender: authorities.first().filter(|_| is_verified).cloned(),
-            authorities,
-            address: mail.address.clone(),
-            check: Some(check),
-            is_urgent: mail.is_urgent && is_registered,
-            reply_to: cases.first().copied(),
-            other_cases: cases
-                .iter()
-                .skip(1)
-                .chain(&named)
-                .map(|case| CaseLink::unread(*case))
-                .collect(),
-            dispatches: Vec::from_iter(
-                is_acknowledged
-                    .then(|| acknowledgement(mail, numbered, received_at, language, now)),
-            ),
-            ..MailRecord::default()
-        };
+        let mut record = matches.record(mail, &sender);
+        if is_acknowledged {
+            // A correction must not get a second case number.
+            let numbered = matches.named.is_empty().then_some(id);
+            record.dispatches.push(acknowledgement(
+                mail,
+                numbered,
+                received_at,
+                sender.language,
+                now,
+            ));
+        }
         let warning = if mail.is_authenticated {
             ""
         } else {
             UNVERIFIED
         };
         let title = format!("[{}] {warning}{}", id.short(), mail.title);
-        for case in named.iter().filter(|_| record.may_change_order()) {
-            self.stop_answers(*case, now)?;
-        }
         if twin.is_some() {
             self.inbox
-                .update(id, |twin| twin.adopt_check(title, record))?;
-        } else {
-            for case in cases.iter().filter(|_| record.may_change_order()) {
-                self.stop_answers(*case, now)?;
-            }
-            if !self.inbox.add_mail(id, title, received_at, files, record)? {
-                return Ok(Err(NoRoom("the inbox is full: raise inbox_gib")));
-            }
+                .change(id, Change::Redelivered(title, Box::new(record)), now)?;
+        } else if !self.inbox.add_mail(id, title, received_at, files, record)? {
+            return Ok(Err(NoRoom("the inbox is full: raise inbox_gib")));
         }
         if is_acknowledged {
             state
@@ -178,15 +237,42 @@ impl Mailroom {
         Ok(Ok(()))
     }
 
+    /// Returns the case of the desk's e-mail that `mail` confirms or refers to, and records a
+    /// confirmation or a bounce there. Only that e-mail's readers know its random id and its code.
+    fn join_case(&self, mail: &Incoming, now: Timestamp) -> io::Result<Option<Digest>> {
+        let confirmed = mail
+            .receipts
+            .iter()
+            .filter_map(|code| self.find_dispatch(|it| it.receipt == Some(*code)));
+        let mut case = None;
+        for (arrival, dispatch) in confirmed {
+            self.advance(arrival, dispatch.mail.id, Delivery::Confirmed, now)?;
+            case = case.or(Some(arrival));
+        }
+        let referred = mail
+            .references
+            .iter()
+            .find_map(|id| self.find_dispatch(|it| it.mail.id == *id));
+        if let Some((arrival, dispatch)) = referred.as_ref().filter(|_| mail.is_bounce) {
+            self.advance(*arrival, dispatch.mail.id, Delivery::Bounced, now)?;
+        }
+        Ok(case.or(referred.map(|(arrival, _)| arrival)))
+    }
+
     /// Returns whether an e-mail that anybody could have sent fits. It deletes discarded ones to make
-    /// room, the oldest first.
-    fn make_room_for_untrusted(&self, files: &[Vec<u8>]) -> io::Result<bool> {
+    /// room, the oldest first, unless they are still open.
+    fn make_room_for_untrusted(&self, files: &[Vec<u8>], now: Timestamp) -> io::Result<bool> {
         let needed: usize = files.iter().map(Vec::len).sum();
         let fits = |bytes: u64| bytes + needed as u64 <= self.inbox.max_bytes / UNTRUSTED_SHARE;
-        let is_open =
-            |mail: &Case| mail.mail.is_untrusted && (mail.is_waiting() || mail.is_unsorted());
+        let is_open = |mail: &Case| {
+            let is_kept = mail.is_discarded() && mail.is_open_mail();
+            mail.mail.is_untrusted && (mail.is_waiting() || mail.is_unsorted() || is_kept)
+        };
         let is_spare = |mail: &Case| {
-            mail.mail.is_untrusted && mail.is_discarded() && mail.cases().next().is_none()
+            mail.mail.is_untrusted
+                && mail.is_discarded()
+                && !mail.is_open_mail()
+                && mail.cases().next().is_none()
         };
         let (count, open_bytes) = self.inbox.measure(is_open);
         if count >= MAX_UNTRUSTED || !fits(open_bytes) {
@@ -200,7 +286,7 @@ impl Mailroom {
             if fits(open_bytes + self.inbox.measure(is_spare).1) {
                 break;
             }
-            self.inbox.remove(id)?;
+            self.inbox.change(id, Change::Evicted, now)?;
         }
         Ok(true)
     }
@@ -250,63 +336,36 @@ impl Mailroom {
     /// then counts as read, and any other e-mail as discarded.
     pub(super) fn sort(
         &self,
-        change: OrderChange,
+        id: Digest,
         is_order: bool,
-    ) -> io::Result<Result<(), FilingError>> {
-        let stored = self
-            .inbox
-            .get(change.message)
-            .ok_or(io::ErrorKind::NotFound)?;
+        by: Name,
+        now: Timestamp,
+    ) -> io::Result<()> {
+        let stored = self.inbox.get(id).ok_or(io::ErrorKind::NotFound)?;
         let case = stored.mail.reply_to;
         let action = match case {
             _ if is_order => FilingAction::NewOrder,
             Some(_) if stored.is_unsorted() => FilingAction::Read,
             None if stored.is_unsorted() => FilingAction::Discard,
-            _ => {
-                let note_failures = |stored: &mut Case| {
-                    for dispatch in &mut stored.mail.dispatches {
-                        dispatch.is_noted |= dispatch.is_open_failure();
-                    }
-                };
-                return self.inbox.update(change.message, note_failures).map(Ok);
-            }
+            _ => return self.inbox.change(id, Change::FailuresNoted, now),
         };
-        self.file(Decision {
+        let decision = Decision {
             action,
-            change,
+            by,
             case,
             due: None,
-        })
+            superseded: Vec::new(),
+        };
+        self.file(id, decision, now)
     }
 }
 
-impl Case {
-    /// Returns whether the sender of this e-mail could not be checked, and `files` have the same
-    /// attachments. The last file is the e-mail itself, whose headers differ with each delivery.
-    fn is_unchecked_copy(&self, files: &[Vec<u8>]) -> bool {
-        let attachments = files.iter().rev().skip(1).map(|file| sha256(file));
-        self.mail.check == Some(SenderCheck::LookupFailed)
-            && attachments.eq(self.files.iter().rev().skip(1).copied())
-    }
-
-    /// Takes over what the mail server has found out about a later delivery of this e-mail.
-    fn adopt_check(&mut self, title: String, later: MailRecord) {
-        self.title = title;
-        self.notes.emergency |= later.is_emergency() && self.notes.typed.is_empty();
-        self.mail.fingerprint = later.fingerprint;
-        self.mail.is_untrusted &= later.is_untrusted;
-        self.mail.is_auto_reply &= later.is_auto_reply;
-        self.mail.sender = later.sender;
-        self.mail.authorities = later.authorities;
-        self.mail.check = later.check;
-        self.mail.words = later.words;
-        for link in later.other_cases {
-            if !self.is_in(link.case) {
-                self.mail.other_cases.push(link);
-            }
-        }
-        self.mail.dispatches.extend(later.dispatches);
-    }
+/// Returns whether the sender of the `stored` e-mail could not be checked, and `files` have the same
+/// attachments. The last file is the e-mail itself, whose headers differ with each delivery.
+fn is_unchecked_copy(stored: &Case, files: &[Vec<u8>]) -> bool {
+    let attachments = files.iter().rev().skip(1).map(|file| sha256(file));
+    stored.mail.check == Some(SenderCheck::LookupFailed)
+        && attachments.eq(stored.files.iter().rev().skip(1).copied())
 }
 
 impl State {
@@ -359,5 +418,6 @@ fn acknowledgement(
         completes: Vec::new(),
         is_denial: false,
         is_noted: false,
+        needs_call: false,
     }
 }

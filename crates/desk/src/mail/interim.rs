@@ -10,6 +10,8 @@
 use axum::http::StatusCode;
 use bailiwick_answer::Language;
 use bailiwick_api::desk::{Nothing, OfArrivalLetter};
+use bailiwick_case::Case;
+use bailiwick_case::correspondence::Dispatch;
 use bailiwick_casework::correspondence::language::mail_language;
 use bailiwick_casework::mail::{
     Delivery, MAILED_FILE_BYTES, MailKind, NewMail, SentMail, Stationery, addresses,
@@ -25,8 +27,6 @@ use super::clerks::{LETTER, MAX_DISPATCHES, check_connected};
 use super::logged_entry::{LoggedEntry, not_logged};
 use super::outgoing::subject;
 use crate::Desk;
-use crate::case::Case;
-use crate::case::correspondence::Dispatch;
 use crate::preservations::own_case;
 
 fn conflict(field: &str, code: &'static str, reason: &str) -> Problem {
@@ -142,9 +142,10 @@ pub(crate) async fn send(
         completes: Vec::new(),
         is_denial: false,
         is_noted: false,
+        needs_call: false,
     };
     let mailroom = desk.mailroom.clone();
     desk.in_inbox(move |_| mailroom.post(of.arrival, dispatch, &file))
-        .await??;
+        .await?;
     Ok(Nothing {})
 }

@@ -1,11 +1,9 @@
 //! The desk's side of its correspondence by e-mail. `bailiwick mail` parses and sends the e-mails.
-//! The desk keeps them with their arrivals, and decides where each one belongs.
+//! The desk keeps them with their arrivals. These modules turn calls into events, and `bailiwick_case`
+//! decides what follows from them.
 //!
 //! ```text
-//! incoming       a new order, a reply to a case, or an e-mail of an unknown sender
-//! threads        the case to which an e-mail belongs
-//! references     the cases that it may be about, because it names their authority's reference
-//! later          the cases that it holds back without a match, until a clerk has said what it changes
+//! incoming       the checks of an arriving e-mail's sender, its room and its acknowledgement
 //! vaults         what the vaults and the reviewers are told of a correction or a withdrawal
 //! outgoing       the e-mails that wait to be sent, and what becomes of them
 //! logged_entry   whether two people have vouched for an authority's address
@@ -18,16 +16,12 @@
 pub(super) mod clerks;
 mod incoming;
 pub(super) mod interim;
-pub(super) mod later;
 mod logged_entry;
 pub(super) mod messages;
 mod outgoing;
-mod references;
-mod retyping;
 pub(super) mod socket;
 #[cfg(test)]
 mod tests;
-mod threads;
 pub(super) mod vaults;
 
 use std::collections::BTreeMap;
@@ -48,14 +42,13 @@ pub(super) struct Mailroom {
     inbox: Arc<Inbox>,
     /// How long the inbox keeps a closed case, and so recognises its e-mails.
     kept: Duration,
-    /// Whether the desk has clerks who can say what an e-mail changes.
-    has_console: bool,
     state: Mutex<State>,
     /// The time of the mail service's last call, and the faults that it reported.
     last_report: Mutex<(Instant, Vec<String>)>,
 }
 
-/// The state that a restart may lose. Its lock also lets only one call change e-mails at a time.
+/// The state that a restart may lose. Its lock also lets only one call at a time read the cases and
+/// then change their e-mails.
 #[derive(Default)]
 struct State {
     /// The acknowledgements of the last hour: their time, their address, and whether it is registered.
@@ -71,11 +64,10 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 impl Mailroom {
-    pub(super) fn new(inbox: Arc<Inbox>, kept: Duration, has_console: bool) -> Self {
+    pub(super) fn new(inbox: Arc<Inbox>, kept: Duration) -> Self {
         Self {
             inbox,
             kept,
-            has_console,
             state: Mutex::default(),
             last_report: Mutex::new((Instant::now(), Vec::new())),
         }

@@ -4,20 +4,20 @@ mod conversation;
 
 use std::io;
 
-use bailiwick_casework::mail::messages::OrderChange;
+use bailiwick_case::correspondence::{CLERKS_PATIENCE, Dispatch};
+use bailiwick_case::{Case, Change, EnteredOrder, Event, PartChange, Refused, RequestKey};
 use bailiwick_casework::mail::service::{Incoming, Outcome, Report, thread_id};
 use bailiwick_casework::mail::{Delivery, ItemKind, MailKind, SentMail};
 use bailiwick_envelope::sha256;
 use bailiwick_policy::Register;
+use bailiwick_testkit::parties::name;
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::RequestId;
 use tempfile::TempDir;
 
 use super::incoming::STRANGERS_ACKNOWLEDGEMENTS;
-use super::outgoing::{CLERKS_PATIENCE, RETRY_AFTER};
+use super::outgoing::RETRY_AFTER;
 use super::*;
-use crate::case::correspondence::Dispatch;
-use crate::case::{Case, EnteredOrder, RequestKey};
 
 const MONDAY: Timestamp = Timestamp(1_800_000_000_000_000);
 const COURT: &str = "greffe@tribunal.example";
@@ -33,7 +33,8 @@ fn register() -> Register {
 fn open(data: &TempDir) -> Mailroom {
     let keys = vec![DecapsulationKey::from_bytes(&[1; 32])];
     let inbox = Inbox::open(data.path(), keys, INBOX_BYTES).expect("an inbox");
-    Mailroom::new(inbox.into(), KEPT, true)
+    inbox.apply(Event::Started, MONDAY).expect("a disk");
+    Mailroom::new(inbox.into(), KEPT)
 }
 
 fn from(address: &str) -> Incoming {
@@ -59,12 +60,25 @@ fn deliver(room: &Mailroom, mail: &Incoming) -> Digest {
     found[0].0
 }
 
-fn change(message: Digest) -> OrderChange {
-    OrderChange {
-        message,
-        by: "mila".parse().expect("a name"),
-        at: MONDAY,
-    }
+/// Returns the text of the error, if an event has been refused.
+fn outcome(result: io::Result<()>) -> Result<(), String> {
+    result.map_err(|error| {
+        assert_eq!(error.kind(), io::ErrorKind::Other, "{error}");
+        error.to_string()
+    })
+}
+
+/// Returns the [`outcome`] of an event that is refused for this reason.
+fn refused(Refused { field, reason, .. }: Refused) -> Result<(), String> {
+    Err(format!("{field}: {reason}"))
+}
+
+fn sort(room: &Mailroom, message: Digest, is_order: bool) -> io::Result<()> {
+    room.sort(message, is_order, name("mila"), MONDAY)
+}
+
+fn expire(room: &Mailroom, kept: Duration, now: Timestamp) -> io::Result<()> {
+    room.inbox.apply(Event::Expired(kept), now).map(drop)
 }
 
 fn exchange(
@@ -87,9 +101,8 @@ fn request() -> RequestKey {
 }
 
 /// Posts an answer to [`request`] whose id and receipt code derive from `number`.
-fn post_answer(room: &Mailroom, arrival: Digest, number: u8) -> io::Result<bool> {
-    room.post(arrival, answer_mail(number), b"PK")
-        .map(|posted| posted.is_ok())
+fn post_answer(room: &Mailroom, arrival: Digest, number: u8) -> bool {
+    outcome(room.post(arrival, answer_mail(number), b"PK")).is_ok()
 }
 
 fn answer_mail(number: u8) -> Dispatch {
@@ -110,6 +123,7 @@ fn answer_mail(number: u8) -> Dispatch {
         completes: vec![(request(), true)],
         is_denial: false,
         is_noted: false,
+        needs_call: false,
     }
 }
 
@@ -117,7 +131,9 @@ fn answer_mail(number: u8) -> Dispatch {
 fn case(room: &Mailroom) -> Digest {
     let arrival = deliver(room, &from(COURT));
     send_all(room);
-    room.inbox.note_due(request()).expect("a disk");
+    room.inbox
+        .change_part(request(), PartChange::Due)
+        .expect("a disk");
     arrival
 }
 
@@ -181,12 +197,12 @@ fn a_restored_case_sends_no_answer_until_it_is_checked() -> io::Result<()> {
     let inbox = crate::inbox::testing::open(data.path(), 1)?;
     let (case, _) = crate::inbox::testing::enter(&inbox, 7, false)?;
     let (second_copy, _) = crate::inbox::testing::enter(&inbox, 8, false)?;
-    let room = Mailroom::new(inbox, KEPT, true);
+    let room = Mailroom::new(inbox, KEPT);
     room.inbox
-        .update(case, |case| case.hold_for_check(MONDAY))?;
-    assert!(!post_answer(&room, case, 1)? && !post_answer(&room, second_copy, 1)?);
+        .update(case, |case| case.restored_from = Some(MONDAY))?;
+    assert!(!post_answer(&room, case, 1) && !post_answer(&room, second_copy, 1));
     room.inbox.update(case, |case| case.restored_from = None)?;
-    assert!(post_answer(&room, case, 1)?);
+    assert!(post_answer(&room, case, 1));
     Ok(())
 }
 
@@ -227,17 +243,14 @@ fn unknown_senders_are_listed_apart_and_cannot_fill_the_inbox() -> io::Result<()
     assert_eq!(kinds(&room), [ItemKind::Unknown; 2]);
     assert_eq!(room.inbox.measure(Case::is_waiting).0, 1);
 
-    assert_eq!(room.sort(change(first_order), true)?, Ok(()));
-    assert_eq!(room.sort(change(first_order), false)?, Ok(()));
+    sort(&room, first_order, true)?;
+    sort(&room, first_order, false)?;
     assert!(
         room.inbox
             .get(first_order)
             .is_some_and(|it| it.is_waiting())
     );
-    assert_eq!(
-        room.sort(change(room.unsorted()[0].arrival), false)?,
-        Ok(())
-    );
+    sort(&room, room.unsorted()[0].arrival, false)?;
     assert!(kinds(&open(&data)).is_empty() && store("junk@example.org", 2));
     Ok(())
 }
@@ -247,7 +260,7 @@ fn a_request_is_answered_only_while_its_e_mail_is_delivered() -> io::Result<()> 
     let data = tempfile::tempdir()?;
     let room = open(&data);
     let arrival = case(&room);
-    assert!(post_answer(&room, arrival, 1)? && !post_answer(&room, arrival, 1)?);
+    assert!(post_answer(&room, arrival, 1) && !post_answer(&room, arrival, 1));
     let id = Digest([1; 32]);
     assert!(exchange(&room, Some((id, Outcome::Deferred)), MONDAY).is_none());
     assert!(!is_answered(&room));
@@ -267,10 +280,10 @@ fn a_request_is_answered_only_while_its_e_mail_is_delivered() -> io::Result<()> 
     assert!(delivery(&room, 1) == Delivery::Bounced && !is_answered(&room));
     assert_eq!([true, false].map(first_sent), [Some(MONDAY), None]);
     assert_eq!(kinds(&room), [ItemKind::Bounce]);
-    assert_eq!(room.sort(change(bounce), false)?, Ok(()));
+    sort(&room, bounce, false)?;
 
     // A reply shows that the answer was opened only if it has the code.
-    post_answer(&room, arrival, 2)?;
+    assert!(post_answer(&room, arrival, 2));
     send_all(&room);
     for (code, expected) in [(3, Delivery::Sent), (2, Delivery::Confirmed)] {
         let reply = Incoming {
@@ -284,9 +297,49 @@ fn a_request_is_answered_only_while_its_e_mail_is_delivered() -> io::Result<()> 
     assert_eq!(kinds(&room), [ItemKind::Reply; 2]);
     assert_eq!(room.inbox.measure(Case::is_waiting).0, 1, "only the order");
 
-    room.inbox
-        .forget_closed(std::time::Duration::ZERO, Timestamp(u64::MAX))?;
+    expire(&room, Duration::ZERO, Timestamp(u64::MAX))?;
     assert_eq!(room.items(|it| it.mail.reply_to == Some(arrival)).len(), 3);
+    Ok(())
+}
+
+#[test]
+fn a_refused_e_mail_leaves_no_attachment_and_replaces_none() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let arrival = case(&room);
+    let attachment = |number| room.inbox.read(arrival, &Digest([number; 32]).to_string());
+    assert!(post_answer(&room, arrival, 1));
+    let again = room.post(arrival, answer_mail(1), b"other");
+    assert_eq!(outcome(again), refused(Refused::REPEATED));
+    assert_eq!(attachment(1)?, b"PK");
+
+    let follow_up = Incoming {
+        case_numbers: vec![arrival.short()],
+        ..from(COURT)
+    };
+    deliver(&room, &follow_up);
+    let held = room.post(arrival, answer_mail(2), b"PK");
+    assert_eq!(outcome(held), refused(Refused::UNREAD));
+    assert!(attachment(2).is_err());
+    Ok(())
+}
+
+#[test]
+fn a_discarded_e_mail_is_not_deleted_for_room_while_it_can_hold_an_order_back() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let address = "new@court.example";
+    sort(&room, deliver(&room, &from(address)), true)?;
+    let store = |address: &str, byte: u8| {
+        let files = [vec![byte; INBOX_BYTES as usize / 6]];
+        let stored = room.receive(&from(address), &files, &register(), MONDAY);
+        stored.expect("a disk").is_ok()
+    };
+    assert!(store(address, 1));
+    let message = room.unsorted()[0].arrival;
+    sort(&room, message, false)?;
+    assert_eq!(room.discarded().len(), 1);
+    assert!(!store("junk@example.org", 2) && room.inbox.has(message));
     Ok(())
 }
 
@@ -320,15 +373,15 @@ fn no_answer_leaves_while_a_follow_up_is_unread() -> io::Result<()> {
         },
     ];
     for (answer, follow_up) in (1..).zip(&follow_ups) {
-        assert!(post_answer(&room, arrival, answer)?);
+        assert!(post_answer(&room, arrival, answer));
         let reply = deliver(&room, follow_up);
         assert_eq!(
             delivery(&room, answer),
             Delivery::Failed,
             "it was still waiting"
         );
-        assert!(!post_answer(&open(&data), arrival, 100)?);
-        assert_eq!(room.sort(change(reply), false)?, Ok(()));
+        assert!(!post_answer(&open(&data), arrival, 100));
+        sort(&room, reply, false)?;
     }
     assert_eq!(room.inbox.measure(Case::is_waiting).0, 1, "only the order");
     let [to_stranger] = &send_all(&room)[..] else {
@@ -347,16 +400,16 @@ fn a_follow_up_holds_back_a_denial_but_no_other_letter() -> io::Result<()> {
         let post = |number| {
             let mut letter = answer_mail(number);
             (letter.mail.kind, letter.is_denial) = (MailKind::Letter, is_denial);
-            room.post(arrival, letter, b"%PDF")
+            outcome(room.post(arrival, letter, b"%PDF"))
         };
-        assert_eq!(post(1)?, Ok(()));
+        assert_eq!(post(1), Ok(()));
         let follow_up = Incoming {
             case_numbers: vec![arrival.short()],
             ..from(COURT)
         };
         deliver(&room, &follow_up);
         assert_eq!(delivery(&room, 1) == Delivery::Failed, is_denial);
-        assert_eq!(post(2)?.is_err(), is_denial);
+        assert_eq!(post(2).is_err(), is_denial);
     }
     Ok(())
 }
@@ -386,13 +439,13 @@ fn an_answer_that_waits_too_long_is_not_sent_and_shows_in_the_health() -> io::Re
     let data = tempfile::tempdir()?;
     let room = open(&data);
     let arrival = case(&room);
-    post_answer(&room, arrival, 1)?;
+    assert!(post_answer(&room, arrival, 1));
     assert!(exchange(&room, None, MONDAY.plus(CLERKS_PATIENCE)).is_none());
     assert!(delivery(&room, 1) == Delivery::Failed && !is_answered(&room));
     assert_eq!(kinds(&room), [ItemKind::Failure]);
     let fault = "mail: cases with an e-mail that was not sent: 1";
     assert_eq!(room.faults(Instant::now()), [fault]);
-    assert_eq!(room.sort(change(arrival), false)?, Ok(()));
+    sort(&room, arrival, false)?;
     assert!(room.faults(Instant::now()).is_empty());
 
     let faults = vec!["no sendmail".to_owned()];

@@ -7,72 +7,33 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::http::StatusCode;
-use bailiwick_casework::mail::messages::MessageState;
+use bailiwick_case::{Cases, Change, Effect, Event, RequestKey};
 use bailiwick_casework::mail::note::MailNote;
 use bailiwick_client::CallFailure;
 use bailiwick_client::intake::{Intake, find_request};
+use bailiwick_daemon::clock;
 use bailiwick_service::http::Problem;
 use bailiwick_types::{Digest, RequestState};
 
 use crate::Desk;
 use crate::access::attributed;
 use crate::arrivals::no_such_arrival;
-use crate::case::{Case, RequestKey};
-use crate::inbox::Inbox;
 
 /// The pause between two passes, and the longer one after a pass in which the vaults have failed.
 const PAUSE: Duration = Duration::from_secs(1);
 const PAUSE_AFTER_FAILURE: Duration = Duration::from_secs(10);
 
-impl Inbox {
-    /// Returns the note for each request that still needs its reply.
-    pub(super) fn mail_notes(&self) -> BTreeMap<RequestKey, MailNote> {
-        let open = self.collect(|id, case| {
-            let requests: Vec<RequestKey> = case.due_requests().collect();
-            (!requests.is_empty()).then_some((id, requests))
-        });
-        let unread: Vec<(Digest, Case)> =
-            self.select(|message| message.cases().any(|case| message.is_unread_reply(case)));
-        let mut notes = BTreeMap::new();
-        for (id, requests) in open {
-            let Some(case) = self.get(id) else {
-                continue;
-            };
-            let latest = case.mail.versions.corrections.last();
-            let order = latest.and_then(|latest| self.get(latest.change.message));
-            let note = MailNote {
-                case_number: id.0.first_chunk().copied(),
-                sender: order.as_ref().unwrap_or(&case).sender_check(&case),
-                has_unread: self.has_damaged_message(id)
-                    || unread.iter().any(|(_, message)| {
-                        message.is_unread_reply(id)
-                            && (message.is_from_authority_of(&case)
-                                || message.state_in(id, &case) == MessageState::Unread)
-                    }),
-                is_corrected: latest.is_some(),
-                is_unknown: false,
-            };
-            notes.extend(requests.into_iter().map(|request| (request, note)));
-        }
-        notes
-    }
-}
-
 impl Desk {
-    /// Stops the requests that a correction or a withdrawal of the case `id` has left without an order.
+    /// Stops the requests that a change of the case `id` has left without an order.
     pub(crate) async fn stop_requests(&self, id: Digest) -> Result<(), Problem> {
-        let case = self.inbox.get(id).ok_or_else(no_such_arrival)?;
+        let effects =
+            self.in_inbox(move |inbox| inbox.apply(Event::Case(id, Change::Tick), clock::now()));
         let mut outcome = Ok(());
-        for (request, change) in &case.mail.versions.to_stop {
-            let reason = if case.mail.versions.retyped.contains(&request.1) {
-                "the order was entered again with changes"
-            } else if case.mail.versions.is_replaced(request.1) {
-                "the authority has corrected the order"
-            } else {
-                "the authority has withdrawn the order"
-            };
-            let reason = attributed(reason, &change.by);
-            outcome = outcome.and(self.stop_request(id, *request, &reason).await);
+        for effect in effects.await? {
+            if let Effect::Stop(request, reason, change) = effect {
+                let reason = attributed(reason, &change.by);
+                outcome = outcome.and(self.stop_request(id, request, &reason).await);
+            }
         }
         outcome
     }
@@ -90,15 +51,7 @@ impl Desk {
             let intake = Intake::new(self.cluster.clone());
             intake.recall(jurisdiction, request, reason).await?;
         }
-        self.in_inbox(move |inbox| {
-            inbox.settle(key)?;
-            inbox.update(id, |case| {
-                let versions = &mut case.mail.versions;
-                versions.to_stop.retain(|(other, _)| *other != key);
-                versions.has_answered_request |= is_answered;
-            })
-        })
-        .await
+        self.change(id, Change::Stopped(key, is_answered)).await
     }
 
     /// Refuses to enter `files` from the arrival `id`, unless they are the present version of its order
@@ -145,10 +98,15 @@ pub(crate) async fn keep_informed(desk: Arc<Desk>) {
     // The note that the vaults have for each request, or `None` if that is not known. A new request has an empty one.
     let mut sent: BTreeMap<RequestKey, Option<MailNote>> = BTreeMap::new();
     if desk.config.mail.is_some() {
-        sent.extend(desk.inbox.mail_notes().into_keys().map(|key| (key, None)));
+        sent.extend(
+            desk.inbox
+                .look(Cases::mail_notes)
+                .into_keys()
+                .map(|key| (key, None)),
+        );
     }
     loop {
-        let notes = desk.inbox.mail_notes();
+        let notes = desk.inbox.look(Cases::mail_notes);
         sent.retain(|key, _| notes.contains_key(key));
         let mut silent = BTreeSet::new();
         for (key, note) in notes {

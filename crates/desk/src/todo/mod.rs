@@ -1,9 +1,9 @@
-//! The desk's HTTP handlers for the tasks of its cases. `bailiwick_casework::tasks` decides what those
+//! The desk's HTTP handlers for the tasks of its cases. `bailiwick_case::phase` decides what those
 //! are, and this module gathers the facts that it needs.
 //!
 //! ```text
 //! open_request   the facts about a request, from the queue or from the request itself
-//! standing       the facts about a case, and what a caller may see of them
+//! standing       the cases, as far as a caller may see them
 //! by_request     the same tasks in the form of `GET /v1/tasks`
 //! ```
 
@@ -17,6 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_api::cases::REQUESTS_AT_ONCE;
 use bailiwick_api::desk::{Nothing, OfArrival, OfRequest};
+use bailiwick_case::RequestKey;
 use bailiwick_casework::tasks::{CaseTasks, TodoList};
 use bailiwick_client::intake::{find_request, read_request};
 use bailiwick_daemon::clock;
@@ -27,7 +28,6 @@ use futures::future::join_all;
 
 use super::Desk;
 use super::arrivals::no_such_arrival;
-use super::case::RequestKey;
 
 pub(super) use open_request::OpenRequest;
 pub(super) use standing::Viewer;
@@ -167,5 +167,5 @@ pub(super) async fn of_request(desk: Call<Desk>, of: OfRequest) -> Result<CaseTa
     }
     let view = read_request(&desk.cluster, of.jurisdiction, of.request).await?;
     let request = desk.whole_request(&view);
-    Ok(desk.listing(&viewer, clock::now()).lone_case(&request))
+    Ok(desk.listing(&viewer, clock::now()).lone_case(&request).0)
 }

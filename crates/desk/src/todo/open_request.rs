@@ -3,6 +3,7 @@
 use bailiwick_api::desk::RequestDetail;
 use bailiwick_api::moment::Moment;
 use bailiwick_api::queue::QueueEntry;
+use bailiwick_case::RequestKey;
 use bailiwick_casework::review::views;
 use bailiwick_casework::tasks::RequestStanding;
 use bailiwick_client::CallFailure;
@@ -11,7 +12,6 @@ use bailiwick_envelope::case::RequestView;
 use bailiwick_types::{Jurisdiction, Name};
 
 use crate::Desk;
-use crate::case::RequestKey;
 
 /// The maximum number of one jurisdiction's queued requests that appear in the clerks' to-do list,
 /// most urgent first. The rights panel has a separate limit of the same size.

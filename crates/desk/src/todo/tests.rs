@@ -104,8 +104,8 @@ fn each_open_case_is_one_row_for_those_who_may_see_it() -> io::Result<()> {
     assert_eq!(rows(&inbox, &Viewer::DESK, &requests), expected);
 
     let member = Viewer {
-        as_clerk: Reach::NOWHERE,
         on_panel: Reach::EVERYWHERE,
+        ..Viewer::clerk(Reach::NOWHERE)
     };
     assert_eq!(
         rows(&inbox, &member, &requests),

@@ -1,9 +1,8 @@
 //! The desk's HTTP handlers for telling users that their records were disclosed. Clerks extend an
 //! order's secrecy and confirm its notice. The provider's backend fetches confirmed notices, and
-//! reports their delivery. The rules are in `case::notice`.
+//! reports their delivery. The rules are in `bailiwick_case::notice`.
 
 pub(super) mod restored;
-mod same_case;
 #[cfg(test)]
 mod tests;
 
@@ -16,6 +15,10 @@ use bailiwick_api::desk::{
     CancelExtension, ConfirmNotice, ExtendSecrecy, Nothing, NoticeCase, NoticeDelivery, NoticeText,
     OfArrival, OfRequest, OfUserNotice, RequestDetail, UserNotice, UserNotices,
 };
+use bailiwick_case::findings::{CasePart, Disclosure, Findings, Users};
+use bailiwick_case::lost::DisclosureCopy;
+use bailiwick_case::same_case::NOTICES_AT_ONCE;
+use bailiwick_case::{Case, Change, Refused};
 use bailiwick_casework::intake_notes::send_note;
 use bailiwick_casework::review::history::{self, Signers};
 use bailiwick_client::intake::find_request;
@@ -33,16 +36,16 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use super::Desk;
 use super::accounts::unusable_list;
 use super::arrivals::no_such_arrival;
-use super::case::Case;
+use super::inbox::problem;
 use super::office::title;
 use super::order_case::{covers, no_case};
-use crate::case::findings::{CasePart, Disclosure, Findings, Users};
-use crate::case::lost::DisclosureCopy;
-use crate::case::notice::{self, conflict, secret};
-use same_case::NOTICES_AT_ONCE;
 
 fn count(number: usize) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
+}
+
+fn conflict(field: &'static str, code: &'static str, reason: &'static str) -> Problem {
+    problem(Refused::conflict(field, code, reason))
 }
 
 fn vaults_not_told(reason: &str) -> Problem {
@@ -75,7 +78,7 @@ impl Desk {
 
     /// Reads a case's requests from the vaults, and stores what follows for its notice.
     async fn refresh_notice(&self, id: Digest) -> Result<(Findings, Users), Problem> {
-        let mut arrival = self.inbox.get(id).ok_or_else(no_such_arrival)?;
+        let arrival = self.inbox.get(id).ok_or_else(no_such_arrival)?;
         let mut parts = Vec::new();
         for entry in &arrival.entries {
             let view = find_request(&self.cluster, entry.jurisdiction, entry.request).await?;
@@ -116,25 +119,14 @@ impl Desk {
         }
         let now = clock::now();
         let mut findings = Findings::new(&parts, now);
-        findings.secret_until = findings.secret_until.max(self.inbox.extended_elsewhere(id));
+        let extended = self.inbox.look(|cases| cases.extended_elsewhere(id));
+        findings.secret_until = findings.secret_until.max(extended);
         let users = Users::new(&parts, |place| {
             Some(&self.custodies.get(&place)?.pseudonyms)
         });
-        let before = (arrival.findings().cloned(), arrival.closed_at);
-        arrival.note_findings(findings.clone(), now);
         let copies = DisclosureCopy::of_parts(&parts);
-        if arrival.notice.keep_copies(copies.clone())
-            || before != (Some(findings.clone()), arrival.closed_at)
-        {
-            let new = findings.clone();
-            self.in_inbox(move |inbox| {
-                inbox.update(id, |it| {
-                    it.notice.keep_copies(copies);
-                    it.note_findings(new, now);
-                })
-            })
+        self.change(id, Change::Reviewed(findings.clone(), copies))
             .await?;
-        }
         Ok((findings, users))
     }
 
@@ -181,7 +173,7 @@ impl Desk {
     /// does not answer does not keep the others from being told.
     async fn send_extension(&self, id: Digest) -> Result<(), Problem> {
         // A restored case may have missed a longer extension, which its own would replace.
-        if self.inbox.unchecked_since(id).is_some() {
+        if self.inbox.look(|cases| cases.unchecked_since(id)).is_some() {
             return Err(vaults_not_told(
                 "the desk has recorded the change, and tells the vaults once a clerk has checked \
                  the restored case",
@@ -189,9 +181,12 @@ impl Desk {
         }
         let _sending = self.sending_extension.lock().await;
         let mut is_complete = true;
-        let case = self.inbox.whole_case(id);
+        let case = self.inbox.look(|cases| cases.whole_case(id));
         for id in &case {
-            let until = self.inbox.extended_until(*id).unwrap_or_default();
+            let until = self
+                .inbox
+                .look(|cases| cases.extended_until(*id))
+                .unwrap_or_default();
             for entry in self.inbox.get(*id).map(|it| it.entries).unwrap_or_default() {
                 let sent =
                     match find_request(&self.cluster, entry.jurisdiction, entry.request).await {
@@ -236,16 +231,19 @@ impl Desk {
     /// Returns the end of a request's extended secrecy, unless that has passed.
     fn extension_of(&self, of: OfRequest) -> Option<Timestamp> {
         self.inbox
-            .entered_from(of.request)
-            .into_iter()
-            .filter_map(|id| self.inbox.extended_until(id))
-            .max()
+            .look(|cases| {
+                cases
+                    .entered_from(of.request)
+                    .filter_map(|id| cases.extended_until(id))
+                    .max()
+            })
             .filter(|end| clock::now() < *end)
     }
 
     /// Refuses to settle a request's notice during an extension, of which the vaults may not know yet.
     pub(super) fn check_not_extended(&self, of: OfRequest) -> Result<(), Problem> {
-        self.extension_of(of).map_or(Ok(()), |_| Err(secret()))
+        self.extension_of(of)
+            .map_or(Ok(()), |_| Err(problem(Refused::SECRET)))
     }
 
     /// Makes a request show its extended secrecy in place of what the vaults say about the notice.
@@ -307,7 +305,10 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<NoticeCas
         .map(Into::into);
     case.secret_until = arrival.secret_until().map(Into::into);
     case.extensions.clone_from(&record.extensions);
-    case.restored_from = desk.inbox.unchecked_since(asked.arrival).map(Into::into);
+    case.restored_from = desk
+        .inbox
+        .look(|cases| cases.unchecked_since(asked.arrival))
+        .map(Into::into);
     case.can_confirm = arrival.confirmable(now).is_ok() && case.restored_from.is_none();
     case.waiting = count(record.waiting().len());
     case.delivered = count(reported(Some(true)));
@@ -345,11 +346,7 @@ pub(super) async fn extend(
 ) -> Result<Nothing, Problem> {
     desk.own_case(&desk.caller, asked.arrival)?;
     let by = desk.caller.id.clone();
-    desk.try_update(asked.arrival, move |arrival| {
-        arrival.extend_secrecy(extension, by, clock::now())
-    })
-    .await?;
-    desk.in_inbox(move |inbox| inbox.reopen_same_case(asked.arrival))
+    desk.change(asked.arrival, Change::SecrecyExtended(extension, by))
         .await?;
     desk.send_extension(asked.arrival).await?;
     Ok(Nothing {})
@@ -362,11 +359,8 @@ pub(super) async fn cancel_extension(
 ) -> Result<Nothing, Problem> {
     desk.own_case(&desk.caller, asked.arrival)?;
     let by = desk.caller.id.clone();
-    desk.try_update(asked.arrival, move |arrival| {
-        arrival.cancel_extension(cancelled.extension as usize, by)
-    })
-    .await?;
-    desk.in_inbox(move |inbox| inbox.reopen_same_case(asked.arrival))
+    let place = cancelled.extension as usize;
+    desk.change(asked.arrival, Change::ExtensionCancelled(place, by))
         .await?;
     desk.send_extension(asked.arrival).await?;
     Ok(Nothing {})
@@ -399,16 +393,17 @@ pub(super) async fn confirm(
     desk.own_case(&desk.caller, id)?;
     let (findings, users) = desk.refresh_notice(id).await?;
     if sent.settle_lost {
-        desk.try_update(id, |arrival| arrival.settle_lost(clock::now()))
-            .await?;
+        desk.change(id, Change::LostSettled).await?;
         return Ok(Nothing {});
     }
     // Before this check, the list would reveal the accounts of a case that is still secret.
-    desk.own_case(&desk.caller, id)?.confirmable(clock::now())?;
-    if desk.inbox.unchecked_since(id).is_some() {
-        return Err(notice::unchecked());
+    desk.own_case(&desk.caller, id)?
+        .confirmable(clock::now())
+        .map_err(problem)?;
+    if desk.inbox.look(|cases| cases.unchecked_since(id)).is_some() {
+        return Err(problem(Refused::UNCHECKED));
     }
-    if desk.inbox.has_unread_reply(id) {
+    if desk.inbox.look(|cases| cases.has_unread_reply(id)) {
         let reason = "an e-mail about this case is unread, and may extend its secrecy";
         return Err(conflict("notice", "unread_reply", reason));
     }
@@ -428,20 +423,14 @@ pub(super) async fn confirm(
         return Err(Problem::input("list", "incomplete", reason));
     }
     let by = desk.caller.id.clone();
-    desk.try_update(id, move |arrival| {
-        if arrival.findings() != Some(&findings) {
-            let reason = "the case has changed in the meantime: read it again";
-            return Err(conflict("notice", "not_due", reason));
-        }
-        arrival.confirm_notice(id, users, by, clock::now())
-    })
-    .await?;
+    desk.change(id, Change::NoticeConfirmed(findings, users, by))
+        .await?;
     Ok(Nothing {})
 }
 
 /// The reply depends on no case other than those in it, so it reveals nothing about secret ones.
 pub(super) async fn fetch(desk: Call<Desk>, _: Nothing) -> Result<UserNotices, Problem> {
-    let confirmed = desk.inbox.offered(clock::now());
+    let confirmed = desk.inbox.look(|cases| cases.offered(clock::now()));
     let mut reply = UserNotices::default();
     reply.notices = confirmed
         .iter()
@@ -474,7 +463,7 @@ pub(super) async fn report(
         .collect(|id, arrival| arrival.notice.reports.contains_key(&notice).then_some(id))
         .pop()
         .ok_or_else(|| Problem::missing("notice", "the desk does not have it"))?;
-    desk.in_inbox(move |inbox| inbox.update(id, |it| it.note_delivery(notice, delivery.delivered)))
+    desk.change(id, Change::NoticeReported(notice, delivery.delivered))
         .await?;
     Ok(Nothing {})
 }

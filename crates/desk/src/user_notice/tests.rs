@@ -6,6 +6,11 @@ use std::sync::LazyLock;
 use std::time::Duration;
 
 use bailiwick_api::desk::{ExtendSecrecy, NoticeStage};
+use bailiwick_case::findings::{CasePart, Findings, Users};
+use bailiwick_case::lost::DisclosureCopy;
+use bailiwick_case::notice::{Addressee, NoticeRecord};
+use bailiwick_case::plan::EntryPlaces;
+use bailiwick_case::{Case, Cases, Change, Effect, EnteredOrder, Entry, Event, Refused, apply};
 use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::sha256;
@@ -16,9 +21,6 @@ use bailiwick_threshold::{DecapsulationKey, PseudonymKey, pseudonym};
 use bailiwick_types::{Category, Digest, RequestId, RequestState, Role, Timestamp};
 use serde_json::json;
 
-use crate::case::findings::{CasePart, Findings, Users};
-use crate::case::lost::DisclosureCopy;
-use crate::case::{Case, EnteredOrder};
 use crate::inbox::Inbox;
 
 const DAY: Duration = Duration::from_secs(86_400);
@@ -185,17 +187,78 @@ fn arrival() -> Case {
     serde_json::from_value(stored).expect("an arrival")
 }
 
-fn enter(arrival: &mut Case, today: u32) {
-    let entry = EnteredOrder {
-        jurisdiction: "DE".parse().expect("a state"),
-        request: RequestId([arrival.entries.len() as u8; 32]),
-        order: String::new(),
-        typed_subjects: String::new(),
-        findings: None,
-        files: Vec::new(),
+/// Returns an inbox that has only `arrival`.
+fn alone(arrival: &Case) -> Cases {
+    let mut cases = Cases::default();
+    cases.insert(ARRIVAL, arrival.clone());
+    cases
+}
+
+/// Applies an event to `arrival`.
+fn change(arrival: &mut Case, change: Change, now: Timestamp) -> Result<(), Refused> {
+    for effect in apply(&alone(arrival), Event::Case(ARRIVAL, change), now)? {
+        if let Effect::Save(_, saved) = effect {
+            *arrival = *saved;
+        }
+    }
+    Ok(())
+}
+
+fn entry(number: usize, order: String) -> Change {
+    let request = (
+        "DE".parse().expect("a state"),
+        RequestId([number as u8; 32]),
+    );
+    Change::Entered(Box::new(Entry {
+        request,
+        order: Some(EnteredOrder {
+            jurisdiction: request.0,
+            request: request.1,
+            order,
+            typed_subjects: String::new(),
+            findings: None,
+            files: Vec::new(),
+            is_search: false,
+        }),
+        corrections: 0,
         is_search: false,
-    };
-    arrival.note_entry(Some(entry), time(today));
+        is_signed: false,
+        clerk: None,
+        places: EntryPlaces::default(),
+    }))
+}
+
+fn enter(arrival: &mut Case, today: u32) {
+    let entered = entry(arrival.entries.len(), String::new());
+    change(arrival, entered, time(today)).expect("an entry");
+}
+
+/// Takes note of what the vaults have for a case.
+fn review(arrival: &mut Case, parts: &[CasePart<'_>], now: Timestamp) {
+    let reviewed = Change::Reviewed(Findings::new(parts, now), DisclosureCopy::of_parts(parts));
+    change(arrival, reviewed, now).expect("a review");
+}
+
+fn confirm(arrival: &mut Case, users: Users, clerk: &str, now: Timestamp) -> Result<(), Refused> {
+    let seen = arrival.findings().cloned().unwrap_or_default();
+    change(
+        arrival,
+        Change::NoticeConfirmed(seen, users, name(clerk)),
+        now,
+    )
+}
+
+/// Returns the users whom the backend may see.
+fn offered(arrival: &Case, now: Timestamp) -> Vec<Addressee> {
+    let confirmations = alone(arrival).offered(now).into_iter();
+    confirmations.flat_map(|it| it.waiting).collect()
+}
+
+fn has_expired(arrival: &Case, kept: Duration, now: Timestamp) -> bool {
+    let effects = apply(&alone(arrival), Event::Expired(kept), now).expect("no refusal");
+    effects
+        .iter()
+        .any(|effect| matches!(effect, Effect::Delete(_)))
 }
 
 impl History {
@@ -223,7 +286,7 @@ impl History {
             .map(|it| it.part(model.today))
             .collect();
         if !is_hourly || self.arrival.needs_findings(now) {
-            self.arrival.note_findings(Findings::new(&parts, now), now);
+            review(&mut self.arrival, &parts, now);
         }
         model.finished = model
             .is_done()
@@ -270,7 +333,11 @@ impl History {
                 let asked = ExtendSecrecy::new(time(until).into(), basis);
                 let is_valid = until > model.today;
                 for _ in 0..2 {
-                    let extended = arrival.extend_secrecy(asked.clone(), name(clerk), now);
+                    let extended = change(
+                        arrival,
+                        Change::SecrecyExtended(asked.clone(), name(clerk)),
+                        now,
+                    );
                     assert_eq!(extended.is_ok(), is_valid);
                 }
                 if is_valid {
@@ -281,7 +348,8 @@ impl History {
             18 => {
                 let place = self.dice.roll(model.extensions.len() + 1);
                 let extension = model.extensions.get_mut(place).filter(|it| it.1 != clerk);
-                let cancelled = arrival.cancel_extension(place, name(clerk));
+                let cancelled =
+                    change(arrival, Change::ExtensionCancelled(place, name(clerk)), now);
                 assert_eq!(cancelled.is_ok(), extension.is_some());
                 if let Some(extension) = extension {
                     extension.2 = false;
@@ -289,9 +357,7 @@ impl History {
             }
             19..=22 => {
                 let users = self.refresh(false);
-                let confirmed = self
-                    .arrival
-                    .confirm_notice(ARRIVAL, users, name(clerk), now);
+                let confirmed = confirm(&mut self.arrival, users, clerk, now);
                 let model = &mut self.model;
                 let is_allowed = model.may_tell() && !model.is_confirmed;
                 assert_eq!(confirmed.is_ok(), is_allowed, "confirming: {model:?}");
@@ -302,7 +368,8 @@ impl History {
             23 | 24 => {
                 let account = ACCOUNTS[self.dice.roll(3)];
                 if let Some(notice) = self.fetched.get(account) {
-                    arrival.note_delivery(*notice, self.dice.roll(4) > 0);
+                    let report = Change::NoticeReported(*notice, self.dice.roll(4) > 0);
+                    change(arrival, report, now).expect("a report");
                     model.reported.insert(account.to_owned());
                 }
             }
@@ -319,13 +386,13 @@ impl History {
         let model = &self.model;
         let now = time(model.today);
         let mut seen = BTreeSet::new();
-        for user in self.arrival.offered(now).iter().flat_map(|it| &it.waiting) {
+        for user in offered(&self.arrival, now) {
             let first = self.fetched.entry(user.account.clone());
             assert_eq!(*first.or_insert(user.notice), user.notice, "an id changed");
             assert!(seen.insert(user.account.clone()), "a notice is doubled");
         }
         assert_eq!(seen, model.visible(), "the backend sees: {model:?}");
-        let has_expired = self.arrival.has_expired(DAY * KEPT_DAYS, now);
+        let has_expired = has_expired(&self.arrival, DAY * KEPT_DAYS, now);
         let expected = model
             .finished
             .is_some_and(|day| day + KEPT_DAYS <= model.today);
@@ -381,9 +448,9 @@ fn view<'a>(part: &'a mut CasePart<'_>) -> &'a mut RequestView {
 fn stage(part: CasePart<'_>) -> NoticeStage {
     let mut arrival = arrival();
     enter(&mut arrival, 0);
-    arrival.note_findings(Findings::new(&[part], time(9)), time(9));
+    review(&mut arrival, &[part], time(9));
     let stage = arrival.notice_stage(time(9));
-    let confirmed = arrival.confirm_notice(ARRIVAL, Users::default(), name("mila"), time(9));
+    let confirmed = confirm(&mut arrival, Users::default(), "mila", time(9));
     assert_eq!(confirmed.is_ok(), stage == NoticeStage::Due);
     stage
 }
@@ -437,8 +504,8 @@ fn a_case_that_an_earlier_release_closed_is_kept_if_its_notice_is_owed() {
     enter(&mut arrival, 0);
     arrival.closed_at = Some(time(0));
     let now = time(99);
-    assert!(!arrival.has_expired(DAY, now) && arrival.needs_findings(now));
-    arrival.note_findings(Findings::new(&[answered()], now), now);
+    assert!(!has_expired(&arrival, DAY, now) && arrival.needs_findings(now));
+    review(&mut arrival, &[answered()], now);
     assert_eq!(arrival.closed_at, None);
 }
 
@@ -486,27 +553,40 @@ fn an_extension_stops_the_notices_of_the_cases_other_arrivals() -> std::io::Resu
         let order = json!({"authority": authority, "reference": reference}).to_string();
         let id = inbox.add(String::new(), time(0), &[order.clone().into_bytes()])?;
         let id = id.expect("room");
-        inbox.update(id, |arrival| {
-            enter(arrival, 0);
-            arrival.entries[0].order = order;
-            arrival.note_findings(Findings::new(&[answered()], time(1)), time(1));
-            let key = key();
-            let users = Users::new(&[answered()], |_| Some(&key));
-            let confirmed = arrival.confirm_notice(id, users, name("mila"), time(1));
-            confirmed.expect("it is due");
-        })?;
+        let (key, findings) = (key(), Findings::new(&[answered()], time(1)));
+        let users = Users::new(&[answered()], |_| Some(&key));
+        for change in [
+            entry(ids.len(), order),
+            Change::Reviewed(findings.clone(), Vec::new()),
+            Change::NoticeConfirmed(findings, users, name("mila")),
+        ] {
+            inbox.change(id, change, time(1))?;
+        }
         ids.push(id);
     }
-    assert_eq!(inbox.offered(time(1)).len(), 4);
-    inbox.update(ids[0], |arrival| {
-        let asked = ExtendSecrecy::new(time(5).into(), "a decision".to_owned());
-        let extended = arrival.extend_secrecy(asked, name("mila"), time(1));
-        extended.expect("it is valid");
-    })?;
-    let elsewhere: Vec<_> = ids.iter().map(|id| inbox.extended_elsewhere(*id)).collect();
+    let offered = |day| inbox.look(|cases| cases.offered(time(day)).len());
+    assert_eq!(offered(1), 4);
+    let unaware = inbox.get(ids[1]).expect("a case");
+    let asked = ExtendSecrecy::new(time(5).into(), "a decision".to_owned());
+    inbox.change(
+        ids[0],
+        Change::SecrecyExtended(asked, name("mila")),
+        time(1),
+    )?;
+    assert_eq!(offered(5), 2, "it needs a confirmation");
+
+    // The desk may crash before it has saved the second arrival.
+    inbox.update(ids[1], |arrival| *arrival = unaware)?;
+    let elsewhere: Vec<_> = ids
+        .iter()
+        .map(|id| inbox.look(|cases| cases.extended_elsewhere(*id)))
+        .collect();
     assert_eq!(elsewhere, [None, Some(time(5)), None, None]);
-    assert_eq!(inbox.offered(time(1)).len(), 2);
-    let ends: Vec<_> = ids.iter().map(|id| inbox.extended_until(*id)).collect();
+    assert_eq!(offered(1), 2);
+    let ends: Vec<_> = ids
+        .iter()
+        .map(|id| inbox.look(|cases| cases.extended_until(*id)))
+        .collect();
     assert_eq!(ends, [Some(time(5)), Some(time(5)), None, None]);
 
     // An e-mail about one copy of the order may extend the secrecy of both.
@@ -515,11 +595,11 @@ fn an_extension_stops_the_notices_of_the_cases_other_arrivals() -> std::io::Resu
         arrival.mail.is_aside = true;
         arrival.mail.reply_to = Some(ids[1]);
     })?;
-    let unread: Vec<_> = ids.iter().map(|id| inbox.has_unread_reply(*id)).collect();
+    let unread: Vec<_> = ids
+        .iter()
+        .map(|id| inbox.look(|cases| cases.has_unread_reply(*id)))
+        .collect();
     assert_eq!(unread, [true, true, false, false]);
-
-    inbox.reopen_same_case(ids[0])?;
-    assert_eq!(inbox.offered(time(5)).len(), 2, "it needs a confirmation");
     Ok(())
 }
 
@@ -531,7 +611,7 @@ fn no_user_gets_the_text_of_another_order() {
         let mut arrival = arrival();
         enter(&mut arrival, 0);
         enter(&mut arrival, 0);
-        arrival.note_findings(Findings::new(&[answered(), second], time(1)), time(1));
+        review(&mut arrival, &[answered(), second], time(1));
         assert_eq!(arrival.confirmable(time(1)).is_ok(), is_allowed);
     }
 }
@@ -541,8 +621,7 @@ fn refresh(arrival: &mut Case, current: CasePart<'_>, today: u32) -> Users {
     let now = time(today);
     let mut parts = arrival.notice.lost_parts(VIEWS["ada"].id, &current, now);
     parts.push(current);
-    arrival.notice.keep_copies(DisclosureCopy::of_parts(&parts));
-    arrival.note_findings(Findings::new(&parts, now), now);
+    review(arrival, &parts, now);
     *arrival = serde_json::from_slice(&serde_json::to_vec(arrival).expect("JSON")).expect("a case");
     let key = key();
     Users::new(&parts, |_| Some(&key))
@@ -571,20 +650,22 @@ fn a_lost_disclosure_stays_secret_and_is_then_told_and_settled() {
         let mut arrival = arrival();
         enter(&mut arrival, 0);
         refresh(&mut arrival, request.part(1), 1);
-        arrival.notice.reopen();
+        // Only the copies outlive the findings.
+        let copies = std::mem::take(&mut arrival.notice.copies);
+        arrival.notice = NoticeRecord::default();
+        arrival.notice.copies = copies;
         refresh(&mut arrival, restored(), 4);
         assert_eq!(arrival.notice_stage(time(4)), NoticeStage::Secret);
-        assert!(arrival.settle_lost(time(4)).is_err());
+        assert!(change(&mut arrival, Change::LostSettled, time(4)).is_err());
 
         let users = refresh(&mut arrival, restored(), 5);
         assert_eq!(arrival.notice_stage(time(5)), NoticeStage::Due);
-        arrival
-            .confirm_notice(ARRIVAL, users, name("mila"), time(5))
-            .expect("it is due");
-        let user = arrival.offered(time(5)).expect("a notice").waiting[0].clone();
+        confirm(&mut arrival, users, "mila", time(5)).expect("it is due");
+        let user = offered(&arrival, time(5)).remove(0);
         assert_eq!(user.account, "ada");
-        arrival.note_delivery(user.notice, true);
-        arrival.settle_lost(time(5)).expect("the user was told");
+        let report = Change::NoticeReported(user.notice, true);
+        change(&mut arrival, report, time(5)).expect("a report");
+        change(&mut arrival, Change::LostSettled, time(5)).expect("the user was told");
         refresh(&mut arrival, restored(), 6);
         assert_eq!(arrival.notice_stage(time(6)), NoticeStage::Settled);
         assert_eq!(arrival.closed_at, Some(time(5)));
@@ -598,6 +679,6 @@ fn a_disclosure_that_the_vaults_have_needs_a_signed_statement() {
     for day in [1, 2] {
         refresh(&mut arrival, answered(), day);
         assert_eq!(arrival.notice_stage(time(day)), NoticeStage::Due);
-        assert!(arrival.settle_lost(time(day)).is_err());
+        assert!(change(&mut arrival, Change::LostSettled, time(day)).is_err());
     }
 }

@@ -3,19 +3,18 @@
 mod changes;
 
 use bailiwick_api::desk::TypedField;
-use bailiwick_casework::mail::changes::ChangeStatement;
+use bailiwick_case::plan::EntryPlaces;
+use bailiwick_case::{Cases, Decision, Entry};
+use bailiwick_casework::mail::changes::{ChangeStatement, Content};
 use bailiwick_casework::mail::messages::FilingAction::{
     self, Correct, Discard, Dismiss, FurtherOrder, Move, NewOrder, Read, Restore, Withdraw,
 };
 use bailiwick_casework::mail::messages::MessageState::{self, Suggested, Unread, Unsorted};
-use bailiwick_casework::mail::messages::SenderCheck;
+use bailiwick_casework::mail::messages::{Conversation, SenderCheck};
 use bailiwick_casework::mail::service::words;
 use bailiwick_intake::superseded;
 
 use super::*;
-use crate::access::Reach;
-use crate::case::filing::FilingError;
-use crate::mail::messages::Decision;
 
 const STRANGER: &str = "stranger@example.org";
 const DAY: Duration = Duration::from_secs(24 * 3600);
@@ -32,14 +31,42 @@ fn file(
     action: FilingAction,
     message: Digest,
     case: Digest,
-) -> Result<(), FilingError> {
+) -> Result<(), String> {
     let decision = Decision {
         action,
-        change: change(message),
+        by: name("mila"),
         case: Some(case),
         due: Some(MONDAY.plus(DAY * 10)),
+        superseded: Vec::new(),
     };
-    room.file(decision).expect("a disk")
+    outcome(room.file(message, decision, MONDAY))
+}
+
+fn state(room: &Mailroom, message: Digest, statement: ChangeStatement) {
+    let stated = Change::Stated(statement, name("mila"));
+    assert_eq!(outcome(room.inbox.change(message, stated, MONDAY)), Ok(()));
+}
+
+fn read_as(room: &Mailroom, message: Digest, content: Content) {
+    state(room, message, ChangeStatement::Read { content });
+}
+
+fn page(room: &Mailroom, id: Digest) -> Conversation {
+    let page = room.inbox.look(|cases| cases.conversation(id, |_| true));
+    page.expect("an arrival")
+}
+
+/// Returns the e-mails that must be compared with the order of `case`.
+fn later(room: &Mailroom, case: Digest) -> Vec<Digest> {
+    page(room, case).later.iter().map(|mail| mail.id).collect()
+}
+
+fn is_held(room: &Mailroom, case: Digest) -> bool {
+    room.inbox.look(|cases| cases.is_held_by_mail(case))
+}
+
+fn has_unread(room: &Mailroom, case: Digest) -> bool {
+    room.inbox.look(|cases| cases.has_unread_message(case))
 }
 
 fn stored(room: &Mailroom, id: Digest) -> Case {
@@ -47,7 +74,7 @@ fn stored(room: &Mailroom, id: Digest) -> Case {
 }
 
 fn states(room: &Mailroom, case: Digest) -> Vec<MessageState> {
-    let conversation = room.inbox.conversation(case).expect("a case");
+    let conversation = page(room, case);
     conversation
         .messages
         .iter()
@@ -56,31 +83,56 @@ fn states(room: &Mailroom, case: Digest) -> Vec<MessageState> {
 }
 
 fn own_state(room: &Mailroom, id: Digest) -> MessageState {
-    room.inbox.conversation(id).expect("an arrival").own.state
+    page(room, id).own.state
+}
+
+fn entry(request: RequestKey, order: Option<String>) -> Entry {
+    Entry {
+        request,
+        order: order.map(|order| EnteredOrder {
+            jurisdiction: request.0,
+            request: request.1,
+            order,
+            typed_subjects: String::new(),
+            findings: None,
+            files: Vec::new(),
+            is_search: false,
+        }),
+        corrections: 0,
+        is_search: false,
+        is_signed: false,
+        clerk: None,
+        places: EntryPlaces::default(),
+    }
+}
+
+fn record(room: &Mailroom, case: Digest, entry: Entry) {
+    let entered = Change::Entered(Box::new(entry));
+    room.inbox.change(case, entered, MONDAY).expect("a disk");
 }
 
 /// Enters `request` for `authority` from the version of `case` that had `corrections` corrections.
 fn enter(room: &Mailroom, case: Digest, corrections: usize, request: RequestKey, authority: &str) {
-    let entry = EnteredOrder {
-        jurisdiction: request.0,
-        request: request.1,
-        order: format!(r#"{{"authority": "{authority}", "reference": "26/0808"}}"#),
-        typed_subjects: String::new(),
-        findings: None,
-        files: Vec::new(),
-        is_search: false,
-    };
-    let entered = room.inbox.update(case, |case| {
-        case.mail.versions.note_entry(corrections, Some(request));
-        case.note_entry(Some(entry), MONDAY);
-    });
-    entered
-        .and_then(|()| room.inbox.note_due(request))
-        .expect("a disk");
+    let order = format!(r#"{{"authority": "{authority}", "reference": "26/0808"}}"#);
+    record(
+        room,
+        case,
+        Entry {
+            corrections,
+            ..entry(request, Some(order))
+        },
+    );
+}
+
+/// Delivers an e-mail of the court that a clerk reads as a new order.
+fn new_order(room: &Mailroom) -> Digest {
+    let case = deliver(room, &from(COURT));
+    read_as(room, case, Content::NewOrder);
+    case
 }
 
 fn entered_case(room: &Mailroom) -> Digest {
-    let case = deliver(room, &from(COURT));
+    let case = new_order(room);
     send_all(room);
     enter(room, case, 0, request(), "tribunal-paris");
     case
@@ -119,9 +171,13 @@ fn only_verified_mail_of_the_cases_authority_joins_it() -> io::Result<()> {
             sent.iter()
                 .all(|sent| sent.subject.ends_with(message.short().as_str()))
         );
-        let is_told = room.inbox.mail_notes().values().any(|note| note.has_unread);
+        let is_told = room
+            .inbox
+            .look(Cases::mail_notes)
+            .values()
+            .any(|note| note.has_unread);
         assert_eq!(is_told, state == Unread);
-        assert!(!post_answer(&room, case, 1)?);
+        assert!(!post_answer(&room, case, 1));
         assert_eq!(file(&room, Dismiss, message, case), Ok(()));
         assert_eq!(
             (states(&room, case), own_state(&room, message)),
@@ -129,32 +185,33 @@ fn only_verified_mail_of_the_cases_authority_joins_it() -> io::Result<()> {
         );
         assert_eq!(
             file(&room, Read, message, case),
-            Err(FilingError::NotInCase)
+            refused(Refused::NOT_IN_CASE)
         );
         assert_eq!(file(&room, Discard, message, message), Ok(()));
         compare(&room, message, &[]);
     }
-    assert!(post_answer(&room, case, 1)?);
+    assert!(post_answer(&room, case, 1));
     Ok(())
 }
 
-/// Returns the open cases that the page of an e-mail lists.
-fn listed(room: &Mailroom, message: Digest) -> Vec<Digest> {
-    let cases = room.inbox.earlier_cases(message, &Reach::EVERYWHERE);
-    let open = cases.iter().filter(|case| case.is_open);
-    open.map(|case| case.id).collect()
+/// Says which of the `shown` cases an e-mail changes.
+fn compare_with(
+    room: &Mailroom,
+    message: Digest,
+    shown: &[Digest],
+    changed: &[Digest],
+) -> Result<(), String> {
+    let (shown, changed) = (shown.to_vec(), changed.to_vec());
+    outcome(
+        room.inbox
+            .change(message, Change::Compared { shown, changed }, MONDAY),
+    )
 }
 
-/// Marks the `changed` cases on the page of an e-mail, and confirms that it changes no others.
+/// Marks the cases that an e-mail changes, and confirms that it changes no others.
 fn compare(room: &Mailroom, message: Digest, changed: &[Digest]) {
-    let compared = room.compare(
-        message,
-        &listed(room, message),
-        changed,
-        &Reach::EVERYWHERE,
-        MONDAY,
-    );
-    assert_eq!(compared.expect("a disk"), Ok(()));
+    let all = room.inbox.collect(|id, _| Some(id));
+    assert_eq!(compare_with(room, message, &all, changed), Ok(()));
 }
 
 fn enter_another(room: &Mailroom, case: Digest, number: u8) {
@@ -164,11 +221,8 @@ fn enter_another(room: &Mailroom, case: Digest, number: u8) {
 
 /// Returns two entered cases of the court, neither of which holds the other back.
 fn two_cases(room: &Mailroom) -> [Digest; 2] {
-    let cases = [entered_case(room), deliver(room, &from(COURT))];
+    let cases = [entered_case(room), new_order(room)];
     enter_another(room, cases[1], 8);
-    for case in cases {
-        compare(room, case, &[]);
-    }
     cases
 }
 
@@ -195,23 +249,22 @@ fn a_statement_about_one_order_releases_no_other_and_hides_no_new_one() -> io::R
             is_authenticated: false,
             ..from(COURT)
         };
-        changes::state(&room, deliver(&room, &earlier), ChangeStatement::No);
+        state(&room, deliver(&room, &earlier), ChangeStatement::No);
         for mail in [forged, from(STRANGER)] {
             deliver(&room, &mail);
         }
-        assert!(post_answer(&room, case, 1)?);
+        assert!(post_answer(&room, case, 1));
 
         let message = deliver(&room, &from(COURT));
         assert_eq!(file(&room, action, message, other), Ok(()));
         let is_listed = !matches!(action, Move | Discard);
         assert_eq!(stored(&room, message).is_waiting(), is_listed, "{action:?}");
-        room.inbox.forget_closed(DAY, MONDAY.plus(DAY * 2))?;
+        expire(&room, DAY, MONDAY.plus(DAY * 2))?;
         let room = open(&data);
         send_all(&room);
         assert_eq!(delivery(&room, 1), Delivery::Waiting, "{action:?}");
-        assert!(!post_answer(&room, case, 2)?);
-        let later = room.inbox.conversation(case).expect("a case").later;
-        assert!(matches!(&later[..], [only] if only.id == message));
+        assert!(!post_answer(&room, case, 2));
+        assert_eq!(later(&room, case), [message]);
 
         compare(&room, message, &[]);
         send_all(&room);
@@ -226,25 +279,17 @@ fn an_entered_order_can_also_correct_one_case_and_withdraw_another() -> io::Resu
     let data = tempfile::tempdir()?;
     let room = open(&data);
     let cases = two_cases(&room);
-    assert!(post_answer(&room, cases[0], 1)?);
+    assert!(post_answer(&room, cases[0], 1));
     let message = deliver(&room, &from(COURT));
     enter_another(&room, message, 9);
-    assert!(cases.iter().all(|case| room.inbox.is_held_by_mail(*case)));
-    assert!(
-        room.inbox
-            .earlier_cases(message, &Reach::NOWHERE)
-            .is_empty()
-    );
-    let own = room.compare(message, &[], &[message], &Reach::EVERYWHERE, MONDAY)?;
-    assert_eq!(own, Err(FilingError::NoCase));
+    assert!(cases.iter().all(|case| is_held(&room, *case)));
+    let own = compare_with(&room, message, &[], &[message]);
+    assert_eq!(own, refused(Refused::NO_CASE));
 
     compare(&room, message, &cases);
     assert_eq!(delivery(&room, 1), Delivery::Failed);
     // A colleague's form does not undo the marks.
-    assert_eq!(
-        room.compare(message, &cases, &[], &Reach::EVERYWHERE, MONDAY)?,
-        Ok(())
-    );
+    assert_eq!(compare_with(&room, message, &cases, &[]), Ok(()));
     for (case, action) in cases.into_iter().zip([Correct, Withdraw]) {
         assert_eq!(states(&room, case), [Unread]);
         assert_eq!(file(&room, action, message, case), Ok(()));
@@ -255,34 +300,23 @@ fn an_entered_order_can_also_correct_one_case_and_withdraw_another() -> io::Resu
 }
 
 #[test]
-fn a_comparison_covers_only_the_open_cases_that_the_clerk_has_seen() -> io::Result<()> {
+fn a_comparison_covers_only_the_entered_orders_that_the_clerk_has_seen() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);
     let answered = entered_case(&room);
-    room.inbox.settle(request())?;
+    room.inbox.change_part(request(), PartChange::Settled)?;
     let fax = room.inbox.add(String::new(), MONDAY, &[b"fax".to_vec()])?;
     let fax = fax.expect("room");
     let message = deliver(&room, &from(COURT));
-    assert!(listed(&room, message).is_empty() && room.inbox.is_held_by_mail(answered));
-    // A clerk of another jurisdiction does not see the case.
-    assert_eq!(
-        room.compare(message, &[], &[], &Reach::NOWHERE, MONDAY)?,
-        Ok(())
-    );
-    assert!(open(&data).inbox.is_held_by_mail(answered));
-    assert_eq!(
-        room.inbox.earlier_cases(message, &Reach::EVERYWHERE).len(),
-        1
-    );
+    assert_eq!(compare_with(&room, message, &[fax], &[]), Ok(()));
+    assert!(is_held(&open(&data), answered));
     compare(&room, message, &[]);
-    assert!(!room.inbox.is_held_by_mail(answered));
+    assert!(!is_held(&room, answered));
 
-    // The answer bounces, and the fax turns out to be the same court's.
-    room.inbox.note_due(request())?;
+    // The fax turns out to be the same court's.
     enter_another(&room, fax, 8);
-    compare(&room, answered, &[]);
-    let holds = || [answered, fax].map(|case| room.inbox.is_held_by_mail(case));
-    assert_eq!(holds(), [true; 2]);
+    let holds = || [answered, fax].map(|case| is_held(&room, case));
+    assert_eq!(holds(), [false, true]);
     compare(&room, message, &[]);
     assert_eq!(holds(), [false; 2]);
     Ok(())
@@ -300,7 +334,10 @@ fn a_reply_to_a_correction_holds_the_corrected_case_back() -> io::Result<()> {
         assert_eq!(file(&room, action, correction, case), Ok(()));
         let after = deliver(&room, &about(&[correction], STRANGER));
         for reply in [before, after] {
-            assert!(stored(&room, reply).is_unread_reply(case), "{action:?}");
+            assert!(
+                stored(&room, reply).unread_in().contains(&case),
+                "{action:?}"
+            );
         }
     }
     Ok(())
@@ -322,10 +359,10 @@ fn the_withdrawal_of_a_correction_holds_the_corrected_case_back() -> io::Result<
             assert_eq!(file(&room, action, message, target), Ok(()));
         }
         let further = deliver(&room, &about(&[reply], STRANGER));
-        assert!(stored(&room, further).is_unread_reply(case));
-        assert!(stored(&room, reply).is_unread_reply(case));
+        assert!(stored(&room, further).unread_in().contains(&case));
+        assert!(stored(&room, reply).unread_in().contains(&case));
         assert_eq!(file(&room, Move, correction, case), Ok(()));
-        assert!(stored(&room, reply).is_unread_reply(case));
+        assert!(stored(&room, reply).unread_in().contains(&case));
     }
     Ok(())
 }
@@ -338,15 +375,15 @@ fn a_message_that_leaves_its_case_unread_still_holds_it_back() -> io::Result<()>
         let [case, other] = two_cases(&room);
         let message = deliver(&room, &about(&[case], STRANGER));
         assert_eq!(file(&room, action, message, other), Ok(()));
-        assert!(room.inbox.is_held_by_mail(case), "{action:?}");
+        assert!(is_held(&room, case), "{action:?}");
         assert_eq!(file(&room, Dismiss, message, case), Ok(()));
-        assert!(!room.inbox.is_held_by_mail(case));
+        assert!(!is_held(&room, case));
     }
     Ok(())
 }
 
 #[test]
-fn an_e_mail_without_a_stored_comparison_holds_only_what_it_held_before() -> io::Result<()> {
+fn an_e_mail_without_a_stored_reading_holds_only_what_it_held_before() -> io::Result<()> {
     for state in ["waiting", "explained", "closed", "entered", "dismissed"] {
         let data = tempfile::tempdir()?;
         let room = open(&data);
@@ -356,7 +393,7 @@ fn an_e_mail_without_a_stored_comparison_holds_only_what_it_held_before() -> io:
             enter_another(&room, message, 8);
         }
         let mut old = stored(&room, message);
-        old.mail.comparison = None;
+        old.mail.reading = None;
         old.mail.is_explained = state == "explained";
         old.closed_at = (state == "closed").then_some(MONDAY);
         old.mail
@@ -366,15 +403,13 @@ fn an_e_mail_without_a_stored_comparison_holds_only_what_it_held_before() -> io:
             .write(message, "case", &serde_json::to_vec(&old)?)?;
 
         let room = open(&data);
-        assert_eq!(
-            room.inbox.is_held_by_mail(case),
-            state == "waiting",
-            "{state}"
-        );
+        assert_eq!(is_held(&room, case), state == "waiting", "{state}");
         enter_another(&room, message, 8);
-        assert_eq!(open(&data).inbox.is_held_by_mail(case), state == "waiting");
-        room.inbox.update(message, Case::waive_comparison)?;
-        assert!(!room.inbox.is_held_by_mail(case));
+        assert_eq!(is_held(&open(&data), case), state == "waiting");
+        // A desk without a console has no clerk who could read it.
+        room.inbox.set_unattended(true);
+        enter_another(&room, message, 9);
+        assert!(!is_held(&room, case));
     }
     Ok(())
 }
@@ -384,40 +419,77 @@ fn later_mail_holds_a_copy_of_an_answer_only_until_its_receipt_is_confirmed() ->
     let data = tempfile::tempdir()?;
     let room = open(&data);
     let case = entered_case(&room);
-    assert!(post_answer(&room, case, 1)?);
+    assert!(post_answer(&room, case, 1));
     send_all(&room);
     deliver(&room, &from(COURT));
     let (_, mut copy) = room.find_dispatch(Dispatch::has_result).expect("an answer");
     copy.mail.id = Digest([2; 32]);
     copy.mail.delivery = Delivery::Waiting;
     copy.completes.clear();
-    assert!(room.post(case, copy.clone(), b"PK")?.is_err());
+    assert!(outcome(room.post(case, copy.clone(), b"PK")).is_err());
 
     room.advance(case, Digest([1; 32]), Delivery::Confirmed, MONDAY)?;
-    assert!(!post_answer(&room, case, 3)?, "a new answer still waits");
-    assert!(room.post(case, copy.clone(), b"PK")?.is_ok());
+    assert!(!post_answer(&room, case, 3), "a new answer still waits");
+    assert!(outcome(room.post(case, copy.clone(), b"PK")).is_ok());
     send_all(&room);
     assert_eq!(delivery(&room, 2), Delivery::Sent);
 
     let unanswered = (request().0, RequestId([8; 32]));
     enter(&room, case, 0, unanswered, "tribunal-paris");
-    assert!(room.is_held_back(case, &copy));
+    assert!(room.inbox.look(|cases| cases.is_held_back(case, &copy)));
     Ok(())
 }
 
 #[test]
-fn an_emergency_shows_later_mail_and_waits_only_for_mail_that_matches_it() -> io::Result<()> {
+fn an_emergency_waits_for_all_mail_that_came_after_it_was_issued() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let case = new_order(&room);
+    let order = include_str!("../../../../../config/order.json").replace("routine", "emergency");
+    let issued_at = bailiwick_policy::Order::parse(&order)
+        .expect("an order")
+        .issued_at;
+    record(&room, case, entry(request(), Some(order)));
+    let deliver_at = |received_at| {
+        deliver(
+            &room,
+            &Incoming {
+                received_at,
+                ..from(COURT)
+            },
+        )
+    };
+    let old = deliver_at(issued_at.minus(DAY));
+    assert!(page(&room, case).is_emergency && post_answer(&room, case, 1));
+
+    let overtaking = deliver_at(MONDAY.minus(DAY));
+    assert_eq!(later(&room, case), [overtaking]);
+    assert!(!post_answer(&room, case, 2));
+    read_as(&room, old, Content::Change);
+    assert_eq!(later(&room, case), [old, overtaking]);
+    Ok(())
+}
+
+#[test]
+fn a_servers_report_goes_into_the_history_only_if_it_answers_the_desks_e_mail() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);
     let case = entered_case(&room);
-    room.inbox.update(case, |case| {
-        case.entries[0].order = r#"{"priority": "emergency"}"#.to_owned();
-    })?;
-    deliver(&room, &from(COURT));
-    let shown = room.inbox.conversation(case).expect("a case");
-    assert!(shown.is_emergency && shown.later.len() == 1 && post_answer(&room, case, 1)?);
-    deliver(&room, &about(&[case], COURT));
-    assert!(!post_answer(&room, case, 2)?);
+    assert!(post_answer(&room, case, 1));
+    let report = |references| Incoming {
+        is_report: true,
+        is_automatic: true,
+        is_authenticated: false,
+        references,
+        ..about(&[case], "mailer-daemon@example.org")
+    };
+    let delay = deliver(&room, &report(vec![Digest([1; 32])]));
+    assert_eq!(states(&open(&data), case), [MessageState::Read]);
+    assert!(!stored(&room, delay).is_open_mail() && kinds(&room).is_empty());
+    assert!(!is_held(&room, case) && delivery(&room, 1) == Delivery::Waiting);
+
+    deliver(&room, &report(Vec::new()));
+    assert!(is_held(&room, case));
     Ok(())
 }
 
@@ -426,16 +498,16 @@ fn an_automatic_reply_holds_nothing_back_unless_a_clerk_moves_it_in() -> io::Res
     let data = tempfile::tempdir()?;
     let room = open(&data);
     let case = entered_case(&room);
-    assert!(post_answer(&room, case, 1)?);
+    assert!(post_answer(&room, case, 1));
     let [_, unmatched] = [about(&[case], COURT), from(COURT)].map(|mut mail| {
         mail.is_auto_reply = true;
         deliver(&room, &mail)
     });
     send_all(&room);
-    assert!(is_answered(&room) && !room.inbox.is_held_by_mail(case));
+    assert!(is_answered(&room) && !is_held(&room, case));
     assert_eq!(kinds(&room), [ItemKind::Reply]);
     assert_eq!(file(&room, Move, unmatched, case), Ok(()));
-    assert!(room.inbox.is_held_by_mail(case));
+    assert!(is_held(&room, case));
     Ok(())
 }
 
@@ -448,19 +520,18 @@ fn one_e_mail_starts_several_cases_and_its_follow_up_holds_them_all() -> io::Res
     let second = room.start_further_case(first)?.expect("room");
     assert_eq!(
         room.start_further_case(first)?,
-        Ok(second),
+        Some(second),
         "a second click"
     );
     assert_eq!(send_all(&room).len(), 1, "one acknowledgement");
 
     let room = open(&data);
-    let own = room.inbox.conversation(second).expect("a case").own;
+    let own = page(&room, second).own;
     assert!(own.sender == SenderCheck::Verified && own.at == MONDAY && own.id != first);
     let original = stored(&room, first).files[0];
     assert_eq!(sha256(&room.inbox.file(second, &original)?), original);
     enter(&room, second, 0, request(), "tribunal-paris");
-    room.link_later_mail(second, MONDAY)?;
-    assert!(stored(&room, first).is_waiting() && !room.inbox.is_held_by_mail(second));
+    assert!(stored(&room, first).is_waiting() && !is_held(&room, second));
 
     let follow_up = deliver(&room, &about(&[first], COURT));
     assert_eq!(stored(&room, follow_up).unread_in(), [first, second]);
@@ -486,19 +557,19 @@ fn an_e_mail_with_only_the_authoritys_reference_holds_the_case_back() -> io::Res
         };
         deliver(&room, &forged);
         deliver(&room, &with_reference(STRANGER));
-        assert!(states(&room, case).is_empty() && post_answer(&room, case, 1)?);
+        assert!(states(&room, case).is_empty() && post_answer(&room, case, 1));
 
         let message = deliver(&room, &with_reference(COURT));
         assert_eq!(states(&open(&data), case), [Suggested]);
         assert_eq!(delivery(&room, 1), Delivery::Failed);
-        assert!(!post_answer(&room, case, 2)? && stored(&room, message).is_waiting());
-        assert!(room.inbox.mail_notes()[&request()].has_unread);
+        assert!(!post_answer(&room, case, 2) && stored(&room, message).is_waiting());
+        assert!(room.inbox.look(Cases::mail_notes)[&request()].has_unread);
 
         assert_eq!(file(&room, action, message, case), Ok(()));
-        assert!(stored(&room, message).is_waiting() && !room.inbox.is_held_by_mail(case));
+        assert!(stored(&room, message).is_waiting() && !is_held(&room, case));
         assert_eq!(file(&room, Move, message, case), Ok(()));
         assert!(!stored(&room, message).is_waiting());
-        assert_eq!(room.inbox.is_held_by_mail(case), action == Dismiss);
+        assert_eq!(is_held(&room, case), action == Dismiss);
     }
     Ok(())
 }
@@ -522,7 +593,7 @@ fn an_e_mail_with_an_open_orders_reference_gets_no_second_number() -> io::Result
         assert!(sent.len() == 1 && sent[0].subject == "Votre message");
         assert!(!sent[0].text.contains(message.short().as_str()));
         assert_eq!(states(&room, case), [Suggested]);
-        let own = room.inbox.conversation(message).expect("an arrival");
+        let own = page(&room, message);
         assert_eq!(own.unread_in, [case]);
     }
     Ok(())
@@ -563,37 +634,32 @@ fn a_damaged_message_holds_its_case_back_unless_it_was_read() -> io::Result<()> 
         std::fs::write(data.path().join(format!("inbox/{message}/case")), "damage")?;
 
         let room = open(&data);
-        assert_eq!(post_answer(&room, case, 1)?, is_read);
-        assert_eq!(room.inbox.has_unread_message(case), !is_read);
-        let shown = room.inbox.conversation(case).expect("a case");
+        assert_eq!(post_answer(&room, case, 1), is_read);
+        assert_eq!(has_unread(&room, case), !is_read);
+        let shown = page(&room, case);
         assert_eq!(shown.has_damaged_message, !is_read);
-        assert!(post_answer(&room, other, 2)?);
+        assert!(post_answer(&room, other, 2));
 
         // The backup has the message from before it was linked.
         room.inbox
-            .add_missing(message, &Case::default(), |_| None)?;
-        assert_eq!(open(&data).inbox.has_unread_message(case), !is_read);
+            .add_missing(message, &Case::default(), MONDAY, |_| None)?;
+        assert_eq!(has_unread(&open(&data), case), !is_read);
     }
     Ok(())
 }
 
 #[test]
-fn entering_a_reference_finds_the_e_mails_that_have_named_it_since() -> io::Result<()> {
+fn an_order_waits_for_the_e_mails_that_came_before_it_was_entered() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);
     let [case, correction] = [(); 2].map(|()| deliver(&room, &with_reference(COURT)));
-    deliver(&room, &from(COURT));
     enter(&room, case, 0, request(), "tribunal-paris");
-    for _ in 0..2 {
-        room.link_later_mail(case, MONDAY)?;
-    }
-    assert_eq!(states(&room, case), [Suggested]);
-    assert_eq!(stored(&room, correction).cases().count(), 1);
+    assert!(is_held(&room, case) && later(&room, case) == [correction]);
 
     // A further request of the case does not undo a dismissal.
     assert_eq!(file(&room, Dismiss, correction, case), Ok(()));
-    room.link_later_mail(case, MONDAY)?;
-    assert!(states(&room, case).is_empty());
+    enter_another(&room, case, 8);
+    assert!(!is_held(&room, case));
     Ok(())
 }
 
@@ -609,9 +675,9 @@ fn an_e_mail_about_two_cases_is_read_for_each() -> io::Result<()> {
         assert_eq!(states(&room, case), [Unread]);
     }
     for (number, case) in (1..).zip(cases) {
-        assert!(!post_answer(&room, case, number)?);
+        assert!(!post_answer(&room, case, number));
         assert_eq!(file(&room, Read, message, case), Ok(()));
-        assert!(post_answer(&room, case, number)?);
+        assert!(post_answer(&room, case, number));
     }
     Ok(())
 }
@@ -627,17 +693,21 @@ fn a_follow_up_stays_with_the_message_that_it_is_about() -> io::Result<()> {
     assert_eq!(states(&room, case), [Unread; 2]);
     assert_eq!(file(&room, NewOrder, second_order, case), Ok(()));
     assert!(stored(&room, second_order).is_waiting());
-    assert!(stored(&room, correction).is_unread_reply(second_order));
+    assert!(
+        stored(&room, correction)
+            .unread_in()
+            .contains(&second_order)
+    );
 
     let third_order = deliver(&room, &from(COURT));
     assert_eq!(file(&room, Move, second_order, third_order), Ok(()));
     assert_eq!(states(&room, third_order), [Unread; 2]);
     for (message, target, error) in [
-        (case, third_order, FilingError::Entered),
-        (third_order, third_order, FilingError::OwnCase),
-        (third_order, second_order, FilingError::NoCase),
+        (case, third_order, Refused::ENTERED),
+        (third_order, third_order, Refused::OWN_CASE),
+        (third_order, second_order, Refused::NO_CASE),
     ] {
-        assert_eq!(file(&room, Move, message, target), Err(error));
+        assert_eq!(file(&room, Move, message, target), refused(error));
     }
     Ok(())
 }
@@ -648,12 +718,9 @@ fn an_e_mail_about_a_second_copy_holds_back_the_first() -> io::Result<()> {
     let room = open(&data);
     let case = entered_case(&room);
     let copy = deliver(&room, &from(COURT));
-    room.inbox.update(copy, |copy| {
-        copy.mail.requests.insert(request().1);
-        copy.note_entry(None, MONDAY);
-    })?;
+    record(&room, copy, entry(request(), None));
     compare(&room, copy, &[]);
-    assert!(post_answer(&room, case, 1)?);
+    assert!(post_answer(&room, case, 1));
     deliver(&room, &about(&[copy], COURT));
     assert_eq!(
         (states(&room, case), states(&room, copy)),
@@ -673,7 +740,7 @@ fn a_discard_can_be_undone() -> io::Result<()> {
     assert_eq!(file(&open(&data), Restore, message, message), Ok(()));
     assert_eq!(own_state(&open(&data), message), Unsorted);
     let case = entered_case(&room);
-    assert_eq!(file(&room, Discard, case, case), Err(FilingError::Entered));
+    assert_eq!(file(&room, Discard, case, case), refused(Refused::ENTERED));
     Ok(())
 }
 
@@ -728,7 +795,10 @@ fn a_correction_replaces_the_order_in_its_case() -> io::Result<()> {
         "an emergency"
     );
     assert_eq!(room.inbox.measure(Case::is_waiting).0, 1);
-    assert_eq!(file(&room, Dismiss, message, case), Err(FilingError::InUse));
+    assert_eq!(
+        file(&room, Dismiss, message, case),
+        refused(Refused::IN_USE)
+    );
 
     // A colleague was still entering the old version.
     let [late, new] = [8, 9].map(|number| (request().0, RequestId([number; 32])));
@@ -738,8 +808,8 @@ fn a_correction_replaces_the_order_in_its_case() -> io::Result<()> {
     let entered = stored(&room, case);
     assert!(!entered.is_waiting() && entered.entries.len() == 3);
     assert_eq!(to_stop(&entered), [request(), late]);
-    assert!(!post_answer(&room, case, 1)?, "it answers the old version");
-    let notes = Vec::from_iter(room.inbox.mail_notes());
+    assert!(!post_answer(&room, case, 1), "it answers the old version");
+    let notes = Vec::from_iter(room.inbox.look(Cases::mail_notes));
     assert!(matches!(notes[..], [(key, note)]
         if key == new && note.is_corrected && note.sender == SenderCheck::OtherAuthority));
     assert!(
@@ -756,10 +826,10 @@ fn a_withdrawal_stops_a_case_until_a_clerk_corrects_it() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);
     let case = entered_case(&room);
-    assert!(post_answer(&room, case, 1)?);
+    assert!(post_answer(&room, case, 1));
     assert_eq!(file(&room, Withdraw, case, case), Ok(()));
     assert_eq!(delivery(&room, 1), Delivery::Failed);
-    assert!(!post_answer(&room, case, 2)?);
+    assert!(!post_answer(&room, case, 2));
     assert_eq!(to_stop(&stored(&room, case)), [request()]);
 
     let waiting = deliver(&room, &from(COURT));
@@ -775,7 +845,7 @@ fn a_withdrawal_stops_a_case_until_a_clerk_corrects_it() -> io::Result<()> {
 fn a_failed_lookup_is_retried_and_any_other_result_stays() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);
-    let sender = |case| room.inbox.conversation(case).expect("a case").own.sender;
+    let sender = |case| page(&room, case).own.sender;
     let unchecked = |address| Incoming {
         is_authenticated: false,
         has_failed_lookup: true,
@@ -807,7 +877,7 @@ fn a_failed_lookup_is_retried_and_any_other_result_stays() -> io::Result<()> {
     enter(&room, case, 0, request(), "tribunal-paris");
     assert_ne!(deliver(&room, &again(&forged)), case);
     assert_eq!(
-        room.inbox.mail_notes()[&request()].sender,
+        room.inbox.look(Cases::mail_notes)[&request()].sender,
         SenderCheck::Unverified
     );
     // Earlier releases have only the title.
@@ -828,19 +898,12 @@ fn entering_a_changed_order_replaces_the_requests_for_its_earlier_text() {
     let typed = r#""user-7", "+33612345678""#;
     let [search, records] = [1, 2].map(|byte| (request().0, RequestId([byte; 32])));
     for (key, is_search) in [(search, true), (records, false)] {
-        let entry = EnteredOrder {
-            jurisdiction: key.0,
-            request: key.1,
-            order: text(typed),
-            typed_subjects: String::new(),
-            findings: None,
-            files: Vec::new(),
+        let mut entry = Entry {
             is_search,
+            ..entry(key, Some(text(typed)))
         };
-        let entered = room
-            .inbox
-            .update(case, |case| case.note_entry(Some(entry), MONDAY));
-        entered.expect("a disk");
+        entry.order.as_mut().expect("an order").is_search = is_search;
+        record(&room, case, entry);
     }
     let other_account = order(r#""user-1", "+33612345678""#);
     let other_number = order(r#""user-7", "+33612345679""#);
@@ -861,18 +924,20 @@ fn entering_a_changed_order_replaces_the_requests_for_its_earlier_text() {
     let mut signed = before.clone();
     signed.mail.versions.signed.extend([search.1, records.1]);
     assert_eq!(signed.outdated_by(&second, false, false), []);
-    let warnings = serde_json::json!(signed.entry_warnings(&second));
-    assert_eq!(warnings[0]["code"], "shares_case");
-    assert!(before.entry_warnings(&order(typed)).is_empty());
+    assert!(signed.has_other_order(&second) && !before.has_other_order(&order(typed)));
+    assert!(before.mail.versions.retyped.is_empty());
 
     for _ in 0..2 {
-        room.retype(&outdated, &change(case), None).expect("a disk");
+        let retyped = Change::Retyped {
+            outdated: outdated.clone(),
+            by: name("mila"),
+            only_in: None,
+        };
+        room.inbox.change(case, retyped, MONDAY).expect("a disk");
     }
     let after = stored(&room, case);
     assert_eq!(to_stop(&after), [records]);
-    let warnings = serde_json::json!(after.entry_warnings(&other_account));
-    assert_eq!(warnings[0]["code"], "replaces_request");
-    assert!(warnings.to_string().contains(&records.1.to_string()));
+    assert!(after.mail.versions.retyped.iter().eq([&records.1]));
     assert!(
         after
             .current_entries()

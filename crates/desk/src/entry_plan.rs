@@ -1,0 +1,420 @@
+//! The desk's HTTP handlers that enter all requests of an order in one call. The plan is saved first, so
+//! the desk finishes an interrupted entry by itself. `bailiwick_case` says what is to be sent next.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::time::{Duration, Instant};
+
+use axum::http::StatusCode;
+use bailiwick_api::desk::{Nothing, OfArrival};
+use bailiwick_case::plan::Step;
+use bailiwick_case::{Change, Effect, Event, kept_call, planned_call};
+use bailiwick_casework::entry_plan::{EntryPlan, MAX_PERIODS, Period, PlannedRequest};
+use bailiwick_casework::tasks::{Duty, request_tasks};
+use bailiwick_client::intake::{find_request, list_requests};
+use bailiwick_daemon::{clock, files};
+use bailiwick_envelope::sha256;
+use bailiwick_service::access::{AccessRole, Service, forbidden};
+use bailiwick_service::http::{Call, Problem};
+use bailiwick_types::{Digest, Identity, Jurisdiction, Name, RequestId};
+use futures::future::join_all;
+use tokio::sync::OwnedMutexGuard;
+
+use super::Desk;
+use super::entering::{EnterIn, Preparation};
+use super::entry_reply::{EntryOutcome, EntryOutcomes, EntryReply, read_order};
+use super::found::enter_people;
+use super::preservations::own_case;
+
+/// The pause before an unfinished plan is tried again. It doubles after each failure, up to the longest.
+const PAUSE: Duration = Duration::from_secs(10);
+const LONGEST_PAUSE: Duration = Duration::from_secs(600);
+/// How far the clocks of the desk and the vaults may differ, and how late a call may reach the vaults.
+const SLACK: Duration = Duration::from_secs(120);
+/// The number of requests that are listed at a time.
+const PAGE: u32 = 1000;
+
+/// Lets only one task at a time work on a case's plan.
+#[derive(Default)]
+pub(super) struct Turns(Mutex<BTreeMap<Digest, Weak<tokio::sync::Mutex<()>>>>);
+
+impl Turns {
+    fn of(&self, id: Digest) -> Arc<tokio::sync::Mutex<()>> {
+        let mut turns = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        turns.retain(|_, turn| turn.strong_count() > 0);
+        let turn = turns.get(&id).and_then(Weak::upgrade).unwrap_or_default();
+        turns.insert(id, Arc::downgrade(&turn));
+        turn
+    }
+
+    async fn wait_for(&self, id: Digest) -> OwnedMutexGuard<()> {
+        self.of(id).lock_owned().await
+    }
+}
+
+fn needs_one_body() -> Problem {
+    Problem::input(
+        "requests",
+        "malformed",
+        "each needs either `request` or `found`",
+    )
+}
+
+pub(super) async fn enter(
+    desk: Call<Desk>,
+    of: OfArrival,
+    plan: EntryPlan,
+) -> Result<EntryOutcomes, Problem> {
+    let (id, caller, clerk) = (of.arrival, &*desk.caller, plan.clerk.as_ref());
+    let places: BTreeSet<Jurisdiction> =
+        plan.requests.iter().map(|call| call.jurisdiction).collect();
+    if places.is_empty() || places.len() < plan.requests.len() {
+        let reason = "expected at least one, and at most one for each jurisdiction";
+        return Err(Problem::input("requests", "length", reason));
+    }
+    let mut steps = Vec::new();
+    for call in &plan.requests {
+        steps.push(desk.step(call, caller, clerk)?);
+    }
+    if steps.iter().any(|step| step.order != steps[0].order) {
+        return Err(Problem::input(
+            "requests",
+            "other_order",
+            "they are not all for the same order",
+        ));
+    }
+    let _turn = desk.turns.wait_for(id).await;
+    // Nothing is entered if one of several requests would be refused.
+    for only in [Preparation::Check, Preparation::Announce]
+        .into_iter()
+        .filter(|_| steps.len() > 1)
+    {
+        for (step, call) in steps.iter().zip(&plan.requests) {
+            desk.service()
+                .make_call(id, step, call.clone(), Some(only))
+                .await?;
+        }
+    }
+    desk.save_calls(id, &steps, plan.requests).await?;
+    desk.change(id, Change::Planned(steps)).await?;
+    desk.service().go_on(id).await
+}
+
+/// Enters the requests whose transcription is unsigned again, in the caller's name.
+pub(super) async fn take_over(
+    desk: Call<Desk>,
+    of: OfArrival,
+    _: Nothing,
+) -> Result<EntryOutcomes, Problem> {
+    let (id, caller) = (of.arrival, &*desk.caller);
+    let _turn = desk.turns.wait_for(id).await;
+    let case = own_case(&desk, id)?;
+    let (mut unsigned, mut calls, mut steps) = (Vec::new(), Vec::new(), Vec::new());
+    for (place, request) in case.due_requests().collect::<Vec<_>>() {
+        let view = find_request(&desk.cluster, place, request).await?;
+        let is_unsigned = view
+            .filter(|view| view.request.entered_by != caller.id)
+            .is_some_and(|view| {
+                let tasks = request_tasks(&desk.open_request(&view).standing, clock::now());
+                tasks.iter().any(|task| task.duty == Duty::Transcription)
+            });
+        if !is_unsigned {
+            continue;
+        }
+        if !desk.can_transcribe(place, &caller.id) {
+            return Err(forbidden(
+                "the trust file does not let you sign this order's transcription",
+            ));
+        }
+        unsigned.push((place, request));
+        // Earlier releases kept no calls, so the clerk then enters the order from its form.
+        if let Some(call) = desk.read_call(id, kept_call(request)).await? {
+            steps.push(desk.step(&call, caller, None)?);
+            calls.push(call);
+        }
+    }
+    desk.save_calls(id, &steps, calls).await?;
+    let by = caller.id.clone();
+    desk.change(
+        id,
+        Change::TakenOver {
+            unsigned,
+            by,
+            steps,
+        },
+    )
+    .await?;
+    desk.service().go_on(id).await
+}
+
+impl Desk {
+    /// The desk may send a request long after the call, so this is checked each time.
+    fn check_may_enter(&self, caller: &Identity, place: Jurisdiction) -> Result<(), Problem> {
+        let roles = self.roles(caller, Some(place))?;
+        if roles.contains(&AccessRole::Clerk) || roles.contains(&AccessRole::Program) {
+            return Ok(());
+        }
+        Err(forbidden("you are not a clerk in this jurisdiction"))
+    }
+
+    fn step(
+        &self,
+        call: &PlannedRequest,
+        by: &Identity,
+        clerk: Option<&Name>,
+    ) -> Result<Step, Problem> {
+        self.check_may_enter(by, call.jurisdiction)?;
+        let ask = call.ask().ok_or_else(needs_one_body)?;
+        let (order, _) = read_order(&ask.package)?;
+        let divide = |count| {
+            let period = Period::of(&order, ask, &self.policies.get(&order.forum)?.policy)?;
+            period.divide(count)
+        };
+        let reason =
+            "expected 1 to 12, for a request with a period that is long enough to be divided so";
+        let periods = match call.periods {
+            Some(count) => {
+                divide(count).ok_or_else(|| Problem::input("periods", "range", reason))?
+            }
+            None => Vec::new(),
+        };
+        Ok(Step {
+            jurisdiction: call.jurisdiction,
+            is_search: ask.search == Some(true),
+            call: sha256(&serde_json::to_vec(call).map_err(|_| needs_one_body())?),
+            order: sha256(ask.package.order.as_bytes()),
+            reference: order.reference,
+            by: by.clone(),
+            clerk: clerk.cloned(),
+            at: clock::now(),
+            periods,
+            halvings: call.periods.map_or(0, |count| MAX_PERIODS - count),
+            cancelled: None,
+        })
+    }
+
+    async fn save_calls(
+        &self,
+        id: Digest,
+        steps: &[Step],
+        calls: Vec<PlannedRequest>,
+    ) -> Result<(), Problem> {
+        let names: Vec<String> = steps.iter().map(|step| planned_call(step.call)).collect();
+        self.in_inbox(move |inbox| {
+            let mut files = names.iter().zip(calls);
+            files.try_for_each(|(name, call)| inbox.write(id, name, &serde_json::to_vec(&call)?))
+        })
+        .await
+    }
+
+    async fn read_call(&self, id: Digest, name: String) -> Result<Option<PlannedRequest>, Problem> {
+        self.in_inbox(move |inbox| {
+            let json = files::optional(inbox.read(id, &name))?;
+            Ok(json.map(|json| serde_json::from_slice(&json)).transpose()?)
+        })
+        .await
+    }
+
+    /// Does what the call for a single request does, so both give the same request.
+    async fn make_call(
+        self: &Arc<Self>,
+        id: Digest,
+        step: &Step,
+        call: PlannedRequest,
+        only: Option<Preparation>,
+    ) -> Result<EntryReply, Problem> {
+        self.check_may_enter(&step.by, step.jurisdiction)?;
+        let place = EnterIn {
+            jurisdiction: step.jurisdiction,
+            arrival: Some(id),
+            only,
+            clerk: step.clerk.clone(),
+        };
+        match (call.request, call.found) {
+            (Some(ask), None) => Box::pin(self.enter_request(&step.by, &place, ask)).await,
+            (None, Some(ask)) => Box::pin(enter_people(self, &step.by, &place, ask)).await,
+            _ => Err(needs_one_body()),
+        }
+    }
+
+    /// Carries out the plan of the case `id`, until only those jurisdictions remain that have just failed.
+    /// The caller must have its turn.
+    async fn go_on(self: &Arc<Self>, id: Digest) -> Result<EntryOutcomes, Problem> {
+        let (mut requests, mut silent) = (Vec::new(), BTreeSet::new());
+        loop {
+            // A jurisdiction that has yet to stop a request gets no new one.
+            let _ = self.stop_requests(id).await;
+            let tick = Event::Case(id, Change::Tick);
+            let mut sending = Vec::new();
+            let mut has_traced = false;
+            for effect in self
+                .in_inbox(move |inbox| inbox.apply(tick, clock::now()))
+                .await?
+            {
+                match effect {
+                    Effect::Submit(step) if !silent.contains(&step.jurisdiction) => {
+                        sending.push(self.send_step(id, step))
+                    }
+                    Effect::Trace(step) if !silent.contains(&step.jurisdiction) => {
+                        has_traced = true;
+                        silent.extend(
+                            self.trace(id, &step)
+                                .await
+                                .is_err()
+                                .then_some(step.jurisdiction),
+                        );
+                    }
+                    _ => {}
+                }
+            }
+            if sending.is_empty() && !has_traced {
+                break;
+            }
+            for outcome in join_all(sending).await {
+                let outcome = outcome?;
+                silent.extend(
+                    outcome
+                        .iter()
+                        .filter(|it| it.is_pending())
+                        .map(|it| it.jurisdiction),
+                );
+                requests.extend(outcome);
+            }
+        }
+        let case = self.inbox.get(id);
+        for step in case.iter().flat_map(|case| case.planned()) {
+            if !requests
+                .iter()
+                .any(|it| it.is_pending() && it.jurisdiction == step.jurisdiction)
+            {
+                let reason = "the vaults have yet to stop an earlier request: the desk enters this one when they have";
+                let problem = Problem::new(
+                    StatusCode::SERVICE_UNAVAILABLE,
+                    "call",
+                    "unavailable",
+                    reason,
+                );
+                requests.push(EntryOutcome::new(step, Err(problem)));
+            }
+        }
+        Ok(EntryOutcomes { requests })
+    }
+
+    /// Sends the next request of a step. Returns nothing if its period has been halved instead.
+    async fn send_step(
+        self: &Arc<Self>,
+        id: Digest,
+        step: Step,
+    ) -> Result<Option<EntryOutcome>, Problem> {
+        let period = step.periods.first().copied();
+        let reply = match self.read_call(id, planned_call(step.call)).await? {
+            Some(mut call) => {
+                period.into_iter().for_each(|period| call.narrow(period));
+                self.make_call(id, &step, call, None).await
+            }
+            None => Err(Problem::missing(
+                "arrival",
+                "the planned call is lost: enter the order again",
+            )),
+        };
+        let outcome = EntryOutcome::new(&step, reply);
+        if outcome.is_pending() {
+            return Ok(Some(outcome));
+        }
+        let is_too_large = outcome.is_too_large();
+        let is_halved = is_too_large && step.halves().is_some();
+        self.change(
+            id,
+            Change::Submitted {
+                call: step.call,
+                period,
+                is_too_large,
+            },
+        )
+        .await?;
+        Ok((!is_halved).then_some(outcome))
+    }
+
+    /// Reports the requests that a cancelled step may have created. The reference is compared here, because
+    /// the jurisdiction may never have got it.
+    async fn trace(&self, id: Digest, step: &Step) -> Result<(), Problem> {
+        let until = step
+            .cancelled
+            .as_ref()
+            .map_or(step.at, |change| change.at)
+            .plus(SLACK);
+        let (place, mut after, mut found) = (step.jurisdiction, None, Vec::<RequestId>::new());
+        loop {
+            let page = list_requests(&self.cluster, place, after, PAGE, false).await?;
+            after = page.requests.last().map(|listed| listed.id);
+            for listed in page
+                .requests
+                .iter()
+                .filter(|it| it.reference == step.reference && !it.state.is_end())
+            {
+                let view = find_request(&self.cluster, place, listed.id).await?;
+                let is_own = view.is_some_and(|view| {
+                    let by = &view.request.entered_by;
+                    (*by == step.by.id || Some(by) == step.clerk.as_ref())
+                        && view.logged_at.plus(SLACK) >= step.at
+                        && view.logged_at <= until
+                });
+                found.extend(is_own.then_some(listed.id));
+            }
+            if !page.more || after.is_none() {
+                return self.change(id, Change::Traced(step.call, found)).await;
+            }
+        }
+    }
+
+    /// Goes on with a plan for whose outcome nobody waits. A refused request then counts as missing, which
+    /// gives the clerks a task.
+    async fn resume(self: &Arc<Self>, id: Digest) -> Result<(), Problem> {
+        let Ok(_turn) = self.turns.of(id).try_lock_owned() else {
+            return Ok(());
+        };
+        for outcome in self
+            .go_on(id)
+            .await?
+            .requests
+            .iter()
+            .filter(|it| it.is_refused())
+        {
+            let is_withdrawn = self
+                .inbox
+                .get(id)
+                .is_none_or(|case| case.mail.versions.is_withdrawn());
+            if !is_withdrawn {
+                self.change(
+                    id,
+                    Change::Announced(outcome.jurisdiction, outcome.is_search),
+                )
+                .await?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Finishes the interrupted entries, for as long as the desk runs.
+pub(super) async fn keep_entering(desk: Arc<Desk>) {
+    // The time of each plan's next attempt, and the pause before it.
+    let mut attempts: BTreeMap<Digest, (Instant, Duration)> = BTreeMap::new();
+    loop {
+        let planned = desk
+            .inbox
+            .collect(|id, case| (!case.plan.is_empty()).then_some(id));
+        attempts.retain(|id, _| planned.binary_search(id).is_ok());
+        for id in planned {
+            let (at, pause) = attempts.entry(id).or_insert((Instant::now(), PAUSE / 2));
+            if *at <= Instant::now() {
+                if let Err(problem) = desk.resume(id).await {
+                    tracing::warn!(?problem, "cannot go on with an entry");
+                }
+                *pause = LONGEST_PAUSE.min(*pause * 2);
+                *at = Instant::now() + *pause;
+            }
+        }
+        tokio::time::sleep(PAUSE).await;
+    }
+}
