@@ -76,7 +76,7 @@ impl Part {
     }
 
     /// Records that the reply has not reached the authority after all.
-    pub(crate) fn note_bounce(&mut self) {
+    pub fn note_bounce(&mut self) {
         self.is_due = true;
         self.sent = None;
         if let Some(facts) = &mut self.facts {

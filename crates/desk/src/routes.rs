@@ -13,8 +13,28 @@ use super::{
     requests, signers, todo, user_notice, yearly_report,
 };
 
+type Routes = Vec<Route<Arc<Desk>>>;
+
 /// Returns all of the desk's routes.
-pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
+pub(super) fn routes() -> Routes {
+    let groups = [
+        searching,
+        arriving,
+        whole_orders,
+        notices,
+        correspondence,
+        checking,
+        entering,
+        deciding,
+        office_work,
+        preserving,
+        reporting,
+        registering,
+    ];
+    groups.iter().flat_map(|group| group()).collect()
+}
+
+fn searching() -> Routes {
     vec![
         get(
             "/v1/queue",
@@ -46,6 +66,11 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "List the other requests that the call-back for this one can cover.",
             call_backs::plan,
         ),
+    ]
+}
+
+fn arriving() -> Routes {
+    vec![
         post(
             "/v1/arrivals",
             "addArrival",
@@ -95,6 +120,11 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "Give the case of an arrival to a clerk, or leave it to any clerk.",
             assignments::hand_over,
         ),
+    ]
+}
+
+fn whole_orders() -> Routes {
+    vec![
         post(
             "/v1/arrivals/{arrival}/entry",
             "enterOrder",
@@ -149,6 +179,11 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "Leave jurisdictions out of an order's answer on purpose, and repeat the failed look-ups in the others.",
             super::missing_parts::settle,
         ),
+    ]
+}
+
+fn notices() -> Routes {
+    vec![
         get(
             "/v1/arrivals/{arrival}/notice",
             "readNotice",
@@ -191,6 +226,11 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "Report that a notice was delivered, or never can be. It then leaves the list.",
             user_notice::report,
         ),
+    ]
+}
+
+fn correspondence() -> Routes {
+    vec![
         get(
             "/v1/arrivals/{arrival}/messages",
             "readMessages",
@@ -263,6 +303,11 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "Record that the authority has been told what is preserved.",
             super::preservations::confirm,
         ),
+    ]
+}
+
+fn checking() -> Routes {
+    vec![
         get(
             "/v1/register",
             "listRegister",
@@ -305,6 +350,11 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "Read a policy.",
             orders::policy,
         ),
+    ]
+}
+
+fn entering() -> Routes {
+    vec![
         get(
             "/v1/requests/{jurisdiction}",
             "listRequests",
@@ -347,6 +397,11 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "Check a request without entering it, or announce it with `only=announce`.",
             orders::prepare,
         ),
+    ]
+}
+
+fn deciding() -> Routes {
+    vec![
         get(
             "/v1/requests/{jurisdiction}/{request}",
             "readRequest",
@@ -383,6 +438,11 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "Hand in a decision that a person of the rights panel signed on their own device.",
             requests::decide_panel,
         ),
+    ]
+}
+
+fn office_work() -> Routes {
+    vec![
         get(
             "/v1/office",
             "readOffice",
@@ -437,6 +497,11 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "Record that the answer or the refusal was sent. The request then leaves the list of tasks.",
             office::mark_sent,
         ),
+    ]
+}
+
+fn preserving() -> Routes {
+    vec![
         get(
             "/v1/holds/{jurisdiction}",
             "listHolds",
@@ -485,6 +550,11 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "Read a preservation with the requests about its accounts.",
             holds::read_case,
         ),
+    ]
+}
+
+fn reporting() -> Routes {
+    vec![
         get(
             "/v1/pending",
             "listPending",
@@ -527,6 +597,11 @@ pub(super) fn routes() -> Vec<Route<Arc<Desk>>> {
             "Build a year's sheet on member states' orders, for the Digital Services Act.",
             yearly_report::build,
         ),
+    ]
+}
+
+fn registering() -> Routes {
+    vec![
         get(
             "/v1/register/{jurisdiction}",
             "readRegister",

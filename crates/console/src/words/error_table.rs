@@ -82,6 +82,13 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
         ("needs_time_of_issue", _) => CODE_NEEDS_TIME_OF_ISSUE,
         ("later_address", _) => CODE_LATER_ADDRESS,
         ("upgrade_first", "last_address") => CODE_LAST_ADDRESS_TOO_OLD,
+        _ => return for_request(code, last_part),
+    })
+}
+
+/// Goes on with the errors about the state of a request, and about who may decide on it.
+fn for_request(code: &str, field: &str) -> Option<Text> {
+    Some(match (code, field) {
         ("request-policy" | "request-no-policy", _) => CODE_REQUEST_POLICY,
         (
             "request-too-many-open"
@@ -145,6 +152,13 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
             _,
         ) => CODE_DECISION_SIGNATURE,
         ("authenticity", "signature" | "by") => CODE_AUTHENTICITY_SIGNATURE,
+        _ => return for_other(code, field),
+    })
+}
+
+/// Goes on with the errors about statements, holds, the register and the servers.
+fn for_other(code: &str, field: &str) -> Option<Text> {
+    Some(match (code, field) {
         ("decision-no-order" | "case-no-order", _) => CODE_DECISION_NO_ORDER,
         ("case-validation" | "case-validator", _) => CODE_CASE_VALIDATION,
         ("case-not-notified", _) => CODE_CASE_NOT_NOTIFIED,

@@ -269,10 +269,7 @@ impl Mailroom {
             mail.mail.is_untrusted && (mail.is_waiting() || mail.is_unsorted() || is_kept)
         };
         let is_spare = |mail: &Case| {
-            mail.mail.is_untrusted
-                && mail.is_discarded()
-                && !mail.is_open_mail()
-                && mail.cases().next().is_none()
+            mail.mail.is_untrusted && mail.may_be_evicted() && mail.cases().next().is_none()
         };
         let (count, open_bytes) = self.inbox.measure(is_open);
         if count >= MAX_UNTRUSTED || !fits(open_bytes) {

@@ -339,7 +339,7 @@ fn a_discarded_e_mail_is_not_deleted_for_room_while_it_can_hold_an_order_back() 
     let message = room.unsorted()[0].arrival;
     sort(&room, message, false)?;
     assert_eq!(room.discarded().len(), 1);
-    assert!(!store("junk@example.org", 2) && room.inbox.has(message));
+    assert!(!store("junk@example.org", 2) && room.inbox.get(message).is_some());
     Ok(())
 }
 

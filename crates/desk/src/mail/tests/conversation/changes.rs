@@ -174,7 +174,7 @@ fn a_change_stays_until_it_is_explained_or_two_clerks_give_it_up() -> io::Result
     assert_eq!(state_as(&room, "noah", message, GiveUp), Ok(()));
     assert!(!stored(&room, message).is_open_mail());
     expire(&room, DAY, MONDAY.plus(DAY * 9))?;
-    assert!(!room.inbox.has(message));
+    assert!(room.inbox.get(message).is_none());
     Ok(())
 }
 
