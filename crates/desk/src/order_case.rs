@@ -6,7 +6,7 @@ use bailiwick_answer::Language;
 use bailiwick_answer::order::Outline;
 use bailiwick_api::cases::{OfOrderCase, OrderCase, OrderPart, SearchToNote};
 use bailiwick_api::desk::{Nothing, OfArrival, OfRequest, RequestDetail};
-use bailiwick_case::{Case, Change};
+use bailiwick_case::{Case, Change, Seen, phase};
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::found::FoundFile;
 use bailiwick_casework::gate::Notes;
@@ -146,13 +146,25 @@ impl Desk {
 
     /// Returns what the case `id` knows beyond its requests, which are among `views`.
     pub(super) fn notes(&self, id: Digest, case: &Case, views: &[RequestView]) -> Notes {
+        let now = clock::now();
+        let state = self
+            .inbox
+            .look(|cases| phase(cases, id, &Seen::default(), now));
         let mut standing = case.standing();
-        standing.add_taken_back(&case.taken_back(views, clock::now()));
+        standing.add_taken_back(&case.taken_back(views, now));
+        let mut missing = standing.missing().to_vec();
+        for part in state.iter().flat_map(|state| &state.missing) {
+            if missing.iter().all(|known| {
+                (known.jurisdiction, known.is_search) != (part.jurisdiction, part.is_search)
+            }) {
+                missing.push(part.clone());
+            }
+        }
         Notes {
-            missing: standing.missing().to_vec(),
+            missing,
             left_out: case.mail.versions.whereabouts.left_out.clone(),
             contradiction: None,
-            has_unread_mail: self.inbox.look(|cases| cases.is_held_by_mail(id)),
+            has_unread_mail: state.is_some_and(|state| state.is_held_back),
         }
     }
 }
