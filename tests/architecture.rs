@@ -670,15 +670,24 @@ fn only_apply_changes_a_case() {
     ] {
         let mut users = Vec::from_iter(desk.keys().map(String::as_str));
         users.retain(|path| {
-            let code = desk[*path].replace("::{CASE,", "").replace("&mutCaseTasks", "");
+            let code = desk[*path]
+                .replace("::{CASE,", "")
+                .replace("&mutCaseTasks", "");
             code.contains(word)
         });
         assert_eq!(users, allowed, "the users of {word}");
     }
-    assert!(desk["inbox/mod.rs"].contains("}fnlock(&self)"), "the lock is private");
+    assert!(
+        desk["inbox/mod.rs"].contains("}fnlock(&self)"),
+        "the lock is private"
+    );
     let store = &desk["inbox/effects.rs"];
     assert!(store.contains("#[cfg(test)]pub(crate)fnupdate("));
-    assert_eq!(store.matches("self.store(").count(), 2, "`apply`, and the tests' `update`");
+    assert_eq!(
+        store.matches("self.store(").count(),
+        2,
+        "`apply`, and the tests' `update`"
+    );
     for (path, code) in production_code("case") {
         let heads = code.split("pubfn").skip(1);
         let mut heads = heads.map(|rest| rest.split('{').next().unwrap());
@@ -692,7 +701,16 @@ fn only_apply_changes_a_case() {
 /// `casework` also has code that calls the vaults, so the pure crate `case` may use only these of its modules.
 #[test]
 fn the_state_machine_uses_only_pure_parts_of_casework() {
-    let pure = ["entry", "entry_plan", "form_times", "mail", "search", "standing", "tasks", "whole_order"];
+    let pure = [
+        "entry",
+        "entry_plan",
+        "form_times",
+        "mail",
+        "search",
+        "standing",
+        "tasks",
+        "whole_order",
+    ];
     let mut used = BTreeSet::new();
     for (path, code) in production_code("case") {
         assert!(!code.contains(".await"), "{path} waits");

@@ -103,13 +103,7 @@ pub(crate) async fn show(
     let more = if is_panel { list.more_panel } else { list.more };
     let is_cut = more || rows.len() > ROWS;
     let is_narrowed = asked.filter != Filter::All || !asked.q.trim().is_empty();
-    let mut waiting = Vec::new();
-    if asked.filter == Filter::All && visit.is_clerk() && !is_panel {
-        waiting = Unanswered::search(&visit, &list, &asked.q);
-        waiting.retain(|order| lister.steps(order.case).is_empty());
-        waiting.sort_by_key(|order| (order.case.urgency, order.due));
-    }
-    let shown = &waiting[..waiting.len().min(IN_PROGRESS)];
+    let (orders, order_counts) = waiting_for_others(&lister, &list, &asked);
     Ok(page(&TasksPage {
         shell: if is_panel {
             Shell::in_section(&visit, visit.say(desk::PANEL), "/?show=panel")
@@ -134,14 +128,27 @@ pub(crate) async fn show(
         }),
         counts: desk::counts(visit.language, rows.len(), overdue),
         rows: rows.into_iter().take(ROWS).collect(),
-        orders: shown.iter().map(|order| order.row(&visit)).collect(),
-        order_counts: cases::page_range(
-            visit.language,
-            0,
-            shown.len() as u32,
-            waiting.len() as u32,
-        ),
+        orders,
+        order_counts,
     }))
+}
+
+/// Returns the most pressing unanswered orders that have no task on the list, and their table's caption.
+fn waiting_for_others(
+    lister: &Lister<'_>,
+    list: &TodoList,
+    asked: &TaskQuery,
+) -> (Vec<OrderRow>, String) {
+    let visit = lister.visit;
+    if asked.filter != Filter::All || !visit.is_clerk() || lister.is_panel {
+        return (Vec::new(), String::new());
+    }
+    let mut waiting = Unanswered::search(visit, list, &asked.q);
+    waiting.retain(|order| lister.steps(order.case).is_empty());
+    waiting.sort_by_key(|order| (order.case.urgency, order.due));
+    let shown = &waiting[..waiting.len().min(IN_PROGRESS)];
+    let counts = cases::page_range(visit.language, 0, shown.len() as u32, waiting.len() as u32);
+    (shown.iter().map(|order| order.row(visit)).collect(), counts)
 }
 
 /// Returns the most urgent request other than `decided` on which the visitor can decide for the

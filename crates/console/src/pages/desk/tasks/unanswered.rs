@@ -144,7 +144,10 @@ impl<'a> Unanswered<'a> {
             ..TaskQuery::default()
         };
         let mut orders = Self::all_of(list);
-        orders.retain(|order| !order.is_unsorted() && asked.finds(&order.searched(visit)));
+        orders.retain(|order| !order.is_unsorted());
+        if !words.is_empty() {
+            orders.retain(|order| asked.finds(&order.searched(visit)));
+        }
         orders.sort_by_key(|order| Reverse(order.case.received_at));
         orders
     }
