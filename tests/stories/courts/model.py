@@ -41,6 +41,7 @@ Situation = enum.Enum(
     AUTOMATIC_REPLY_AFTER_APPROVAL NEW_ORDER_CHANGED_ANOTHER CHANGED_TWO_ORDERS CHANGED_BEFORE_ARRIVAL
     CHANGED_DESPITE_WRONG_REFERENCE CHANGED_SHARED_REFERENCE ANSWERED_FOR_VICTIM SAID_YES SAID_NO ASKED_AGAIN
     EMERGENCY_DID_NOT_WAIT EMERGENCY_OVERTAKEN HELD_BY_DEPARTMENT HELD_AFTER_DONE DONE_TOO_EARLY DONE_WITH_REASON
+    HELD_WITHOUT_DATE
     """,
 )
 
@@ -179,6 +180,11 @@ class Case:
         return self.stage not in (Stage.WAITING, Stage.WITHDRAWN)
 
     @property
+    def is_dated(self) -> bool:
+        """Whether the first version's date of issue gets typed. Otherwise the order counts as weeks old."""
+        return self.version is self.order or self.order in self.entered
+
+    @property
     def clearance(self) -> tuple[Case, int]:
         """What a clerk's No covers: the entered order, until it is corrected."""
         return self, len(self.entered)
@@ -233,10 +239,12 @@ class Model:
         """Counts the hard reasons for which an entered case waits. The checks compare them after each step."""
         for case in (case for case in self.cases if case.is_open and case.is_entered):
             for mail in self.later(case):
-                is_earlier = mail.is_unread and mail.sequence < case.order.sequence
-                self._note(Situation.EMERGENCY_OVERTAKEN, case.is_emergency and is_earlier and case in mail.meanings)
+                is_earlier = mail.sequence < case.order.sequence
+                is_overtaken = is_earlier and mail.is_unread and case in mail.meanings
+                self._note(Situation.EMERGENCY_OVERTAKEN, case.is_emergency and is_overtaken)
                 self._note(Situation.HELD_BY_DEPARTMENT, mail.sender not in COURTS)
                 self._note(Situation.HELD_AFTER_DONE, not mail.is_open)
+                self._note(Situation.HELD_WITHOUT_DATE, is_earlier and not mail.is_open and not case.is_dated)
                 self._note(Situation.ASKED_AGAIN, any(case is cleared for cleared, _ in mail.cleared))
 
     def check_end(self) -> None:

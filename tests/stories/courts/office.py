@@ -11,6 +11,7 @@ import itertools
 import pathlib
 import re
 import secrets
+import string
 import subprocess
 import time
 from email.message import EmailMessage
@@ -182,6 +183,14 @@ class Office:
         known += new
         state = self.state_after(case, "received", "triage")
         assert state == "incomplete", f"{case} is {state} before its call-back"
+        if not case.is_dated:
+            self.clear_earlier_seeds(case)
+
+    def clear_earlier_seeds(self, case: Case) -> None:
+        """Says No to the changes of the seeds before this one, which the desk still has and the model does not."""
+        own, path = case.order.name.rstrip(string.digits), f"/v1/arrivals/{self.case_id(case)}/messages"
+        while earlier := [mail for mail in self.services.ask(path)["later"] if own not in mail["title"]]:
+            self.press_beside("not-about-", self.case_page(case), f"/mail/{earlier[0]['id']}?case={self.case_id(case)}")
 
     def store_number(self, account: str) -> None:
         if account not in self.phones:
@@ -286,8 +295,11 @@ class Office:
         order = re.search(r'(?s)id="later-order">(.*?)</p>', page.source)
         facts = [case.row.reference, *(target(case, account) for account in case.row.accounts)]
         assert order and all(fact in order[1] for fact in facts), f"{case} does not show {facts}: {page}"
-        form = page.form(self.mail_page(mail, case))
-        assert form, f"{case} does not ask about {mail}: {page}"
+        self.press_beside(answer, page, self.mail_page(mail, case))
+
+    def press_beside(self, answer: str, page: Page, mail_page: str) -> None:
+        form = page.form(mail_page)
+        assert form, f"there is no question about {mail_page} on the page with {page}"
         assert form["fields"] == [["changes", "mark"]], f"the question has a default: {form}"
         [button] = [button for button in form["presses"] if button.startswith(answer)]
         self.clerk.press(page, button, {})

@@ -16,7 +16,7 @@ from services import Services
 from model import Model, Situation
 
 # Together these lead to every situation, which keeps the usual run short.
-USUAL_SEEDS = [135, 848]
+USUAL_SEEDS = [135, 848, 304]
 
 
 def play(seed: int, office: Office) -> tuple[Model, int]:

@@ -20,7 +20,7 @@ def is_of_sender(mail: Mail, case: Case) -> bool:
 
 def precedes(mail: Mail, case: Case) -> bool:
     """Whether the e-mail arrived before the order was issued, and so cannot be about it."""
-    return mail.sequence < min(case.order.sequence, *(version.issued for version in case.entered))
+    return case.is_dated and mail.sequence < min(case.order.sequence, *(version.issued for version in case.entered))
 
 
 def was_missed(mail: Mail, case: Case) -> bool:
