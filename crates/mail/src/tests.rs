@@ -207,7 +207,7 @@ fn automatic_mail_replies_and_bounces_are_told_apart() {
     ));
     assert_eq!(reply.references, [OWN]);
     assert_eq!(reply.receipts, receipts_in("RC-0123456789AB"));
-    assert!(reply.receipts.len() == 1 && !reply.is_bounce);
+    assert!(reply.receipts.len() == 1 && !reply.is_bounce && !reply.is_report);
     for (action, is_bounce) in [("failed", true), ("delayed", false)] {
         let report = read(format!(
             "From: MAILER-DAEMON@example.org\nContent-Type: multipart/report;\n report-type=delivery-status; \
@@ -215,8 +215,8 @@ fn automatic_mail_replies_and_bounces_are_told_apart() {
              Content-Type: text/rfc822-headers\n\nMessage-ID: <{OWN}@example.org>\n--b--\n"
         ));
         assert_eq!(
-            (report.is_bounce, report.references),
-            (is_bounce, vec![OWN])
+            (report.is_bounce, report.is_report, report.references),
+            (is_bounce, !is_bounce, vec![OWN])
         );
     }
 }

@@ -101,7 +101,7 @@ fn only_another_authority_has_longer_than_the_legal_deadline() {
 fn an_unread_message_comes_before_every_other_task() {
     let approval = Awaited::Approvals(Role::Workflow, 2).into();
     let validation = Awaited::Validation(after(1)).into();
-    let case = CaseStanding {
+    let mut case = CaseStanding {
         requests: vec![
             request(RequestState::InReview, &[approval]),
             RequestStanding {
@@ -125,7 +125,12 @@ fn an_unread_message_comes_before_every_other_task() {
         Duty::ApproveWorkflow,
     ];
     assert_eq!(duties(&tasks), expected);
-    assert_eq!(tasks[0].rank(), (Urgency::Emergency, after(8)));
+    assert_eq!(tasks[0].rank(), (Urgency::Emergency, after(4)));
+
+    // An earlier deadline of the case also applies to its message.
+    case.requests[1].deadline = after(2);
+    let first = case_tasks(&case, NOW)[0].rank();
+    assert_eq!(first, (Urgency::Emergency, after(2)));
 }
 
 #[test]
