@@ -260,17 +260,16 @@ impl Mailroom {
     }
 
     /// Returns whether an e-mail that anybody could have sent fits. It deletes discarded ones to make
-    /// room, the oldest first, unless they are still open.
+    /// room, the oldest first, unless they can still hold an order back.
     fn make_room_for_untrusted(&self, files: &[Vec<u8>], now: Timestamp) -> io::Result<bool> {
         let needed: usize = files.iter().map(Vec::len).sum();
         let fits = |bytes: u64| bytes + needed as u64 <= self.inbox.max_bytes / UNTRUSTED_SHARE;
         let is_open = |mail: &Case| {
-            let is_kept = mail.is_discarded() && mail.is_open_mail();
+            let is_kept =
+                mail.is_discarded() && mail.cases().next().is_none() && !mail.may_be_evicted();
             mail.mail.is_untrusted && (mail.is_waiting() || mail.is_unsorted() || is_kept)
         };
-        let is_spare = |mail: &Case| {
-            mail.mail.is_untrusted && mail.may_be_evicted() && mail.cases().next().is_none()
-        };
+        let is_spare = Case::may_be_evicted;
         let (count, open_bytes) = self.inbox.measure(is_open);
         if count >= MAX_UNTRUSTED || !fits(open_bytes) {
             return Ok(false);
