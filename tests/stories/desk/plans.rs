@@ -5,6 +5,7 @@ use std::time::Duration;
 use anyhow::{Context, bail, ensure};
 use bailiwick_client::intake::list_requests;
 use bailiwick_devcluster::layout::{BACKEND, INTAKE};
+use bailiwick_devcluster::stage::home;
 use bailiwick_tests::desk::{DeskProcess, start_desk};
 use bailiwick_tests::https::HttpsClient;
 use bailiwick_tests::{PATIENCE, Running, eventually, failed, ip, window};
@@ -31,10 +32,10 @@ fn request(reference: &str, account: &str) -> Value {
     json!({"package": {"order": order.to_string()}, "recipient": "desk-1"})
 }
 
-/// Returns the ids of all requests with a reference that a jurisdiction's vaults have.
-async fn in_vaults(cluster: &Running, place: &str, reference: &str) -> anyhow::Result<Vec<Value>> {
+/// Returns the ids of all requests with a reference that the French vaults have.
+async fn in_vaults(cluster: &Running, reference: &str) -> anyhow::Result<Vec<Value>> {
     let reach = cluster.stage.cluster(INTAKE).map_err(failed)?;
-    let listed = list_requests(&reach, place.parse()?, None, 100, false).await?;
+    let listed = list_requests(&reach, home(), None, 100, false).await?;
     let own = listed
         .requests
         .iter()
@@ -72,7 +73,7 @@ pub(super) async fn a_period_is_halved(cluster: &Running) -> anyhow::Result<()> 
         ensure!(each(results, "/entered/count") == [2, 1, 1], "{reply}");
         let (starts, ends) = (each(results, "/from"), each(results, "/to"));
         ensure!(starts.len() == 3 && starts[1..] == ends[..2], "{reply}");
-        let stored = in_vaults(cluster, "FR", "halved-1").await?;
+        let stored = in_vaults(cluster, "halved-1").await?;
         ensure!(
             each(results, "/entered/id") == stored,
             "{stored:?}: {reply}"
@@ -81,40 +82,39 @@ pub(super) async fn a_period_is_halved(cluster: &Running) -> anyhow::Result<()> 
     Ok(())
 }
 
-/// Kills the desk after France has an order's request, while the US is silent. The next desk finishes the
-/// entry without being asked. Neither that nor a repetition of the call makes a request twice.
+/// Kills the desk as soon as the vaults have the first of an order's twelve periods. The next desk finishes
+/// the entry without being asked. Neither that nor a repetition of the call makes a request twice.
 pub(super) async fn an_entry_survives_a_kill(
     cluster: &Running,
     process: DeskProcess,
 ) -> anyhow::Result<DeskProcess> {
     const REFERENCE: &str = "killed-1";
+    const PERIODS: usize = 12;
     let mut desk = client(cluster, BACKEND)?;
     let case = arrive(&mut desk, REFERENCE).await?;
-    let requests = ["FR", "US"]
-        .map(|place| json!({"jurisdiction": place, "request": request(REFERENCE, "busy")}));
-    let (entry, plan) = (format!("{case}/entry"), json!({"requests": requests}));
-    let paused = ["vault-4", "vault-5", "vault-6"]
-        .map(|vault| cluster.pause(vault))
-        .into_iter()
-        .collect::<anyhow::Result<Vec<_>>>()?;
-    let first = eventually("the French request", PATIENCE, || async {
-        Ok(in_vaults(cluster, "FR", REFERENCE).await?.pop())
-    });
-    let first = tokio::select! {
-        first = first => first?,
-        reply = desk.json("POST", &entry, &plan) => bail!("the entry did not wait: {reply:?}"),
+    let ask = request(REFERENCE, "busy");
+    let plan = json!({"requests": [{"jurisdiction": "FR", "request": ask, "periods": PERIODS}]});
+    let entry = format!("{case}/entry");
+    let begun = async {
+        while in_vaults(cluster, REFERENCE).await?.is_empty() {}
+        anyhow::Ok(())
     };
+    tokio::select! {
+        begun = begun => begun?,
+        reply = desk.json("POST", &entry, &plan) => bail!("the entry was not interrupted: {reply:?}"),
+    }
     drop(process);
-    drop(paused);
+    let before = in_vaults(cluster, REFERENCE).await?;
+    ensure!(before.len() < PERIODS, "the entry was not interrupted");
 
     let process = start_desk(cluster, binary()).await?;
-    let entered = eventually("the rest of the entry", PATIENCE, || async {
+    let entered = eventually("the rest of the entry", PATIENCE * 3, || async {
         let mut desk = client(cluster, BACKEND)?;
         let (_, shown) = desk
             .json("GET", &format!("{case}/case"), &Value::Null)
             .await?;
         let entered = each(&shown["requests"], "/id");
-        ensure!(entered.len() == 2, "{shown}");
+        ensure!(entered.len() == PERIODS, "{shown}");
         Ok(Some(entered))
     })
     .await?;
@@ -125,11 +125,7 @@ pub(super) async fn an_entry_survives_a_kill(
         each(&again["requests"], "/entered/id") == entered,
         "{again}"
     );
-    let mut stored = in_vaults(cluster, "FR", REFERENCE).await?;
-    stored.extend(in_vaults(cluster, "US", REFERENCE).await?);
-    ensure!(
-        stored == entered && stored[0] == first,
-        "{stored:?}: {entered:?}"
-    );
+    let stored = in_vaults(cluster, REFERENCE).await?;
+    ensure!(stored == entered, "{stored:?}: {entered:?}");
     Ok(process)
 }
