@@ -87,6 +87,8 @@ pub enum Change {
         /// Whether it was rejected for having too many records.
         is_too_large: bool,
     },
+    /// The step with this call can no longer be sent, although an earlier attempt may have reached the vaults.
+    Abandoned(Digest, Name),
     /// The desk has found these requests for the cancelled step with this call.
     Traced(Digest, Vec<RequestId>),
     /// A request has been entered.

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
+use std::time::Duration;
 
 use bailiwick_casework::mail::messages::SenderCheck;
 use bailiwick_envelope::sha256;
@@ -15,6 +16,9 @@ use bailiwick_types::{Digest, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::{Case, Cases};
+
+/// How long an order whose date of issue is unknown may have been under way.
+const LONGEST_POST: Duration = Duration::from_secs(30 * 24 * 3600);
 
 /// What the clerks have said about an e-mail.
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -158,9 +162,10 @@ impl Case {
 
     /// Returns the earliest time at which any version of the order existed.
     pub(crate) fn issued_at(&self) -> Option<Timestamp> {
+        let unknown = LONGEST_POST * u32::from(self.mail.versions.lacks_first_date);
         self.entered_orders()
             .into_iter()
-            .try_fold(self.received_at, |earliest, order| {
+            .try_fold(self.received_at.minus(unknown), |earliest, order| {
                 Some(earliest.min(Order::parse(order).ok()?.issued_at))
             })
     }
@@ -272,6 +277,21 @@ impl Cases {
         self.get(id)
             .is_some_and(|case| case.current_entries().next().is_some())
             && !self.later_mail(id, 1).is_empty()
+    }
+
+    /// Returns the unfinished orders that the e-mail `id` holds back, and that closing it would release.
+    pub fn held_by(&self, id: Digest) -> Vec<Digest> {
+        let Some(mail) = self.get(id) else {
+            return Vec::new();
+        };
+        let senders = mail.verified_senders();
+        let is_met =
+            |order: StandingOrder| mail.meets(&order) && !senders.is_disjoint(&order.senders);
+        self.collect(|other, case| {
+            let is_held = (case.is_unanswered() || case.awaits_passphrase())
+                && (mail.is_unread_in(other) || self.standing_order(other).is_some_and(is_met));
+            is_held.then_some(other)
+        })
     }
 
     /// Returns whether any message keeps the records of the case `id` from being opened, sent or denied.

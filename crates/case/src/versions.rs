@@ -51,6 +51,9 @@ pub struct Versions {
     pub to_stop: Vec<(RequestKey, OrderChange)>,
     /// Whether a replaced request was already answered, and was therefore not stopped.
     pub has_answered_request: bool,
+    /// Whether the order was corrected before its first entry, so that the desk lacks its first date of issue.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) lacks_first_date: bool,
     /// Whether the latest correction has yet to be entered.
     awaits_entry: bool,
     /// Whether the order has lost its requests without an answer, and must be entered again.
@@ -297,6 +300,7 @@ impl Case {
         versions
             .replaced
             .extend(self.entries.iter().map(|entry| entry.request));
+        versions.lacks_first_date |= self.entries.is_empty();
         versions.withdrawal = None;
         versions.awaits_entry = true;
         versions.corrections.push(Correction {

@@ -11,10 +11,12 @@ use bailiwick_api::desk::{
 };
 use bailiwick_case::deadline::{due_of, due_since_entry};
 use bailiwick_case::{Case, Change, Event, PartChange, Refused, RequestKey};
+use bailiwick_daemon::access::Post;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::order::{ATTACHMENTS, ORIGINALS_BYTES};
 use bailiwick_envelope::sha256;
 use bailiwick_policy::Order;
+use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::limits::{ORDER_BYTES, TEXT_BYTES};
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
@@ -243,6 +245,20 @@ pub(super) async fn close(
     asked: OfArrival,
     _: Nothing,
 ) -> Result<Nothing, Problem> {
+    let case = desk.inbox.get(asked.arrival).ok_or_else(no_such_arrival)?;
+    let reach = desk.reach(&desk.caller, Post::Clerk)?;
+    let is_foreign = |place| !reach.covers(place);
+    if (case.mail.versions.is_reopened
+        && case
+            .entries
+            .iter()
+            .any(|entry| is_foreign(entry.jurisdiction)))
+        || case.planned().any(|step| is_foreign(step.jurisdiction))
+    {
+        return Err(forbidden(
+            "the order has a request in a jurisdiction in which you are not a clerk",
+        ));
+    }
     desk.change(asked.arrival, Change::Closed(desk.caller.id.clone()))
         .await?;
     tracing::info!(by = %desk.caller.id, "an arrival was closed without a request");

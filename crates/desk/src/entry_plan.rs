@@ -12,9 +12,10 @@ use bailiwick_case::{Change, Effect, Event, kept_call, planned_call};
 use bailiwick_casework::entry_plan::{EntryPlan, MAX_PERIODS, Period, PlannedRequest};
 use bailiwick_casework::tasks::{Duty, request_tasks};
 use bailiwick_client::intake::{find_request, list_requests};
+use bailiwick_daemon::access::Post;
 use bailiwick_daemon::{clock, files};
 use bailiwick_envelope::sha256;
-use bailiwick_service::access::{AccessRole, Service, forbidden};
+use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Identity, Jurisdiction, Name, RequestId};
 use futures::future::join_all;
@@ -52,6 +53,10 @@ impl Turns {
     }
 }
 
+fn not_a_clerk() -> Problem {
+    forbidden("you are not a clerk in this jurisdiction")
+}
+
 fn needs_one_body() -> Problem {
     Problem::input(
         "requests",
@@ -84,11 +89,11 @@ pub(super) async fn enter(
         ));
     }
     let _turn = desk.turns.wait_for(id).await;
-    // Nothing is entered if one of several requests would be refused.
-    for only in [Preparation::Check, Preparation::Announce]
-        .into_iter()
-        .filter(|_| steps.len() > 1)
-    {
+    // Nothing is entered if one of several requests would be refused, and no running plan is replaced.
+    let has_plan = desk.inbox.get(id).is_some_and(|case| !case.plan.is_empty());
+    let check = (steps.len() > 1 || has_plan).then_some(Preparation::Check);
+    let announcement = (steps.len() > 1).then_some(Preparation::Announce);
+    for only in check.into_iter().chain(announcement) {
         for (step, call) in steps.iter().zip(&plan.requests) {
             desk.service()
                 .make_call(id, step, call.clone(), Some(only))
@@ -97,7 +102,12 @@ pub(super) async fn enter(
     }
     desk.save_calls(id, &steps, plan.requests).await?;
     desk.change(id, Change::Planned(steps)).await?;
-    desk.service().go_on(id).await
+    // A colleague's steps for the same text go on too, but are not the caller's to see.
+    let mut outcomes = desk.service().go_on(id).await?;
+    outcomes
+        .requests
+        .retain(|outcome| places.contains(&outcome.jurisdiction));
+    Ok(outcomes)
 }
 
 /// Enters the requests whose transcription is unsigned again, in the caller's name.
@@ -134,6 +144,16 @@ pub(super) async fn take_over(
         }
     }
     desk.save_calls(id, &steps, calls).await?;
+    for step in case.planned() {
+        desk.check_may_enter(caller, step.jurisdiction)?;
+        let (by, at) = (caller.clone(), clock::now());
+        steps.push(Step {
+            by,
+            at,
+            clerk: None,
+            ..step.clone()
+        });
+    }
     let by = caller.id.clone();
     desk.change(
         id,
@@ -148,13 +168,16 @@ pub(super) async fn take_over(
 }
 
 impl Desk {
-    /// The desk may send a request long after the call, so this is checked each time.
+    /// The desk may send a request long after the call, so this is asked each time.
+    fn may_enter(&self, caller: &Identity, place: Jurisdiction) -> Result<bool, Problem> {
+        let is_caller = self.config.callers.contains(&caller.id);
+        Ok(is_caller && self.reach(caller, Post::Clerk)?.covers(place))
+    }
+
     fn check_may_enter(&self, caller: &Identity, place: Jurisdiction) -> Result<(), Problem> {
-        let roles = self.roles(caller, Some(place))?;
-        if roles.contains(&AccessRole::Clerk) || roles.contains(&AccessRole::Program) {
-            return Ok(());
-        }
-        Err(forbidden("you are not a clerk in this jurisdiction"))
+        self.may_enter(caller, place)?
+            .then_some(())
+            .ok_or_else(not_a_clerk)
     }
 
     fn step(
@@ -223,7 +246,6 @@ impl Desk {
         call: PlannedRequest,
         only: Option<Preparation>,
     ) -> Result<EntryReply, Problem> {
-        self.check_may_enter(&step.by, step.jurisdiction)?;
         let place = EnterIn {
             jurisdiction: step.jurisdiction,
             arrival: Some(id),
@@ -307,16 +329,18 @@ impl Desk {
         step: Step,
     ) -> Result<Option<EntryOutcome>, Problem> {
         let period = step.periods.first().copied();
-        let reply = match self.read_call(id, planned_call(step.call)).await? {
-            Some(mut call) => {
-                period.into_iter().for_each(|period| call.narrow(period));
-                self.make_call(id, &step, call, None).await
-            }
-            None => Err(Problem::missing(
-                "arrival",
-                "the planned call is lost: enter the order again",
-            )),
+        let call = self.read_call(id, planned_call(step.call)).await?;
+        let lost =
+            || Problem::missing("arrival", "the planned call is lost: enter the order again");
+        let is_allowed = self.may_enter(&step.by, step.jurisdiction)?;
+        let Some(mut call) = call.filter(|_| is_allowed) else {
+            self.change(id, Change::Abandoned(step.call, step.by.id.clone()))
+                .await?;
+            let problem = if is_allowed { lost() } else { not_a_clerk() };
+            return Ok(Some(EntryOutcome::new(&step, Err(problem))));
         };
+        period.into_iter().for_each(|period| call.narrow(period));
+        let reply = self.make_call(id, &step, call, None).await;
         let outcome = EntryOutcome::new(&step, reply);
         if outcome.is_pending() {
             return Ok(Some(outcome));
@@ -353,12 +377,16 @@ impl Desk {
                 .filter(|it| it.reference == step.reference && !it.state.is_end())
             {
                 let view = find_request(&self.cluster, place, listed.id).await?;
-                let is_own = view.is_some_and(|view| {
-                    let by = &view.request.entered_by;
-                    (*by == step.by.id || Some(by) == step.clerk.as_ref())
-                        && view.logged_at.plus(SLACK) >= step.at
-                        && view.logged_at <= until
-                });
+                // The desk knows the order of each request that another of its calls has entered.
+                let facts = self.inbox.part((place, listed.id)).facts;
+                let is_unknown = facts.is_none_or(|facts| facts.case_type.is_none());
+                let is_own = is_unknown
+                    && view.is_some_and(|view| {
+                        let by = &view.request.entered_by;
+                        (*by == step.by.id || Some(by) == step.clerk.as_ref())
+                            && view.logged_at.plus(SLACK) >= step.at
+                            && view.logged_at <= until
+                    });
                 found.extend(is_own.then_some(listed.id));
             }
             if !page.more || after.is_none() {

@@ -91,6 +91,14 @@ impl Work<'_> {
         self.go_on(id)
     }
 
+    pub(super) fn abandon(&mut self, id: Digest, call: Digest, by: Name) -> Result<(), Refused> {
+        let change = self.decided(id, by);
+        self.update(id, |case| {
+            case.abandon_steps(&change, |step| step.call == call, &[]);
+        })?;
+        self.go_on(id)
+    }
+
     /// Has the requests stopped that a cancelled step has created without the desk learning of it.
     pub(super) fn traced(
         &mut self,

@@ -143,6 +143,7 @@ impl Work<'_> {
                 period,
                 is_too_large,
             } => self.submitted(id, call, period, is_too_large),
+            Change::Abandoned(call, by) => self.abandon(id, call, by),
             Change::Traced(call, requests) => self.traced(id, call, &requests),
             Change::Entered(entry) => self.enter(id, *entry),
             Change::Retyped {

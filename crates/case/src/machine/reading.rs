@@ -184,7 +184,10 @@ impl Work<'_> {
         cleared.retain(|clearance| present.contains(clearance));
         self.update(id, |mail| {
             for case in changed {
-                mail.set_reading_state(ReadingState::Change);
+                // An unread e-mail still needs its question, because it may also have a new order.
+                if !mail.is_unread() {
+                    mail.set_reading_state(ReadingState::Change);
+                }
                 mail.mark(*case);
             }
             if let Some(reading) = &mut mail.mail.reading {

@@ -68,10 +68,6 @@ pub(crate) fn enter(
 }
 
 impl Inbox {
-    pub(crate) fn has(&self, id: Digest) -> bool {
-        self.get(id).is_some()
-    }
-
     pub(crate) fn note_sent(
         &self,
         request: RequestKey,

@@ -143,6 +143,13 @@ pub(crate) async fn state(
     } else {
         check_reach(&desk, message.mail.reply_to.into_iter().chain([id]))?;
     }
+    // A clerk is not shown the orders of other jurisdictions, so she cannot say that the change spares them.
+    if matches!(
+        statement,
+        ChangeStatement::Close { .. } | ChangeStatement::GiveUp
+    ) {
+        check_reach(&desk, desk.inbox.look(|cases| cases.held_by(id)))?;
+    }
     desk.change(id, Change::Stated(statement, desk.caller.id.clone()))
         .await?;
     Ok(Nothing {})
