@@ -210,7 +210,7 @@ async fn an_e_mail_is_a_case_from_the_day_it_arrived() {
         scan.contains("href=\"#item-2\">Text of the e-mail"),
         "{scan}"
     );
-    let download = format!("Text of the e-mail</b> <a href=\"{order}/original/0/0\"");
+    let download = format!("Text of the e-mail</b> <a href=\"{order}/original/1/0\"");
     assert!(
         mail.contains(&download) && mail.contains("Anbei der Beschluss."),
         "{mail}"

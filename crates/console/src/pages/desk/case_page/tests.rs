@@ -302,10 +302,11 @@ async fn a_clerk_signs_her_transcription_on_the_page_of_the_case() {
             "{}",
             page.text
         );
-        assert_eq!(
-            page.text
-                .contains(Language::English.of(desk::NOTHING_TO_DO)),
-            !is_offered
+        assert_eq!(page.text.contains("Enter it in my name"), !is_offered);
+        assert!(
+            !page
+                .text
+                .contains(Language::English.of(desk::NOTHING_TO_DO))
         );
         if is_offered {
             assert_says(
