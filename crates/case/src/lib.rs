@@ -47,6 +47,8 @@ mod reference;
 mod refused;
 mod retyping;
 pub mod same_case;
+#[cfg(test)]
+mod tests;
 pub mod versions;
 
 pub use case::{Case, EnteredOrder, RequestKey};

@@ -244,6 +244,24 @@ impl Cases {
         self.standing_order(id)?.clearance
     }
 
+    /// Iterates over the done changes that must be compared with `order`. One may occur twice.
+    pub(crate) fn overtaking(
+        &self,
+        order: &StandingOrder,
+    ) -> impl Iterator<Item = (Digest, &Case)> {
+        let of_sender = move |sender| {
+            order
+                .under_way
+                .iter()
+                .flat_map(move |time| self.done_changes_of(sender, time))
+        };
+        order
+            .senders
+            .iter()
+            .flat_map(of_sender)
+            .filter(move |(_, mail)| mail.meets(order))
+    }
+
     /// Returns the oldest e-mails that must be compared with the order of the case `id`. An order that
     /// has not been entered cannot be cleared, so only the known changes are listed for it.
     pub(crate) fn later_mail(&self, id: Digest, limit: usize) -> Vec<(Digest, &Case)> {
@@ -260,12 +278,8 @@ impl Cases {
                     .filter(|(_, mail)| is_listed(mail))
                     .take(limit),
             );
-            let done = order
-                .under_way
-                .iter()
-                .flat_map(|time| self.done_changes_of(sender, time));
-            later.extend(done.filter(|(_, mail)| is_listed(mail)).take(limit));
         }
+        later.extend(self.overtaking(&order));
         later.sort_by_key(|(id, mail)| (mail.received_at, *id));
         later.dedup_by_key(|(id, _)| *id);
         later.truncate(limit);

@@ -159,10 +159,10 @@ impl Work<'_> {
         let waiting = cases.iter().filter(|(_, case)| {
             has_done_change && (case.is_unanswered() || case.awaits_passphrase())
         });
-        let holding: BTreeSet<Digest> = waiting
-            .flat_map(|(id, _)| cases.later_mail(id, usize::MAX))
-            .map(|(id, _)| id)
-            .collect();
+        let mut holding = BTreeSet::new();
+        for order in waiting.filter_map(|(id, _)| cases.standing_order(id)) {
+            holding.extend(cases.overtaking(&order).map(|(id, _)| id));
+        }
         for (id, case) in cases.iter().filter(|(_, case)| case.has_expired(kept, now)) {
             let mut homes = case.cases().filter_map(|home| cases.get(home));
             let is_awaited =

@@ -9,7 +9,7 @@ use bailiwick_types::{Digest, Jurisdiction, Name, RequestId};
 use super::{Work, planned_call};
 use crate::plan::{Step, add_findings};
 use crate::reading::ReadingState;
-use crate::{Effect, Entry, PartChange, Refused, RequestKey};
+use crate::{Effect, EnteredOrder, Entry, PartChange, Refused, RequestKey};
 
 impl Work<'_> {
     /// Adds the unfinished effects of the case `id`. A jurisdiction gets no new request while it may have an
@@ -193,6 +193,12 @@ impl Work<'_> {
         self.stop_answers(id)?;
         let change = self.decided(id, by);
         self.update(id, |case| {
+            // The desk must not go on entering the earlier text by itself.
+            let is_outdated =
+                |entry: &&EnteredOrder| outdated.iter().any(|(key, _)| key.1 == entry.request);
+            let texts = case.entries.iter().filter(is_outdated);
+            let texts = Vec::from_iter(texts.map(|entry| sha256(entry.order.as_bytes())));
+            case.abandon_steps(&change, |step| texts.contains(&step.order), &[]);
             let versions = &mut case.mail.versions;
             for (key, was_search) in outdated {
                 // Another call for the same entry may have come first.

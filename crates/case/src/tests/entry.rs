@@ -1,0 +1,141 @@
+//! Tests the halving of periods, the plan of a changed text, and the task that remains after an answer has left.
+
+use bailiwick_casework::entry_plan::Period;
+use bailiwick_casework::mail::Delivery;
+use bailiwick_casework::mail::changes::Content;
+use bailiwick_casework::mail::messages::FilingAction;
+use bailiwick_casework::tasks::{Duty, Phase};
+use bailiwick_types::{Digest, Timestamp};
+
+use super::desk::{Desk, HOUR, Paper, START, answer, filed, name, place};
+use crate::plan::Step;
+use crate::{Case, Change, Effect, Reader, Seen, phase};
+
+/// Plans a request about eight hours, and returns the first and the last hour of each period that is sent.
+fn sent_hours(
+    halvings: u32,
+    shortest_minutes: u32,
+    is_too_large: impl Fn(u64, u64) -> bool,
+) -> Vec<(u64, u64)> {
+    let mut desk = Desk::new();
+    let id = desk.receive();
+    let step = Step {
+        periods: vec![Period {
+            from: START,
+            to: START.plus(HOUR * 8),
+            shortest_minutes,
+        }],
+        halvings,
+        ..Paper::new("busy", START).step(place("DE"), name("ada"), START)
+    };
+    let hour = |at: Timestamp| at.since(START).as_secs() / 3600;
+    let mut effects = desk.change(id, Change::Planned(vec![step]));
+    let mut sent = Vec::new();
+    while let Some(Effect::Submit(step)) = effects.pop() {
+        let period = step.periods[0];
+        let (from, to) = (hour(period.from), hour(period.to));
+        sent.push((from, to));
+        let report = || Change::Submitted {
+            call: step.call,
+            period: Some(period),
+            is_too_large: is_too_large(from, to),
+        };
+        desk.change(id, report());
+        // A repeated report must not skip the next period.
+        effects = desk.change(id, report());
+    }
+    assert!(!desk.conversation(id).is_entering);
+    sent
+}
+
+#[test]
+fn a_period_with_too_many_records_is_halved_until_it_fits() {
+    let sent = sent_hours(11, 1, |from, to| from == 0 && to > 2);
+    assert_eq!(sent, [(0, 8), (0, 4), (0, 2), (2, 4), (4, 8)]);
+}
+
+#[test]
+fn halving_ends_with_the_allowance_or_at_the_shortest_period() {
+    assert_eq!(sent_hours(0, 1, |_, _| true), [(0, 8)]);
+    assert_eq!(sent_hours(1, 1, |_, _| true), [(0, 8), (0, 4), (4, 8)]);
+    assert_eq!(sent_hours(11, 180, |_, _| true), [(0, 8), (0, 4), (4, 8)]);
+}
+
+#[test]
+fn the_plan_for_a_mistyped_text_does_not_go_on() {
+    let mut desk = Desk::new();
+    let (id, mistyped) = (desk.receive(), Paper::new("innocent", START));
+    desk.change(
+        id,
+        Change::Planned(vec![mistyped.step(place("FR"), name("ada"), START)]),
+    );
+    let outdated = vec![(desk.enter(id, &mistyped), false)];
+    let effects = desk.change(
+        id,
+        Change::Retyped {
+            outdated,
+            by: name("ada"),
+            only_in: None,
+        },
+    );
+    assert!(matches!(effects[..], [Effect::Stop(..), Effect::Trace(_)]));
+    assert!(desk.cases.get(id).is_some_and(Case::is_unanswered));
+}
+
+/// Returns a desk with a case whose answer has left.
+fn answered() -> (Desk, Digest) {
+    let mut desk = Desk::new();
+    let id = desk.receive();
+    desk.read(id, Content::NewOrder);
+    let request = desk.enter(id, &Paper::new("suspect", START));
+    let mail = desk.new_id();
+    desk.change(id, answer(mail, &[request], name("ada"), desk.now));
+    desk.change(id, Change::Delivered(mail, Delivery::Sent));
+    (desk, id)
+}
+
+fn duties(desk: &Desk, id: Digest, reader: Reader) -> (Phase, Vec<Duty>) {
+    let seen = Seen {
+        reader,
+        ..Seen::default()
+    };
+    let state = phase(&desk.cases, id, &seen, desk.now).expect("the case");
+    (
+        state.phase,
+        state.tasks.iter().map(|task| task.duty).collect(),
+    )
+}
+
+#[test]
+fn giving_the_passphrase_is_a_persons_task_until_she_ticks_it() {
+    let (mut desk, id) = answered();
+    assert_eq!(
+        duties(&desk, id, Reader::Person),
+        (Phase::ToSend, vec![Duty::GivePassphrase])
+    );
+    assert_eq!(duties(&desk, id, Reader::Program), (Phase::Sent, vec![]));
+    let at = desk.now;
+    for _ in 0..2 {
+        desk.change(id, Change::PassphraseGiven(name("ben")));
+    }
+    assert_eq!(duties(&desk, id, Reader::Person), (Phase::Sent, vec![]));
+    assert_eq!(desk.conversation(id).passphrase_calls, [(name("ben"), at)]);
+}
+
+#[test]
+fn the_passphrase_waits_for_a_later_email_and_is_not_given_for_a_changed_order() {
+    for (action, expected) in [
+        (FilingAction::Withdraw, (Phase::Withdrawn, vec![])),
+        (FilingAction::Correct, (Phase::ToType, vec![Duty::Enter])),
+    ] {
+        let (mut desk, id) = answered();
+        let mail = desk.receive();
+        assert_eq!(
+            duties(&desk, id, Reader::Person).1,
+            [Duty::ReadMessage, Duty::GivePassphrase]
+        );
+        desk.read(mail, Content::Change);
+        desk.change(mail, filed(action, Some(id), name("ada")));
+        assert_eq!(duties(&desk, id, Reader::Person), expected);
+    }
+}
