@@ -19,6 +19,7 @@ const SAME: &[&str] = &[
     "September",
     "Signature",
     "Status",
+    "Total",
     "in …",
     "message",
     "minute",
