@@ -264,7 +264,8 @@ class Office:
         self.send_answer(case, "/send")
 
     def send_answer(self, case: Case, action: str) -> None:
-        page = self.clerk.send(self.answer_form(case, action), {})
+        self.old_forms[case] = self.answer_form(case, action)
+        page = self.clerk.send(self.old_forms[case], {})
         passphrase = re.search(PASSPHRASE, page.source)
         assert passphrase, f"the answer of {case} was not taken: {page}"
         self.passphrases.setdefault(case, []).append(passphrase[0])
