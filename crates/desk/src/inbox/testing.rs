@@ -83,6 +83,10 @@ impl Inbox {
     }
 
     pub(crate) fn remove(&self, id: Digest) -> io::Result<()> {
+        self.update(id, |case| {
+            (case.mail.is_untrusted, case.mail.is_aside) = (true, true);
+            case.closed_at = Some(MONDAY);
+        })?;
         self.change(id, Change::Evicted, MONDAY)
     }
 }
