@@ -91,8 +91,8 @@ class Mail:
     changed: list[Case] = dataclasses.field(default_factory=list)
     # The versions of orders that a clerk has said it is not about.
     cleared: set[tuple[Case, int]] = dataclasses.field(default_factory=set)
-    # The cases that had been entered when a clerk was first done with it.
-    seen: set[Case] | None = None
+    # The number of texts that had been entered for each case when a clerk was first done with it.
+    seen: dict[Case, int] | None = None
     # The cases from which a clerk has dismissed it by mistake.
     left: set[Case] = dataclasses.field(default_factory=set)
 
@@ -135,6 +135,8 @@ class Case:
     due: datetime.datetime | None = None
     stage: Stage = Stage.WAITING
     entered: list[Mail] = dataclasses.field(default_factory=list)
+    # How many of those versions differ from the one before.
+    texts: int = 0
     # Whether a version was replaced before it had been entered.
     has_skipped_version: bool = False
     # Whether a clerk has been shown the form that sends the answer, and so may still have it in a tab.
@@ -282,6 +284,7 @@ class Model:
 
     def enter(self, case: Case) -> None:
         case.stage = Stage.ENTERED
+        case.texts += case.entered[-1:] != [case.version]
         case.entered.append(case.version)
 
     def approve(self, case: Case) -> None:
@@ -344,7 +347,7 @@ class Model:
         self._note(Situation.DONE_WITH_REASON, not mail.changed)
         mail.reading = Reading.CLOSED
         if mail.seen is None:
-            mail.seen = {case for case in self.cases if case.was_entered}
+            mail.seen = {case: case.texts for case in self.cases}
         if not mail.case and mail.changed:
             self._move(mail, mail.changed[0])
         elif not mail.case:

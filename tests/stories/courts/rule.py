@@ -24,8 +24,10 @@ def precedes(mail: Mail, case: Case) -> bool:
 
 
 def was_missed(mail: Mail, case: Case) -> bool:
-    """Whether the order existed when a change arrived, but was not entered when the clerk was done with that."""
-    return mail.seen is not None and case.is_entered and case not in mail.seen and not precedes(mail, case)
+    """Whether the order existed when a change arrived, but its present text was entered only after Done."""
+    if mail.seen is None or not case.is_entered:
+        return False
+    return mail.seen.get(case) != case.texts and not precedes(mail, case)
 
 
 def meets(mail: Mail, case: Case) -> bool:
