@@ -65,8 +65,17 @@ fn an_e_mail_holds_earlier_and_later_orders_until_it_is_read() -> io::Result<()>
         assert_eq!(file(&room, Move, message, later), Ok(()));
         assert_eq!(file(&room, Withdraw, message, later), Ok(()));
         assert_eq!(holds(), [true, false]);
-        state(&room, message, done(""));
+        let finished = Change::Stated(done(""), name("mila"));
+        room.inbox.change(message, finished, MONDAY.plus(DAY))?;
         assert_eq!(holds(), [false; 2]);
+
+        // The change may have overtaken an order that is entered only now.
+        let overtaken = order_at(&room, MONDAY.plus(DAY * 2));
+        let order = include_str!("../../../../../../config/order.json").to_owned();
+        let entered = Change::Entered(Box::new(entry(request(), Some(order))));
+        room.inbox
+            .change(overtaken, entered, MONDAY.plus(DAY * 2))?;
+        assert!(is_held(&open(&data), overtaken));
     }
     Ok(())
 }
