@@ -1,4 +1,4 @@
-//! Tests the halving of periods, the plan of a changed text, and the task that remains after an answer has left.
+//! Tests the halving of periods, the plans that are cancelled, and the task that remains after an answer has left.
 
 use bailiwick_casework::entry_plan::Period;
 use bailiwick_casework::mail::Delivery;
@@ -80,6 +80,36 @@ fn the_plan_for_a_mistyped_text_does_not_go_on() {
     );
     assert!(matches!(effects[..], [Effect::Stop(..), Effect::Trace(_)]));
     assert!(desk.cases.get(id).is_some_and(Case::is_unanswered));
+}
+
+#[test]
+fn a_takeover_cancels_the_absent_clerks_plan_and_loses_none_of_its_requests() {
+    let mut desk = Desk::new();
+    let (id, paper) = (desk.receive(), Paper::new("suspect", START));
+    let step = |code, clerk| paper.step(place(code), name(clerk), START);
+    desk.change(
+        id,
+        Change::Planned(vec![step("DE", "ada"), step("FR", "ada")]),
+    );
+    let unsigned = vec![desk.enter(id, &paper)];
+    desk.change(
+        id,
+        Change::TakenOver {
+            unsigned,
+            by: name("ben"),
+            steps: vec![step("DE", "ben")],
+        },
+    );
+    let case = desk.cases.get(id).expect("the case");
+    let planned = case
+        .planned()
+        .map(|step| (step.jurisdiction, step.by.id.clone()));
+    assert_eq!(Vec::from_iter(planned), [(place("DE"), name("ben"))]);
+    let missing = case
+        .missing_parts()
+        .into_iter()
+        .map(|part| part.jurisdiction);
+    assert_eq!(Vec::from_iter(missing), [place("DE"), place("FR")]);
 }
 
 /// Returns a desk with a case whose answer has left.

@@ -170,10 +170,10 @@ impl Day {
 
     /// Says on a case's page whether an e-mail is about its order.
     fn compare(&mut self, page: &Conversation, mail: Digest, clerk: Name) -> Result<(), Halt> {
-        let (case, mail_page) = (page.own.id, self.page(mail));
+        let case = page.own.id;
         if page.later.iter().any(|later| later.id == mail) {
             let (changed, cleared) = if self.is_about(mail, &page.subjects) {
-                let is_done = mail_page.answer == Some(ChangeAnswer::No);
+                let is_done = self.page(mail).answer == Some(ChangeAnswer::No);
                 self.count(if is_done {
                     "yes to a done change"
                 } else {
@@ -186,7 +186,7 @@ impl Day {
             };
             return self.state(mail, ChangeStatement::Mark { changed, cleared }, clerk);
         }
-        if let Some(unread) = [&mail_page, page]
+        if let Some(unread) = [&self.page(mail), page]
             .into_iter()
             .find(|page| page.own.is_unexplained)
         {

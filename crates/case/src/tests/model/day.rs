@@ -1,6 +1,6 @@
 //! The course of a day, and the desk's own work in it: it takes e-mails, carries out effects and crashes.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_casework::mail::Delivery;
 use bailiwick_casework::mail::changes::{ChangeAnswer, ChangeNote, ChangeStatement};
@@ -31,6 +31,8 @@ pub(super) struct Day {
     pub(super) courts: Courts,
     pub(super) vaults: Vaults,
     pub(super) cases: Cases,
+    /// The cases that have been saved since they were last read from their JSON.
+    saved: BTreeSet<Digest>,
     /// The e-mails that have arrived, as a clerk can read them.
     pub(super) letters: BTreeMap<Digest, Letter>,
     /// The files with the planned calls, by their case and name.
@@ -51,6 +53,7 @@ impl Day {
             now: time(0),
             vaults: Vaults::default(),
             cases: Cases::default(),
+            saved: BTreeSet::new(),
             letters: BTreeMap::new(),
             calls: BTreeMap::new(),
             clerks: ["ada", "ben", "cleo"].map(name).into(),
@@ -60,6 +63,7 @@ impl Day {
 
     /// Goes on until all e-mails have arrived and To do is empty.
     pub(super) fn live(mut self) -> Result<Tally, Fault> {
+        let (mut todo, mut listed_for) = (Vec::new(), None);
         for turn in 0..TURNS {
             self.now = time(turn);
             self.survive(Self::receive_mail)?;
@@ -69,7 +73,12 @@ impl Day {
             if self.logic == Logic::OldComparison {
                 self.survive(Self::clear_by_old_rule)?;
             }
-            let todo = self.todo();
+            // Only an effect or a request's new state can change the list.
+            let states = Vec::from_iter(self.vaults.0.values().map(|request| request.state));
+            let present = Some((self.tally.get("effect").copied(), states));
+            if present != listed_for {
+                (todo, listed_for) = (self.todo(), present);
+            }
             self.check_listed(&todo)?;
             if !todo.is_empty() {
                 let (id, state) = &todo[self.dice.below(todo.len())];
@@ -96,9 +105,12 @@ impl Day {
         };
         let stored = std::mem::take(&mut self.cases);
         for (id, case) in stored.iter() {
-            let json = serde_json::to_vec(case).expect("a case has JSON");
-            self.cases
-                .insert(id, serde_json::from_slice(&json).expect("the case's JSON"));
+            let mut case = case.clone();
+            if self.saved.remove(&id) {
+                let json = serde_json::to_vec(&case).expect("a case has JSON");
+                case = serde_json::from_slice(&json).expect("the case's JSON");
+            }
+            self.cases.insert(id, case);
         }
         for (request, part) in stored.lone() {
             self.cases
@@ -127,6 +139,9 @@ impl Day {
             .map_err(|refused| Fault::Other(format!("{refused:?}")))?;
         let mut remaining = Vec::new();
         for effect in effects {
+            if let Effect::Save(id, _) = &effect {
+                self.saved.insert(*id);
+            }
             match store(&mut self.cases, effect) {
                 None => {}
                 Some(Effect::Discard(id, file)) => drop(self.calls.remove(&(id, file))),

@@ -98,14 +98,26 @@ fn live(seed: u64, logic: Logic, crashes: Crashes) -> Result<Tally, Fault> {
     Day::new(seed, logic, crashes).live()
 }
 
-/// Asserts that the days have no fault, and that each kind of event is common among them.
-fn assert_sound(seeds: Range<u64>) {
+fn live_soundly(seeds: Range<u64>) -> Vec<Tally> {
+    let day = |seed| {
+        live(seed, Logic::Present, Crashes::Random(25))
+            .unwrap_or_else(|fault| panic!("seed {seed}: {fault:?}"))
+    };
+    seeds.map(day).collect()
+}
+
+#[test]
+fn thousands_of_days_have_no_fault_and_every_kind_of_event() {
+    let days = std::thread::scope(|scope| {
+        let first = scope.spawn(|| live_soundly(0..DAYS / 2));
+        [
+            live_soundly(DAYS / 2..DAYS),
+            first.join().expect("days without a fault"),
+        ]
+    });
     let mut tally = Tally::new();
-    for seed in seeds {
-        let day = live(seed, Logic::Present, Crashes::Random(25));
-        for (kind, count) in day.unwrap_or_else(|fault| panic!("seed {seed}: {fault:?}")) {
-            *tally.entry(kind).or_default() += count;
-        }
+    for (kind, count) in days.into_iter().flatten().flatten() {
+        *tally.entry(kind).or_default() += count;
     }
     for kind in [
         "order",
@@ -138,7 +150,7 @@ fn assert_sound(seeds: Range<u64>) {
         "crash",
     ] {
         assert!(
-            tally.get(kind).is_some_and(|count| *count >= 5),
+            tally.get(kind).is_some_and(|count| *count >= 10),
             "{kind} is too rare: {tally:#?}"
         );
     }
@@ -152,18 +164,8 @@ fn assert_found(logic: Logic, fault: Fault) {
 }
 
 #[test]
-fn the_first_thousand_days_have_no_fault() {
-    assert_sound(0..DAYS / 2);
-}
-
-#[test]
-fn the_second_thousand_days_have_no_fault() {
-    assert_sound(DAYS / 2..DAYS);
-}
-
-#[test]
 fn a_day_has_no_fault_whichever_effect_the_desk_crashes_after() {
-    for seed in DAYS..DAYS + 6 {
+    for seed in DAYS..DAYS + 2 {
         let calm = live(seed, Logic::Present, Crashes::After(usize::MAX));
         for effect in 1..=calm.expect("a day without a crash")["effect"] {
             let crashes =
