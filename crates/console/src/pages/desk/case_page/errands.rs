@@ -5,6 +5,7 @@ use bailiwick_api::desk::RequestDetail;
 use bailiwick_casework::tasks::{CaseTasks, Duty};
 use bailiwick_types::Digest;
 
+use super::parts::WholeCase;
 use crate::pages::desk::office::case_mail::PASSPHRASE_BUTTON;
 use crate::pages::standing::{Reader, RequestStatus};
 use crate::visit::Visit;
@@ -23,10 +24,23 @@ pub(super) struct Errand {
 
 impl Errand {
     /// Returns the step that gives the passphrase of the case `id`, if that is open.
-    pub(super) fn passphrase(visit: &Visit, id: Digest, case: &CaseTasks) -> Option<Self> {
-        let mut tasks = case.tasks.iter();
-        let task = tasks.find(|task| task.duty == Duty::GivePassphrase)?;
-        let contact = task.contact.as_ref();
+    pub(super) fn passphrase(
+        visit: &Visit,
+        id: Digest,
+        case: &CaseTasks,
+        whole: Option<&WholeCase>,
+    ) -> Option<Self> {
+        if case
+            .tasks
+            .iter()
+            .all(|task| task.duty != Duty::GivePassphrase)
+        {
+            return None;
+        }
+        let mail = whole.and_then(|whole| whole.mail.as_ref());
+        let contact = mail
+            .map(|mail| &mail.contact)
+            .filter(|contact| !contact.is_empty());
         let call = contact.map(|contact| desk::call(visit.language, contact) + " ");
         let [open, lost] = [mail::PASSPHRASE_OPEN, mail::SHOWN_ONCE].map(|text| visit.say(text));
         Some(Self {

@@ -148,8 +148,8 @@ impl DeskFacts {
         })
     }
 
-    fn passphrase(&self, visit: &Visit) -> Option<Errand> {
-        Errand::passphrase(visit, self.id?, self.tasks.as_ref()?)
+    fn passphrase(&self, visit: &Visit, whole: Option<&WholeCase>) -> Option<Errand> {
+        Errand::passphrase(visit, self.id?, self.tasks.as_ref()?, whole)
     }
 
     fn takeover(&self, visit: &Visit, requests: &[RequestDetail]) -> Option<Errand> {
@@ -308,7 +308,7 @@ async fn at_order(
         errands: Vec::from_iter(
             tasks
                 .as_ref()
-                .and_then(|tasks| Errand::passphrase(visit, id, tasks)),
+                .and_then(|tasks| Errand::passphrase(visit, id, tasks, whole.as_ref())),
         ),
         comment: comment_form(visit, &messages),
         leads: tasks.map_or_else(Vec::new, |tasks| leads::links(visit, &tasks, None)),
@@ -365,7 +365,7 @@ async fn at_part(
     let has_original = request.has_original();
     let mut part = PartView::new(visit, request, open).await;
     part.add_answer(visit, &of, &mut answer);
-    let passphrase = facts.passphrase(visit);
+    let passphrase = facts.passphrase(visit, whole.as_ref());
     let is_held_back = facts.holds_back(part.uses_records() || passphrase.is_some());
     let errands = passphrase
         .into_iter()
