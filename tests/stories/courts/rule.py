@@ -46,8 +46,7 @@ def untyped(change: Mail, mails: list[Mail], cases: list[Case]) -> Iterator[Mail
     """Yields the arrivals that must be read or typed before a clerk can be done with a change."""
     if not change.is_verified:
         return
-    yield from (mail for mail in mails if mail.is_unread and mail.is_verified and mail.sender == change.sender)
-    for case in cases:
-        is_other = case.order is not change and case not in change.changed
-        if case.is_waiting and is_other and (is_of_sender(change, case) or not case.known_court):
-            yield case.order
+    recognised = [change, *(case.order for case in change.changed)]
+    unread = [mail for mail in mails if mail.is_unread and mail.is_verified and mail.sender == change.sender]
+    waiting = [case for case in cases if case.is_waiting and (is_of_sender(change, case) or not case.known_court)]
+    yield from (mail for mail in unread + [case.order for case in waiting] if mail not in recognised)
