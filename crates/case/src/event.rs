@@ -205,6 +205,8 @@ pub enum PartChange {
     TakenBack,
     /// This clerk has sent its reply.
     Sent(Name),
+    /// This clerk has sent its records or its denial, without the desk's e-mail.
+    Answered(Name),
     /// Another copy of its part knows this.
     Merged(Part),
     /// Its part moves into its case, if there is one now.

@@ -44,6 +44,9 @@ pub struct Versions {
     /// The requests that have ended without a reply, although their order stands.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) taken_back: BTreeSet<RequestId>,
+    /// Whether a clerk has sent records or a denial without the desk's e-mail.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_answered_by_hand: bool,
     /// The requests whose order an officer has signed.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub signed: BTreeSet<RequestId>,

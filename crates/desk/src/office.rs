@@ -33,7 +33,7 @@ use bailiwick_policy::{ErrorCause, Register};
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::{PseudonymKey, named_pseudonym};
 use bailiwick_types::limits::{SCOPE_LINES, TEXT_BYTES};
-use bailiwick_types::{Category, Identity, Jurisdiction, Name, Timestamp};
+use bailiwick_types::{Category, Identity, Jurisdiction, Name, RequestState, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -176,6 +176,11 @@ pub(super) async fn mark_sent(
         return Err(Problem::missing("request", "no letter about it is due"));
     }
     let change = match completion {
+        Some(Completion::Reply)
+            if view.state.is_disclosed() || view.state == RequestState::NoData =>
+        {
+            PartChange::Answered(desk.caller.id.clone())
+        }
         Some(Completion::Reply) => PartChange::Sent(desk.caller.id.clone()),
         _ if view.state.is_disclosed() && view.request.purpose == Purpose::Search => {
             PartChange::Settled

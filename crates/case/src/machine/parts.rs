@@ -15,10 +15,16 @@ impl Work<'_> {
         request: RequestKey,
         change: PartChange,
     ) -> Result<(), Refused> {
-        let now = self.now;
+        let (cases, now) = (self.cases, self.now);
+        if matches!(change, PartChange::Answered(_)) {
+            for id in cases.entered_from(request.1) {
+                self.update(id, |case| case.mail.versions.is_answered_by_hand = true)?;
+                self.note_lost_places(id)?;
+            }
+        }
         match &change {
             PartChange::TakenBack => self.reopen(request)?,
-            PartChange::Settled | PartChange::Sent(_) => {
+            PartChange::Settled | PartChange::Sent(_) | PartChange::Answered(_) => {
                 let calls = self
                     .cases
                     .entered_from(request.1)
@@ -27,11 +33,10 @@ impl Work<'_> {
             }
             _ => {}
         }
-        let cases = self.cases;
         self.update_part(request, |part| match change {
             PartChange::Due => part.is_due = true,
             PartChange::Settled | PartChange::TakenBack => part.is_due = false,
-            PartChange::Sent(by) => part.note_sent(&by, now),
+            PartChange::Sent(by) | PartChange::Answered(by) => part.note_sent(&by, now),
             PartChange::Merged(other) => part.merge(&other),
             PartChange::Gathered => {}
             PartChange::TypedBy(program) => part.typed_by = Some(program),
@@ -73,7 +78,8 @@ impl Work<'_> {
                     .is_some_and(|part| part.sent.is_some())
             };
             if case.current_entries().any(is_sent)
-                && case.mail.dispatches.iter().any(Dispatch::has_result)
+                && (case.mail.versions.is_answered_by_hand
+                    || case.mail.dispatches.iter().any(Dispatch::has_result))
             {
                 self.note_lost_places(id)?;
             }

@@ -5,11 +5,11 @@ use bailiwick_casework::mail::Delivery;
 use bailiwick_casework::mail::changes::Content;
 use bailiwick_casework::mail::messages::FilingAction;
 use bailiwick_casework::tasks::{Duty, Phase};
-use bailiwick_types::{Digest, Timestamp};
+use bailiwick_types::{Digest, RequestId, Timestamp};
 
 use super::desk::{Desk, HOUR, Paper, START, answer, filed, name, place};
 use crate::plan::Step;
-use crate::{Case, Change, Effect, Reader, Seen, phase};
+use crate::{Case, Change, Effect, Event, PartChange, Reader, Seen, phase};
 
 /// Plans a request about eight hours, and returns the first and the last hour of each period that is sent.
 fn sent_hours(
@@ -110,6 +110,29 @@ fn a_takeover_cancels_the_absent_clerks_plan_and_loses_none_of_its_requests() {
         .into_iter()
         .map(|part| part.jurisdiction);
     assert_eq!(Vec::from_iter(missing), [place("DE"), place("FR")]);
+}
+
+#[test]
+fn an_answer_by_hand_does_not_end_an_order_whose_other_request_was_taken_back() {
+    for is_taken_back_first in [false, true] {
+        let mut desk = Desk::new();
+        let (id, paper) = (desk.receive(), Paper::new("suspect", START));
+        desk.read(id, Content::NewOrder);
+        let (home, abroad) = (desk.enter(id, &paper), (place("FR"), RequestId([7; 32])));
+        desk.change(id, paper.entered(abroad, 0, name("ada")));
+        let mut events = [
+            Event::Part(home, PartChange::Answered(name("ada"))),
+            Event::Part(abroad, PartChange::TakenBack),
+        ];
+        events.rotate_left(usize::from(is_taken_back_first));
+        for event in events {
+            desk.happen(event);
+        }
+        assert_eq!(
+            duties(&desk, id, Reader::Person),
+            (Phase::Entering, vec![Duty::Enter])
+        );
+    }
 }
 
 /// Returns a desk with a case whose answer has left.
