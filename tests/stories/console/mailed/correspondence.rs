@@ -275,6 +275,8 @@ impl Story<'_> {
         // The form knows a verified sender, so the urgency has not been saved with the authority.
         if is_vouched_for {
             self.click(CHECK).await?;
+            // Saving replaces only the form, and the new one lists what is missing.
+            browser.find("#errors a").await?;
         }
         browser.find("[name='threat.statement']:enabled").await?;
         let threat = json!({"threat.victim": "child", "threat.statement": "A child was taken."});
