@@ -62,7 +62,9 @@ impl Case {
     /// They are the same before and after it has replaced the outdated requests.
     pub fn version_of(&self, order: &Order, is_search: bool, is_signed: bool) -> (usize, usize) {
         let versions = &self.mail.versions;
-        let retyped = versions.retyped.len() + self.outdated_by(order, is_search, is_signed).len();
+        let retyped = versions.retyped.len()
+            + versions.taken_over.len()
+            + self.outdated_by(order, is_search, is_signed).len();
         (versions.count(), retyped)
     }
 

@@ -41,6 +41,9 @@ pub struct Versions {
     /// Those of them that a clerk has replaced, by entering the order with other fields.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub retyped: BTreeSet<RequestId>,
+    /// Those of them that a colleague has entered again with the same text.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) taken_over: BTreeSet<RequestId>,
     /// The requests that have ended without a reply, although their order stands.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) taken_back: BTreeSet<RequestId>,

@@ -21,6 +21,8 @@ impl Work<'_> {
         for (request, change) in &versions.to_stop {
             let reason = if versions.retyped.contains(&request.1) {
                 "the order was entered again with changes"
+            } else if versions.taken_over.contains(&request.1) {
+                "a colleague has taken the order over"
             } else if versions
                 .corrections
                 .iter()
@@ -249,7 +251,7 @@ impl Work<'_> {
                 .filter(|entry| unsigned.contains(&(entry.jurisdiction, entry.request)))
             {
                 versions.replaced.insert(entry.request);
-                versions.retyped.insert(entry.request);
+                versions.taken_over.insert(entry.request);
                 versions
                     .to_stop
                     .push(((entry.jurisdiction, entry.request), change.clone()));

@@ -92,7 +92,7 @@ fn a_takeover_cancels_the_absent_clerks_plan_and_loses_none_of_its_requests() {
         Change::Planned(vec![step("DE", "ada"), step("FR", "ada")]),
     );
     let unsigned = vec![desk.enter(id, &paper)];
-    desk.change(
+    let effects = desk.change(
         id,
         Change::TakenOver {
             unsigned,
@@ -100,7 +100,10 @@ fn a_takeover_cancels_the_absent_clerks_plan_and_loses_none_of_its_requests() {
             steps: vec![step("DE", "ben")],
         },
     );
+    let reason = "a colleague has taken the order over";
+    assert!(matches!(effects[0], Effect::Stop(_, given, _) if given == reason));
     let case = desk.cases.get(id).expect("the case");
+    assert!(case.mail.versions.retyped.is_empty(), "no text has changed");
     let planned = case
         .planned()
         .map(|step| (step.jurisdiction, step.by.id.clone()));

@@ -361,7 +361,10 @@ async fn at_part(
         head.note_hold(visit);
     }
     head.note_changes(visit, &facts.messages);
-    let mut answer = Answer::read(visit, &requests, whole.as_ref()).await;
+    let answerable = whole
+        .as_ref()
+        .filter(|whole| order_case::has_letter(&whole.case, &facts.messages));
+    let mut answer = Answer::read(visit, &requests, answerable).await;
     let has_original = request.has_original();
     let mut part = PartView::new(visit, request, open).await;
     part.add_answer(visit, &of, &mut answer);

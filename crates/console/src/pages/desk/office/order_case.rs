@@ -15,6 +15,7 @@ use bailiwick_types::{Digest, RequestState};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::Deserialize;
 
+use super::messages::Messages;
 use super::sheet::attachment;
 use super::{case_mail, mailbox};
 use crate::page_error::PageError;
@@ -71,6 +72,13 @@ pub(super) struct LetterQuery {
     language: String,
 }
 
+/// Returns whether the order has a letter. A withdrawn one has none unless that has been sent, because the
+/// letter would call the stopped requests a refusal.
+pub(in crate::pages::desk) fn has_letter(case: &OrderCase, messages: &Messages) -> bool {
+    let mut requests = case.requests.iter();
+    !messages.is_withdrawn() || requests.any(|detail| detail.unsent == Some(false))
+}
+
 /// `GET /orders/{order}/answer`: downloads the letter.
 pub(super) async fn download(
     visit: Visit,
@@ -89,6 +97,9 @@ pub(super) async fn download(
             mailbox::refuse_while_held_back(&visit, &case_mail::first_request(&case)?).await?
     {
         return Ok(refusal);
+    }
+    if !has_letter(&case, &Messages::read(&visit, id).await?) {
+        return Err(PageError::NotFound);
     }
     let (name, kind, file) = letter(&visit, case, outline).await?;
     Ok(attachment(name, kind, file))
