@@ -13,6 +13,11 @@ use super::{Order, SEND_ANSWER, Team};
 /// The subject of the e-mail with the withdrawal.
 const LETTER: &str = "Letter from the registry";
 const WITHDRAWAL_CLICKS: usize = 6;
+const TAKEN_OVER: &str = "a colleague has taken the order over";
+/// A script that asks for the letter of the page's case, and returns the status.
+const LETTER_STATUS: &str = "
+const { action } = document.querySelector('#commenting form');
+return fetch(action.replace(/comments$/, 'answer')).then((reply) => reply.status);";
 /// A script that returns the id of the button that withdraws the listed order with a file number.
 const WITHDRAWS: &str = "
 const buttons = [...document.querySelectorAll('button[id^=withdraw-]')];
@@ -49,6 +54,8 @@ impl Team {
         let own = self.enter_one("#take-over").await?;
         self.wait_until(&unsigned, RequestState::Withdrawn).await?;
         self.browser.open(&own[0]).await?;
+        let shown = self.browser.find("main").await?.text().await?;
+        ensure!(shown.contains(TAKEN_OVER), "{shown}");
         self.sign(1).await?;
         // The vaults take a transcription only from the person who entered it, and the call only from another.
         self.open_case(CLERK, order).await?;
@@ -57,7 +64,17 @@ impl Team {
         self.wait_until(&own, RequestState::InReview).await?;
 
         self.withdraw(order).await?;
-        self.wait_until(&own, RequestState::Withdrawn).await
+        self.wait_until(&own, RequestState::Withdrawn).await?;
+        self.check_no_letter(&own[0]).await
+    }
+
+    /// A letter would call the stopped requests of a withdrawn order a refusal.
+    async fn check_no_letter(&self, request: &str) -> anyhow::Result<()> {
+        self.browser.open(request).await?;
+        let links = self.count("a[href*='/orders/'][href$='/answer']").await?;
+        let status = self.browser.script(LETTER_STATUS, json!([])).await?;
+        ensure!(links == 0 && status == 404, "{links} links, and {status}");
+        Ok(())
     }
 
     /// Clicks a button that enters one request. Returns its URL once the approvers have checked it.
