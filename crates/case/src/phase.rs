@@ -104,13 +104,26 @@ pub fn phase(cases: &Cases, id: Digest, seen: &Seen<'_>, now: Timestamp) -> Opti
             });
         }
     }
+    let phase = case_phase(cases, case, &tasks, due);
+    if seen.reader == Reader::Program && lacks_no_request(case) {
+        // Only a person can decide what follows once the order's requests have been taken back.
+        tasks.retain(|task| !matches!(task.duty, Duty::Enter | Duty::Preserve));
+    }
     Some(CaseState {
-        phase: case_phase(cases, case, &tasks, due),
+        phase,
         tasks,
         due,
         missing,
         is_held_back: cases.is_held_by_mail(id),
     })
+}
+
+/// Returns whether every request that the present order needs has been entered, whatever became of it.
+fn lacks_no_request(case: &Case) -> bool {
+    case.current_entries().next().is_some()
+        && !case.is_waiting()
+        && !case.is_partly_entered()
+        && case.planned().next().is_none()
 }
 
 /// Returns where a request stands that has no case.
