@@ -8,6 +8,7 @@ use bailiwick_case::{PartChange, RequestKey};
 use bailiwick_client::Cluster;
 use bailiwick_client::intake::find_request;
 use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::statement::Stated;
 use bailiwick_types::RequestState;
 use futures::future::join_all;
 
@@ -25,6 +26,12 @@ pub(super) struct LastViews(Mutex<BTreeMap<RequestKey, RequestView>>);
 fn is_owed(state: RequestState) -> bool {
     use RequestState::{Lapsed, NoData, Refused};
     !state.is_end() || matches!(state, Refused | NoData | Lapsed)
+}
+
+/// Returns whether a caseworker has stated that the request's order was withdrawn or annulled.
+fn has_lost_order(view: &RequestView) -> bool {
+    let mut statements = view.case.iter().flat_map(|case| &case.statements);
+    statements.any(|statement| matches!(statement.stated, Stated::Withdrawn | Stated::Annulled))
 }
 
 impl LastViews {
@@ -77,12 +84,20 @@ impl LastViews {
         views.values().cloned().collect()
     }
 
+    /// Records that a request which has just been read needs no reply, if that is so.
+    pub(super) fn note_end(&self, inbox: &Inbox, view: &RequestView) {
+        let request = (view.request.jurisdiction, view.id);
+        if !is_owed(view.state) && inbox.is_due(request) {
+            self.note(inbox, request, Some(view.clone()));
+        }
+    }
+
     /// `view` is `None` if the request ended so long ago that the vaults have deleted it.
     fn note(&self, inbox: &Inbox, request: RequestKey, view: Option<RequestView>) {
         let change = match view {
             Some(view) if is_owed(view.state) => return drop(self.lock().insert(request, view)),
-            Some(_) => PartChange::TakenBack,
-            None => PartChange::Settled,
+            Some(view) if !has_lost_order(&view) => PartChange::TakenBack,
+            _ => PartChange::Settled,
         };
         if let Err(error) = inbox.change_part(request, change) {
             tracing::warn!(%error, "a request that needs no letter stays on the list");

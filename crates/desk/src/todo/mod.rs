@@ -71,7 +71,10 @@ impl Desk {
                 .collect();
             for (request, view) in some.iter().zip(join_all(reads).await) {
                 match view {
-                    Ok(Some(view)) => read.push((*request, Ok(self.whole_request(&view)))),
+                    Ok(Some(view)) => {
+                        self.last_views.note_end(&self.inbox, &view);
+                        read.push((*request, Ok(self.whole_request(&view))));
+                    }
                     Ok(None) => {}
                     Err(failure) => read.push((*request, Err(failure.into()))),
                 }
