@@ -31,7 +31,7 @@ fn is_owed(state: RequestState) -> bool {
 /// Returns whether a caseworker has stated that the request's order was withdrawn or annulled.
 fn has_lost_order(view: &RequestView) -> bool {
     let mut statements = view.case.iter().flat_map(|case| &case.statements);
-    statements.any(|statement| matches!(statement.stated, Stated::Withdrawn | Stated::Annulled))
+    statements.any(|statement| matches!(statement.what, Stated::Withdrawn | Stated::Annulled))
 }
 
 impl LastViews {
