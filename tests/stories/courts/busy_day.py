@@ -8,7 +8,7 @@ import os
 import sys
 from collections.abc import Iterator
 
-from generator import FIRST_COURT, Choice, Generator
+from generator import FIRST_COURT, USUAL_SEEDS, Choice, Generator
 
 from model import Case, Kind, Link, Mail, Model, Situation, Stage
 
@@ -98,11 +98,13 @@ def play_busy_day(seed: int) -> None:
 def main() -> None:
     factor = int(os.environ.get("BAILIWICK_COURTS_SEEDS", 1))
     missing = set(Situation)
-    for seed in range(CONVERSATIONS * factor):
+    for seed in USUAL_SEEDS:
         model = Model()
         play(Generator(seed, model))
         missing -= set(model.situations)
-    assert not missing, f"the generator never reaches {missing}"
+    assert not missing, f"the usual seeds no longer lead to {missing}: choose others"
+    for seed in range(CONVERSATIONS * factor):
+        play(Generator(seed, Model()))
     for seed in range(factor):
         play_busy_day(seed)
 

@@ -8,6 +8,7 @@ import subprocess
 from collections.abc import Iterable
 
 import rule
+from clerk import ASKED_AT_ONCE
 from office import PHONE_PREFIX, Office, target
 from services import Json
 
@@ -204,10 +205,11 @@ class Checks:
                 continue
             self.seen_pages.add((case, case.stage))
             page = self.office.clerk.load(self.office.order_page(case))
-            for mail in self.model.later(case):
+            for position, mail in enumerate(self.model.later(case)):
                 path = self.office.mail_page(mail, case)
                 assert path in page.source, f"{case} does not show {mail}: {page}"
-                compare(f"whether {case} asks about {mail}", bool(page.form(path)), case.is_entered)
+                is_asked = case.is_entered and position < ASKED_AT_ONCE
+                compare(f"whether {case} asks about {mail}", bool(page.form(path)), is_asked)
             if case.is_entered:
                 compare(f"whether {case} shows its next step", 'id="next"' in page.source, case.stage is Stage.ENTERED)
 

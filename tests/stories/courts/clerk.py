@@ -2,6 +2,9 @@
 
 import dataclasses
 
+# A case's page asks about so many of its later e-mails, and only lists the others.
+ASKED_AT_ONCE = 3
+
 
 @dataclasses.dataclass(frozen=True)
 class Row:

@@ -15,6 +15,8 @@ from model import COURTS, STRANGER, Case, Kind, Link, Mail, Model, Place, Readin
 # A weight, and a step with its arguments.
 Choice = tuple[float, tuple]
 
+# The seeds that a real desk plays. Together they lead to every situation, which keeps that run short.
+USUAL_SEEDS = [431, 840, 304]
 ORDERS = 5
 OTHER_MAILS = 11
 MAILS_A_DAY = 6
@@ -103,7 +105,7 @@ class Generator:
 
     def comparisons(self, case: Case) -> Iterator[Choice]:
         """Yields the answers to "Is it about this order?". The question is folded until the e-mail is in the way."""
-        for mail in self.model.later(case):
+        for mail in self.model.later(case)[: clerk.ASKED_AT_ONCE]:
             is_about = clerk.may_be_about(list(mail.mentions), case.row)
             yield (0.2 if case.stage is Stage.ENTERED else 2), ("say_yes" if is_about else "say_no", mail, case)
 

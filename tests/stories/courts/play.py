@@ -9,14 +9,11 @@ import pathlib
 import sys
 
 from checks import Checks
-from generator import Generator
+from generator import USUAL_SEEDS, Generator
 from office import Office
 from services import Services
 
-from model import Model, Situation
-
-# Together these lead to every situation, which keeps the usual run short.
-USUAL_SEEDS = [135, 848, 304]
+from model import Model
 
 
 def play(seed: int, office: Office) -> tuple[Model, int]:
@@ -47,13 +44,11 @@ def main(program: str, folder: str, origin: str) -> None:
     services = Services(program, pathlib.Path(folder))
     try:
         services.restart_desk()
-        office, missing = Office(services, origin.rstrip("/")), set(Situation)
+        office = Office(services, origin.rstrip("/"))
         for seed in seeds:
             model, steps = play(seed, office)
             figures = f"{len(model.mails)} e-mails, {len(model.cases)} cases, {len(model.answers)} answers"
             print(f"seed {seed}: {steps} steps, {figures}", flush=True)
-            missing -= set(model.situations)
-        assert seeds is not USUAL_SEEDS or not missing, f"the usual seeds no longer lead to {missing}"
     finally:
         services.kill_desk()
 
