@@ -350,11 +350,7 @@ async fn at_part(
         .as_ref()
         .and_then(|taken| taken.assignee.as_ref());
     let request = ShownRequest::read(visit, of, detail, kept, assignee).await?;
-    let requests = match &whole {
-        Some(whole) if whole.has(of.request) => whole.case.requests.clone(),
-        Some(whole) => [vec![request.detail().clone()], whole.case.requests.clone()].concat(),
-        None => vec![request.detail().clone()],
-    };
+    let requests = with_other_parts(request.detail(), whole.as_ref());
     let history = history::of_case(visit, &requests, &facts.messages).await;
     let mut head = CaseHead::of_part(visit, &request, whole.as_ref());
     if facts.is_held_back {
@@ -410,4 +406,13 @@ async fn at_part(
         comment: comment_form(visit, &facts.messages),
         messages: facts.messages,
     })
+}
+
+/// Returns all requests of a case, and also `shown` if it is for an earlier version of the order.
+fn with_other_parts(shown: &RequestDetail, whole: Option<&WholeCase>) -> Vec<RequestDetail> {
+    let mut requests = whole.map_or_else(Vec::new, |whole| whole.case.requests.clone());
+    if whole.is_none_or(|whole| !whole.has(shown.id)) {
+        requests.insert(0, shown.clone());
+    }
+    requests
 }
