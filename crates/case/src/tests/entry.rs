@@ -138,6 +138,17 @@ fn an_answer_by_hand_does_not_end_an_order_whose_other_request_was_taken_back() 
     }
 }
 
+#[test]
+fn only_a_person_is_asked_to_enter_an_order_again_whose_request_was_taken_back() {
+    let mut desk = Desk::new();
+    let id = desk.receive();
+    desk.read(id, Content::NewOrder);
+    let request = desk.enter(id, &Paper::new("suspect", START));
+    desk.happen(Event::Part(request, PartChange::TakenBack));
+    assert_eq!(duties(&desk, id, Reader::Person).1, [Duty::Enter]);
+    assert_eq!(duties(&desk, id, Reader::Program).1, []);
+}
+
 /// Returns a desk with a case whose answer has left.
 fn answered() -> (Desk, Digest) {
     let mut desk = Desk::new();
