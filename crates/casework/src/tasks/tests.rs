@@ -163,7 +163,8 @@ fn no_strangers_mail_gets_ahead_of_an_emergency() {
     });
     let list = TodoList::new(cases.into());
     let titles: Vec<&str> = list.cases.iter().map(|case| &case.title[..]).collect();
-    let expected = "emergency, urgent reply, forged, forged reply, stranger, routine";
+    // The verified reply is due in four hours, and the emergency in eight.
+    let expected = "urgent reply, emergency, forged, forged reply, stranger, routine";
     assert_eq!(titles.join(", "), expected);
     assert_eq!(Schemas::fault::<TodoList>(&serde_json::json!(list)), None);
 }
