@@ -3,7 +3,7 @@
 //!
 //! # Security
 //! Telling a user too early breaks a court's order. A notice leaves the desk only through
-//! [`Case::offered`], which needs a confirmation and checks the secrecy again. An extension or a
+//! [`Cases::offered`](crate::Cases::offered), which needs a confirmation and checks the secrecy again. An extension or a
 //! further request voids the confirmation, so a notice never goes out just because time has passed.
 
 use std::collections::BTreeMap;
