@@ -49,7 +49,13 @@ impl Desk {
             matches!(state, Some(RequestState::Delivered | RequestState::Closed)) && !was_due;
         if state.is_some() && !is_answered {
             let intake = Intake::new(self.cluster.clone());
-            intake.recall(jurisdiction, request, reason).await?;
+            if let Err(failure) = intake.recall(jurisdiction, request, reason).await {
+                // The background task and a clerk's call can both try, and the vaults refuse the second.
+                let view = find_request(&self.cluster, jurisdiction, request).await?;
+                if view.is_some_and(|view| !view.state.is_end()) {
+                    return Err(failure.into());
+                }
+            }
         }
         self.change(id, Change::Stopped(key, is_answered)).await
     }

@@ -81,7 +81,9 @@ impl Team {
     async fn enter_one(&mut self, button: &str) -> anyhow::Result<[String; 1]> {
         self.leave_by(button).await?;
         let entered = self.browser.script(ADDRESSES, json!([ENTERED])).await?;
-        let entered: [String; 1] = serde_json::from_value(entered).context("one request")?;
+        let shown = self.browser.find("main").await?.text().await?;
+        let entered: [String; 1] = serde_json::from_value(entered)
+            .with_context(|| format!("{button} has led to {shown}"))?;
         self.wait_until(&entered, RequestState::Incomplete).await?;
         Ok(entered)
     }
