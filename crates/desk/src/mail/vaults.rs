@@ -32,7 +32,7 @@ impl Desk {
         for effect in effects.await? {
             if let Effect::Stop(request, reason, change) = effect {
                 let reason = attributed(reason, &change.by);
-                outcome = outcome.and(self.stop_request(id, request, &reason).await);
+                outcome = outcome.and(Box::pin(self.stop_request(id, request, &reason)).await);
             }
         }
         outcome
