@@ -128,6 +128,7 @@ pub(crate) fn upgraded(
             .filter(|case| old.cases.contains(case))
             .collect(),
         changed: old.changed.keys().copied().collect(),
+        given_up_by: old.answer.note().and_then(|note| note.given_up_by.clone()),
         done_at: old
             .answer
             .note()

@@ -34,14 +34,17 @@ impl Case {
         subjects.join(", ")
     }
 
-    fn answer(&self) -> Option<ChangeAnswer> {
+    fn answer(&self, is_visible: bool) -> Option<ChangeAnswer> {
         let reading = self.mail.reading.as_ref()?;
+        let comments = self.comments.iter().filter(|_| is_visible);
+        let texts = comments.map(|comment| comment.text.as_str());
         Some(match reading.state {
             ReadingState::Unread => ChangeAnswer::Open,
             ReadingState::Closed => ChangeAnswer::No,
             ReadingState::Change => ChangeAnswer::Yes(ChangeNote {
                 given_up_by: reading.given_up_by.clone(),
-                ..ChangeNote::default()
+                text: texts.collect::<Vec<_>>().join("\n"),
+                closed_at: None,
             }),
         })
     }
@@ -93,7 +96,7 @@ impl Cases {
                 .take(LISTED_MAILS)
                 .map(|(other, case)| case.describe(other, None))
                 .collect(),
-            answer: case.answer(),
+            answer: case.answer(is_visible),
             changed: case
                 .mail
                 .reading
