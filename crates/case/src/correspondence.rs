@@ -42,7 +42,7 @@ pub struct MailRecord {
     /// What the clerks of releases 1.4.0 and 1.5.0 have said about the e-mail, until it has a `reading`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub comparison: Option<Comparison>,
-    /// What the clerks have said about the e-mail. An upload has none.
+    /// The clerks' answers about this e-mail. It is `None` for uploaded files.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reading: Option<Reading>,
     /// The arrival with which this order came, if a clerk has started a further case from that one.

@@ -322,7 +322,8 @@ fn entry_duty(cases: &Cases, case: &Case, requests: &[RequestStanding]) -> Optio
     is_loose.then_some(Duty::SortMail)
 }
 
-/// Returns the searches that have found nobody, unless they must lead on to the order's accounts.
+/// Returns the searches that have found nobody, and so need only the answer. Returns none while the order
+/// also names accounts that have no request yet.
 fn empty_searches(case: &Case, requests: &[RequestStanding]) -> Vec<RequestId> {
     let names_accounts = || {
         let order = case

@@ -395,8 +395,8 @@ impl Desk {
         }
     }
 
-    /// Goes on with a plan for whose outcome nobody waits. A refused request then counts as missing, which
-    /// gives the clerks a task.
+    /// Continues an interrupted entry in the background. No caller is there to read a refusal, so a refused
+    /// request is recorded as missing, which gives the clerks a task.
     async fn resume(self: &Arc<Self>, id: Digest) -> Result<(), Problem> {
         let Ok(_turn) = self.turns.of(id).try_lock_owned() else {
             return Ok(());

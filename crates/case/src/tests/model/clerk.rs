@@ -305,7 +305,7 @@ impl Day {
         Ok(())
     }
 
-    /// Sends whatever has been opened, even if another jurisdiction's records are still to come.
+    /// Sends the records that the clerk has opened, even if another jurisdiction's records are still to come.
     fn send(&mut self, page: &Conversation, clerk: Name) -> Result<(), Halt> {
         if page
             .sent

@@ -193,7 +193,7 @@ pub(super) async fn take_over(
     Ok(Box::pin(report.show(&visit, &[])).await)
 }
 
-/// What a clerk can be offered for a request with too many records.
+/// The limits within which a request with too many records can be raised or divided.
 #[derive(Clone, Copy)]
 pub(super) struct Limits {
     /// The highest limit that the policy accepts.
