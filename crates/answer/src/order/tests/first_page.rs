@@ -1,6 +1,7 @@
 //! Tests that the first page gives the results with their reservations, and of the page breaks.
 
 mod conclusions;
+mod samples;
 
 use bailiwick_envelope::search::GapCause;
 use bailiwick_types::{Digest, Minute};
