@@ -40,11 +40,11 @@ impl Case {
         let texts = comments.map(|comment| comment.text.as_str());
         Some(match reading.state {
             ReadingState::Unread => ChangeAnswer::Open,
-            ReadingState::Closed => ChangeAnswer::No,
-            ReadingState::Change => ChangeAnswer::Yes(ChangeNote {
+            ReadingState::Closed if reading.done_at.is_none() => ChangeAnswer::No,
+            ReadingState::Closed | ReadingState::Change => ChangeAnswer::Yes(ChangeNote {
                 given_up_by: reading.given_up_by.clone(),
                 text: texts.collect::<Vec<_>>().join("\n"),
-                closed_at: None,
+                closed_at: self.done_at(),
             }),
         })
     }

@@ -11,7 +11,9 @@ impl Case {
     pub(super) fn set_reading_state(&mut self, state: ReadingState) {
         if let Some(reading) = &mut self.mail.reading {
             reading.state = state;
-            reading.given_up_by = None;
+            if state != ReadingState::Closed {
+                reading.given_up_by = None;
+            }
         }
     }
 

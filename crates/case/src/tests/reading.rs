@@ -1,6 +1,6 @@
 //! Tests when an e-mail is due, and which orders a change meets once it is done.
 
-use bailiwick_casework::mail::changes::{ChangeStatement, Content};
+use bailiwick_casework::mail::changes::{ChangeAnswer, ChangeNote, ChangeStatement, Content};
 use bailiwick_casework::mail::messages::FilingAction;
 use bailiwick_casework::tasks::{Duty, Phase};
 use bailiwick_types::Digest;
@@ -186,4 +186,38 @@ fn a_strangers_email_may_be_evicted_unless_it_is_a_done_change() {
         let evicted = apply(&desk.cases, Event::Case(id, Change::Evicted), desk.now);
         assert_eq!(evicted.is_ok(), id == advertisement);
     }
+}
+
+#[test]
+fn a_finished_change_has_a_closed_note_and_only_other_closed_emails_have_a_no() {
+    let mut desk = Desk::new();
+    let harmless = desk.receive();
+    desk.read(harmless, Content::Neither);
+    assert_eq!(desk.conversation(harmless).answer, Some(ChangeAnswer::No));
+
+    let id = desk.receive();
+    let yes = |text: &str| ChangeStatement::Yes { note: text.into() };
+    desk.state(id, yes("Unclear."));
+    for clerk in ["ada", "bea"] {
+        desk.change(id, Change::Stated(ChangeStatement::GiveUp, name(clerk)));
+    }
+    let closed_at = desk.cases.get(id).and_then(crate::Case::done_at);
+    assert!(closed_at.is_some());
+    let closed = ChangeNote {
+        text: "Unclear.".into(),
+        closed_at,
+        given_up_by: Some(name("ada")),
+    };
+    assert_eq!(
+        desk.conversation(id).answer,
+        Some(ChangeAnswer::Yes(closed))
+    );
+
+    // A change that is opened again forgets who has given it up.
+    desk.state(id, yes("A withdrawal."));
+    let open = ChangeNote {
+        text: "Unclear.\nA withdrawal.".into(),
+        ..ChangeNote::default()
+    };
+    assert_eq!(desk.conversation(id).answer, Some(ChangeAnswer::Yes(open)));
 }

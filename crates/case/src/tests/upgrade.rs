@@ -138,9 +138,15 @@ fn a_closed_note_counts_as_done_and_becomes_a_comment() {
     let at = START.minus(HOUR * 9);
     desk.upgrade(at, "", noted("a withdrawal", Some(at)));
     let page = desk.conversation(MAIL);
+    assert_eq!(page.comments[0].text, "a withdrawal");
+    let note = page
+        .answer
+        .as_ref()
+        .and_then(ChangeAnswer::note)
+        .expect("a note");
     assert_eq!(
-        (page.answer, page.comments[0].text.as_str()),
-        (Some(ChangeAnswer::No), "a withdrawal")
+        (note.text.as_str(), note.closed_at.is_some()),
+        ("a withdrawal", true)
     );
     let overtaken = desk.order(&Paper::new("overtaken", at));
     let newer = desk.order(&Paper::new("newer", START));

@@ -24,13 +24,13 @@ pub enum ChangeAnswer {
     /// No clerk has answered yet.
     #[default]
     Open,
-    /// The e-mail is closed. It changes no order, or its changes have been made.
+    /// The e-mail is closed, and changes no order.
     No,
-    /// The e-mail may change an order, and is open until a clerk is done with it.
+    /// The e-mail may change an order. Its note is closed once a clerk is done with it.
     Yes(ChangeNote),
 }
 
-/// The clerks' summary of what an e-mail changes. Only desks of release 1.5.0 store one.
+/// The clerks' summary of what an e-mail changes. The desk makes it from the e-mail's comments.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangeNote {
     /// The change, with the references, dates and targets of the orders. The text only ever grows.

@@ -119,7 +119,7 @@ impl Day {
         let mail = page.own.id;
         match &page.answer {
             Some(ChangeAnswer::Open) => return self.answer_question(mail, clerk),
-            Some(ChangeAnswer::Yes(_)) => {}
+            Some(answer) if answer.has_open_note() => {}
             _ => return self.change(mail, filed(FilingAction::Discard, None, clerk)),
         }
         let listed = page
@@ -173,7 +173,10 @@ impl Day {
         let case = page.own.id;
         if page.later.iter().any(|later| later.id == mail) {
             let (changed, cleared) = if self.is_about(mail, &page.subjects) {
-                let is_done = self.page(mail).answer == Some(ChangeAnswer::No);
+                let is_done = self
+                    .cases
+                    .get(mail)
+                    .is_some_and(|mail| mail.done_at().is_some());
                 self.count(if is_done {
                     "yes to a done change"
                 } else {
