@@ -78,7 +78,9 @@ fn dependencies() -> Arrows {
     packages()
         .iter()
         .filter(|package| {
-            package["name"] != "bailiwick-tests" && package["name"] != "bailiwick-benches"
+            !["bailiwick-tests", "bailiwick-fuzz", "bailiwick-benches"]
+                .iter()
+                .any(|name| package["name"] == *name)
         })
         .map(|package| {
             let names = package["dependencies"]

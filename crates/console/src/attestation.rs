@@ -186,24 +186,4 @@ mod tests {
             assert_eq!(public_key(&[], hostile), Err(EnrolmentError::NoKey));
         }
     }
-
-    #[test]
-    fn fuzz_attestations() {
-        let rsa = format!("a401030339010020590100{}2143010001", "c1".repeat(256));
-        bailiwick_testkit::fuzz::Target {
-            name: "attestations",
-            samples: vec![
-                attestation(&format!("a5010203262001215820{X}225820{Y}")),
-                attestation(&rsa),
-            ],
-            words: &[
-                b"\x81", b"\xa1", b"\x1b", b"\x3b", b"\x5b", b"\x9b", b"\xbb", b"\xff",
-            ],
-        }
-        .fuzz(|input| {
-            public_key(&[], input)
-                .map(drop)
-                .map_err(|failed| format!("{failed:?}"))
-        });
-    }
 }

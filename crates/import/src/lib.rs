@@ -22,8 +22,6 @@ pub mod edge_sink;
 #[cfg(test)]
 mod fake_edge;
 pub mod fault;
-#[cfg(test)]
-mod fuzz_tests;
 pub mod identity;
 pub mod journal;
 #[cfg(test)]

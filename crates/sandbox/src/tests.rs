@@ -65,7 +65,7 @@ fn a_confined_child_verifies_seals_and_unpacks_files() {
         assert_eq!(seal, find_signed(&files, &trusted, at));
         assert_eq!(seal.is_some(), is_sealed);
     }
-    let wrapped: &[u8] = include_bytes!("../../signature/src/fuzz_tests/order.p7m");
+    let wrapped: &[u8] = include_bytes!("../../../tests/fuzz/seeds/cms/order.p7m");
     let document = in_child(answer, &[&[UNPACK][..], wrapped].concat(), DEADLINE);
     assert_eq!(document.ok(), bailiwick_signature::unpack(wrapped));
 }

@@ -26,8 +26,6 @@ mod revocation;
 mod trusted;
 mod verify;
 
-#[cfg(test)]
-mod fuzz_tests;
 #[cfg(all(test, feature = "tools"))]
 mod tests;
 

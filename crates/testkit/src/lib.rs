@@ -1,9 +1,8 @@
-//! Sample data, a fuzzer and a model checker that the tests of several crates share. It is not part of the program.
+//! Sample data and a model checker that the tests of several crates share. It is not part of the program.
 //!
 //! This crate is internal. Other programs should use `bailiwick-client`.
 
 pub mod fax;
-pub mod fuzz;
 pub mod parties;
 #[allow(
     missing_docs,

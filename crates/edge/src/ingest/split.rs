@@ -193,39 +193,4 @@ mod tests {
         assert_eq!(pieces(&"{\"a\":".repeat(100_000)), "x");
         assert!(split("x\n".repeat(11).as_bytes(), 10, drop).is_err());
     }
-
-    #[test]
-    fn fuzz_ingested_body() {
-        let samples = ["R\nR\n", "[R,R]", r#"{"records":[R]}"#];
-        bailiwick_testkit::fuzz::Target {
-            name: "ingested-body",
-            samples: samples
-                .map(|body| {
-                    [RECORD, USUAL_RECORD].map(|record| body.replace('R', record).into_bytes())
-                })
-                .concat(),
-            words: &[
-                b"{",
-                b"}",
-                b"[",
-                b"]",
-                b",",
-                b"\"",
-                b"\\",
-                b"{\"records\":[",
-                b"\"port\":",
-                b"{\"$date\":",
-            ],
-        }
-        .fuzz(|body| {
-            let mut texts = Vec::new();
-            split(body, 1000, |piece| texts.push(piece)).map_err(|_| "too many".to_owned())?;
-            let mut faults = texts
-                .iter()
-                .filter_map(|piece| super::super::events::parse_record_text(piece.text).err());
-            faults
-                .next_back()
-                .map_or(Ok(()), |fault| Err(fault.to_string()))
-        });
-    }
 }

@@ -8,7 +8,6 @@
 mod approvals;
 mod certificates;
 mod forms;
-mod fuzz;
 mod messages;
 mod orders;
 mod properties;

@@ -1,7 +1,6 @@
 //! Tests which additions after the signed part of a PDF are accepted, and which are rejected.
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
-mod fuzz;
 pub(crate) mod sample;
 
 use proptest::collection::vec;

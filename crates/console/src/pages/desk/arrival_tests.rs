@@ -472,7 +472,7 @@ async fn no_original_is_served_as_a_page() {
 /// A browser cannot display a `.p7m` file, so the reviewer must be shown the document in it.
 #[tokio::test]
 async fn a_p7m_original_shows_the_document_that_was_signed() {
-    let wrapped: &[u8] = include_bytes!("../../../../signature/src/fuzz_tests/order.p7m");
+    let wrapped: &[u8] = include_bytes!("../../../../../tests/fuzz/seeds/cms/order.p7m");
     let world = World::at(&desk(""));
     let mila = world.cookie();
     let mail = mail_with(&[wrapped]);

@@ -1,0 +1,67 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<HI1Message xmlns="http://uri.etsi.org/03120/common/2019/10/Core" xmlns:common="http://uri.etsi.org/03120/common/2016/02/Common" xmlns:auth="http://uri.etsi.org/03120/common/2020/09/Authorisation" xmlns:task="http://uri.etsi.org/03120/common/2020/09/Task" xmlns:doc="http://uri.etsi.org/03120/common/2020/09/Document" xmlns:dest="http://uri.etsi.org/03120/common/2026/07/Destination" xmlns:tp="http://uri.etsi.org/03120/common/2022/07/TrafficPolicy" xmlns:iri="http://uri.etsi.org/03120/common/2026/01/IRIPolicy" xmlns:encryption="http://uri.etsi.org/03120/common/2026/01/Encryption" xmlns:notification="http://uri.etsi.org/03120/common/2016/02/Notification" xmlns:new="urn:example:of-another-standard" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance">
+  <Header>
+    <SenderIdentifier>
+      <CountryCode>DE</CountryCode>
+      <UniqueIdentifier>court-7</UniqueIdentifier>
+    </SenderIdentifier>
+    <ReceiverIdentifier>
+      <CountryCode>DE</CountryCode>
+      <UniqueIdentifier>messenger</UniqueIdentifier>
+    </ReceiverIdentifier>
+    <TransactionIdentifier>2a1f8ab4-62c1-4f0a-9b0c-6f1f0d6d5a11</TransactionIdentifier>
+    <Timestamp>2026-12-21T09:30:00.000000+01:00</Timestamp>
+  </Header>
+  <Payload>
+    <RequestPayload>
+      <ActionRequests>
+        <ActionRequest>
+          <ActionIdentifier>0</ActionIdentifier>
+          <CREATE>
+            <HI1Object xsi:type="auth:AuthorisationObject">
+              <ObjectIdentifier>0c7ac5c6-58e4-4b0b-a3b0-2f0f4b9a1c01</ObjectIdentifier>
+              <CountryCode>DE</CountryCode>
+              <OwnerIdentifier>court-7</OwnerIdentifier>
+              <auth:AuthorisationReference>W-77/26</auth:AuthorisationReference>
+              <auth:AuthorisationTimespan>
+                <auth:StartTime>2026-12-01T12:00:00+01:00</auth:StartTime>
+                <auth:EndTime>2027-02-01T12:00:00+01:00</auth:EndTime>
+              </auth:AuthorisationTimespan>
+            </HI1Object>
+          </CREATE>
+        </ActionRequest>
+        <ActionRequest>
+          <ActionIdentifier>0</ActionIdentifier>
+          <CREATE>
+            <HI1Object xsi:type="task:LDTaskObject">
+              <ObjectIdentifier>9e6c9d1a-07c8-46b1-8d65-5f1e9a3f2b02</ObjectIdentifier>
+              <CountryCode>DE</CountryCode>
+              <OwnerIdentifier>court-7</OwnerIdentifier>
+              <AssociatedObjects>
+                <AssociatedObject>0c7ac5c6-58e4-4b0b-a3b0-2f0f4b9a1c01</AssociatedObject>
+              </AssociatedObjects>
+              <task:Reference>DE-court-7-1</task:Reference>
+              <task:RequestDetails>
+                <task:StartTime>2026-11-01T00:00:00+01:00</task:StartTime>
+                <task:EndTime>2026-12-01T00:00:00+01:00</task:EndTime>
+                <task:RequestValues>
+                  <task:RequestValue>
+                    <task:FormatType>
+                      <task:FormatOwner>ETSI</task:FormatOwner>
+                      <task:FormatName>IPv4Address</task:FormatName>
+                    </task:FormatType>
+                    <task:Value>192.0.2.7</task:Value>
+                  </task:RequestValue>
+                </task:RequestValues>
+              </task:RequestDetails>
+              <task:CSPID>
+                <CountryCode>DE</CountryCode>
+                <UniqueIdentifier>messenger</UniqueIdentifier>
+              </task:CSPID>
+            </HI1Object>
+          </CREATE>
+        </ActionRequest>
+      </ActionRequests>
+    </RequestPayload>
+  </Payload>
+</HI1Message>
