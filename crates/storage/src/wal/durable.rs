@@ -132,6 +132,28 @@ impl DurableRecords {
         }
     }
 
+    /// Drops the entries before gaps, until all groups together lack at most `room` entries between
+    /// their first and last ones. Returns whether it dropped any.
+    pub(super) fn limit_gaps(&mut self, mut room: u64) -> bool {
+        let mut dropped = Vec::new();
+        for group in self.groups.values_mut() {
+            let indexes = group.entries.keys().copied().rev();
+            let mut neighbours = indexes.clone().zip(indexes.skip(1));
+            let too_wide = neighbours.find(|(later, earlier)| {
+                let left = room.checked_sub(later - earlier - 1);
+                room = left.unwrap_or(room);
+                left.is_none()
+            });
+            if let Some((first, _)) = too_wide {
+                let kept = group.entries.split_off(&first);
+                dropped.extend(std::mem::replace(&mut group.entries, kept).into_values());
+            }
+        }
+        let has_dropped = !dropped.is_empty();
+        self.release_all(dropped);
+        has_dropped
+    }
+
     /// Stops tracking a segment that has been deleted.
     pub(super) fn forget_segment(&mut self, segment: u64) {
         let live = self.live.remove(&segment).unwrap_or(0);
@@ -151,5 +173,28 @@ impl DurableRecords {
                 *live = live.saturating_sub(u64::from(location.length));
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_entries_before_a_gap_without_room_are_dropped() {
+        let mut records = DurableRecords::default();
+        let location = Location {
+            segment: 1,
+            offset: 0,
+            length: 30,
+        };
+        for (group, index) in [(1, 1), (1, 2), (1, 6), (2, 1), (2, 4), (2, 6)] {
+            records.apply(GroupId(group), Kind::Entry, index, &Bytes::new(), location);
+        }
+        assert!(!records.limit_gaps(6));
+        assert!(records.limit_gaps(5));
+        let kept = |group| Vec::from_iter(records.groups[&GroupId(group)].entries.keys().copied());
+        assert_eq!([kept(1), kept(2)], [vec![1, 2, 6], vec![4, 6]]);
+        assert_eq!(records.total_live_bytes(), 5 * 30);
     }
 }

@@ -86,6 +86,16 @@ impl Record<'_> {
     pub(super) fn length(&self) -> usize {
         RECORD_HEADER_BYTES + self.payload.len()
     }
+
+    /// Returns whether a log can have written this index, and can count on from it. Batches and
+    /// segments are numbered from 1, so their numbers never come near the limit.
+    fn has_possible_index(&self) -> bool {
+        match self.kind {
+            Kind::Entry | Kind::Moved => self.index < u64::MAX,
+            Kind::Batch | Kind::Floor => self.index < u64::MAX / 2,
+            _ => true,
+        }
+    }
 }
 
 /// The decoded header of a segment file.
@@ -154,6 +164,7 @@ pub(super) fn encode_record(
 /// Decodes the record at the start of `bytes`, or returns `None` if it is incomplete or invalid.
 pub(super) fn decode_record(bytes: &[u8]) -> Option<Record<'_>> {
     decode_unverified(bytes)
+        .filter(Record::has_possible_index)
         .filter(|record| Some(checksum(&bytes[..record.length()])) == u32_at(bytes, 4))
 }
 

@@ -30,6 +30,9 @@ use crate::disk::{Disk, DiskFile};
 
 /// The name of an empty file that says that the log was salvaged, until its owner removes it.
 const SALVAGED: &str = "salvaged.damaged";
+/// The most entries that may be missing in the gaps of a salvaged log, where each takes memory. A
+/// segment of 16 MiB has fewer. The entries before a wider gap count as lost too.
+const MISSING_ENTRIES: u64 = 1 << 20;
 
 /// The records that were skipped.
 #[derive(Default)]
@@ -110,6 +113,7 @@ pub(super) fn salvage(disk: &dyn Disk, options: &WalOptions) -> Result<Recovered
         losses.has_unknown = true;
         disk.remove(&unfinished).map_err(failed)?;
     }
+    losses.has_unknown |= log.durable.limit_gaps(MISSING_ENTRIES);
     log.has_lost_end = losses.may_include_an_end(&log);
     log.durable.removed.insert(NO_GROUP);
     Ok(log)
