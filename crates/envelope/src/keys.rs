@@ -1,18 +1,18 @@
 //! Public keys and signatures as they appear in signed objects. Signatures are Ed25519 with strict
 //! verification.
 
-use std::cell::Cell;
 use std::fmt;
 use std::str::FromStr;
 
 use bailiwick_types::Digest;
 use bailiwick_types::digest::{ParseHexError, parse_hex};
+use ed25519_dalek::Signer;
 pub use ed25519_dalek::SigningKey;
-use ed25519_dalek::{Signer, VerifyingKey};
 use serde::{Deserialize, Serialize};
 
 use crate::canonical_serde;
 use crate::encoding::{Canonical, DecodeError, Decoder, Encoder};
+use crate::signature_check::is_strictly_valid;
 use crate::tags::{HashTag, SignatureTag, hash, signature_hash};
 
 /// An Ed25519 public key of a member, reviewer or edge: 32 bytes, hexadecimal in files.
@@ -38,32 +38,10 @@ impl IdentityKey {
         fill: impl FnOnce(&mut Encoder),
         signature: &Signature,
     ) -> Result<(), SignatureError> {
-        let key = self.decompress().ok_or(SignatureError { tag })?;
         let digest = signature_hash(tag, fill);
-        key.verify_strict(
-            &digest.0,
-            &ed25519_dalek::Signature::from_bytes(&signature.0),
-        )
-        .map_err(|_| SignatureError { tag })
-    }
-
-    /// Returns the key as a curve point, or `None` if it is not one. Decompressing takes a tenth of
-    /// a verification, and a few keys sign nearly everything, so each thread caches recent keys.
-    fn decompress(&self) -> Option<VerifyingKey> {
-        const SLOTS: usize = 16;
-        thread_local! {
-            static RECENT: [Cell<Option<VerifyingKey>>; SLOTS] =
-                const { [const { Cell::new(None) }; SLOTS] };
-        }
-        RECENT.with(|recent| {
-            let slot = &recent[usize::from(self.0[0]) % SLOTS];
-            let key = slot
-                .get()
-                .filter(|key| *key.as_bytes() == self.0)
-                .or_else(|| VerifyingKey::from_bytes(&self.0).ok());
-            slot.set(key);
-            key
-        })
+        is_strictly_valid(&self.0, &digest.0, &signature.0)
+            .then_some(())
+            .ok_or(SignatureError { tag })
     }
 }
 
@@ -206,20 +184,6 @@ mod tests {
         assert_eq!(check(SignatureTag::Header, 1), Ok(()));
         assert!(check(SignatureTag::Header, 2).is_err());
         assert!(check(SignatureTag::Manifest, 1).is_err());
-    }
-
-    /// There are more keys than the cache has slots, so some keys share a slot.
-    #[test]
-    fn a_cached_key_never_stands_in_for_another() {
-        let keys: Vec<_> = (0..17).map(|n| SigningKey::from_bytes(&[n; 32])).collect();
-        for signer in &keys {
-            let signature = sign(signer, SignatureTag::Header, |_| {});
-            for key in &keys {
-                let verified =
-                    IdentityKey::of(key).verify(SignatureTag::Header, |_| {}, &signature);
-                assert_eq!(verified.is_ok(), key == signer);
-            }
-        }
     }
 
     #[test]

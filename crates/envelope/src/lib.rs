@@ -24,6 +24,7 @@ pub mod passkey;
 mod records;
 mod requests;
 mod retention;
+mod signature_check;
 pub mod tags;
 
 pub use bailiwick_hashing::{Message, SecretDigests};
