@@ -2,7 +2,7 @@
 //! them on three vaults. Searches, numbers that stay while they are in use, and backups are on.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
@@ -17,6 +17,7 @@ use bailiwick_tests::scrape::Scrape;
 use bailiwick_tests::{files, rewrite};
 use futures::future::{LocalBoxFuture, try_join_all};
 
+use crate::Options;
 use crate::backend::Backend;
 use crate::events::COUNTRIES;
 use crate::machine::disk_bytes;
@@ -38,10 +39,10 @@ impl Bailiwick {
     /// Starts a cluster that serves the first `served` of the [`COUNTRIES`].
     pub(crate) async fn start(
         parent: &Path,
-        program: PathBuf,
         served: usize,
-        conceals: bool,
+        options: &Options,
     ) -> anyhow::Result<Self> {
+        let (program, conceals) = (options.program()?, options.conceal);
         let codes: Vec<&str> = COUNTRIES[..served].iter().map(|(code, _)| *code).collect();
         let change_files = |root: &Path| {
             add_jurisdictions(root, &codes[JURISDICTIONS.len()..])?;
@@ -49,6 +50,9 @@ impl Bailiwick {
             backup_key::generate(&root.join("backup.key"))?;
             // With the default of a minute, most increments would be written during another system's turn.
             configure_backups(root, 1)?;
+            if let Some(cache_mib) = options.cache_mib {
+                configure_vaults(root, "cache_mib", &i64::from(cache_mib).into())?;
+            }
             rewrite(&root.join("edge-1/edge-1.toml"), |edge| {
                 if conceals {
                     edge.insert("conceal_addresses".to_owned(), true.into());
@@ -179,11 +183,16 @@ pub(crate) fn configure_backups(root: &Path, every_seconds: u32) -> anyhow::Resu
     fs::create_dir(root.join("backups"))?;
     let mut backup: toml::Table = "key = '../backup.writer'\nfolder = '../backups'".parse()?;
     backup.insert("every_seconds".to_owned(), i64::from(every_seconds).into());
+    configure_vaults(root, "backup", &backup.into())
+}
+
+/// Sets a key in the configuration of each vault.
+fn configure_vaults(root: &Path, key: &str, value: &toml::Value) -> anyhow::Result<()> {
     for number in 1..=NODES {
         rewrite(
             &root.join(format!("vault-{number}/vault-{number}.toml")),
             |vault| {
-                vault.insert("backup".to_owned(), backup.clone().into());
+                vault.insert(key.to_owned(), value.clone());
                 Ok(())
             },
         )?;

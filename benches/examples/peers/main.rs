@@ -68,6 +68,9 @@ struct Options {
     /// The number of PostgreSQL's servers. A commit waits for two of them.
     #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u8).range(2..=3))]
     postgres_copies: u8,
+    /// Give the vaults this `cache_mib` instead of the default.
+    #[arg(long, value_name = "MIB")]
+    cache_mib: Option<u16>,
     /// Run Bailiwick's servers from this `bailiwick` program, such as an installed one.
     #[arg(long, value_name = "PROGRAM")]
     servers: Option<PathBuf>,
@@ -189,8 +192,7 @@ async fn start_systems(
             .context("cannot start etcd (`--without etcd` leaves it out)")?;
         systems.push(Box::new(etcd));
     }
-    let program = options.program()?;
-    let bailiwick = Box::pin(Bailiwick::start(folder, program, served, options.conceal))
+    let bailiwick = Box::pin(Bailiwick::start(folder, served, options))
         .await
         .context("cannot start Bailiwick")?;
     systems.insert(0, Box::new(bailiwick));
