@@ -21,9 +21,12 @@ def change(db: sqlite3.Connection, account: str, residence: str, number: str | N
     old_residence, old_since, former, status = row or (residence, 0, None, None)
     if status == "accepted":
         former = None
+    elif status == "refused" and former:
+        # The edge has not recorded the move, so the number is still on record in the former country.
+        old_residence, former = former, None
     if residence != old_residence:
         if former:
-            raise RuntimeError("the edge must accept the account's previous move first")
+            raise RuntimeError("the edge must answer the account's previous move first")
         former = old_residence
     since = max(time.time_ns() // 1_000_000, old_since + 1)
     db.execute("REPLACE INTO numbers VALUES (?, ?, ?, ?, ?, NULL)", (account, residence, number, since, former))

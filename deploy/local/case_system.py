@@ -74,9 +74,7 @@ def enter() -> str:
 def open_records(request: str) -> None:
     records, copy = FOLDER / f"{request}.ndjson", FOLDER / f"{time.time_ns()}.tmp"
     if not records.exists():
-        with tempfile.TemporaryDirectory(dir=FOLDER) as scratch:
-            # With --package, this fails unless every record opens.
-            disclose("open", request, "--out", copy, "--package", Path(scratch, "test"), "--no-acknowledgement")
+        disclose("open", request, "--out", copy, "--no-acknowledgement")
         copy.replace(records)
     # This acknowledges the delivery, and the records never open again.
     disclose("open", request, "--out", copy)

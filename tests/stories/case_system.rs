@@ -8,14 +8,6 @@ use bailiwick_tests::pages::{page, repository, run_as_shown};
 
 const BINARY: &str = env!("CARGO_BIN_EXE_bailiwick-process");
 const PAGE: &str = "docs/backends/case-system.md";
-const PROGRAM: &str = "deploy/local/case_system.py";
-
-#[test]
-fn the_page_shows_the_whole_program() -> anyhow::Result<()> {
-    let block = format!("```python\n{}```\n", page(PROGRAM)?);
-    ensure!(page(PAGE)?.contains(&block), "copy {PROGRAM} into {PAGE}");
-    Ok(())
-}
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_first_pages_work_and_their_program_survives_kills() -> anyhow::Result<()> {

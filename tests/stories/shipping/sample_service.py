@@ -53,3 +53,12 @@ deliver()
 # The former jurisdiction does not hear of changes after the move.
 service.change(db, "table-2", "DE", "+493023125022")
 assert db.execute("SELECT former_custody FROM numbers").fetchall() == [(None,), (None,)]
+
+# After a move to a country that the cluster does not serve, the number can be ended where it is.
+service.change(db, "table-4", "FR", "+33639980064")
+deliver()
+query = "SELECT status, former_custody FROM numbers WHERE account = 'table-4'"
+for residence, number, expected in [("BR", "+33639980064", ("refused", "FR")), ("FR", None, ("accepted", None))]:
+    service.change(db, "table-4", residence, number)
+    deliver()
+    assert db.execute(query).fetchone() == expected
