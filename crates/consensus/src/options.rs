@@ -59,10 +59,11 @@ pub struct RaftTimings {
     pub copies_patience: Duration,
     /// How long a linearizable read waits for a majority to confirm the leader.
     pub read_deadline: Duration,
-    /// A record store is made durable this often while it changes.
+    /// A record store is made durable this often while its members change, or while it has changes
+    /// but no segment file.
     pub checkpoint_period: Duration,
-    /// A store with less than 1 MiB of changes is made durable only this often. The write-ahead log
-    /// has its commands until then.
+    /// Any other store is made durable this often, unless its changes are large or its rows take too
+    /// much memory. The write-ahead log has its commands until then.
     pub quiet_checkpoint_period: Duration,
     /// A record store is also made durable after this many bytes of commands, which bounds the
     /// replay after a crash. New records reach the store's limit on rows in memory earlier.

@@ -90,6 +90,15 @@ pub trait StateMachine: Send + Sync + 'static {
     fn allows_patches(&self, _store: &dyn ReadStore) -> Result<bool, StoreError> {
         Ok(false)
     }
+
+    /// Returns whether the running digest may hash a long command in pieces. The answer must depend
+    /// only on the store, so that all replicas change over at the same entry.
+    ///
+    /// # Errors
+    /// [`StoreError`] when the disk fails; the process then ends.
+    fn allows_hashed_pieces(&self, _store: &dyn ReadStore) -> Result<bool, StoreError> {
+        Ok(false)
+    }
 }
 
 /// The part of a state that only ever grows, such as an audit log, and the record of its losses.
@@ -195,6 +204,10 @@ impl StateMachine for Shard {
 
     fn allows_patches(&self, store: &dyn ReadStore) -> Result<bool, StoreError> {
         Ok(Feature::IndexPatches.is_in(adopted_version(store)?))
+    }
+
+    fn allows_hashed_pieces(&self, store: &dyn ReadStore) -> Result<bool, StoreError> {
+        Ok(Feature::HashedPieces.is_in(adopted_version(store)?))
     }
 }
 
@@ -318,6 +331,10 @@ impl StateMachine for EarlierBuild {
     fn allows_patches(&self, store: &dyn ReadStore) -> Result<bool, StoreError> {
         self.machine.allows_patches(store)
     }
+
+    fn allows_hashed_pieces(&self, store: &dyn ReadStore) -> Result<bool, StoreError> {
+        self.machine.allows_hashed_pieces(store)
+    }
 }
 
 #[cfg(test)]
@@ -348,9 +365,9 @@ mod tests {
     }
 
     /// Until the version is adopted, a vault could still be downgraded to a release that cannot
-    /// open a store with segment files.
+    /// open a store with segment files, or that computes another running digest.
     #[test]
-    fn segment_files_are_used_once_the_version_is_adopted() {
+    fn new_formats_are_used_once_their_version_is_adopted() {
         let shard = ShardId::home("FR".parse().expect("a state"));
         let machine = shard_machines()(&GroupKind::Shard(shard));
         let mut store = MemoryStore::default();
@@ -361,9 +378,13 @@ mod tests {
         };
         let earlier = CommandBody::Adopt(CommandVersion(15));
         let newest = CommandBody::Adopt(CommandVersion::NEWEST);
-        for (number, body, has_files) in
-            [(1, genesis, false), (2, earlier, false), (3, newest, true)]
-        {
+        let previous = CommandBody::Adopt(CommandVersion(20));
+        for (number, body, has_files, has_pieces) in [
+            (1, genesis, false, false),
+            (2, earlier, false, false),
+            (3, previous, true, false),
+            (4, newest, true, true),
+        ] {
             let command = Command {
                 key: CommandKey([number; 16]),
                 salt: [1; 32],
@@ -376,6 +397,7 @@ mod tests {
             applied.expect("applied");
             let layout = machine.layout(&store, GroupId(1)).expect("in memory");
             assert_eq!(layout.is_some(), has_files);
+            assert_eq!(machine.allows_hashed_pieces(&store).ok(), Some(has_pieces));
         }
     }
 

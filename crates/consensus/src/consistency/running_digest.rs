@@ -10,6 +10,9 @@
 //! entries(i) = SHA-256(entries(i - 1) | record(i))
 //! effects(i) = CRC-32C(effects(i - 1) | writes(i) | outcome(i))
 //! ```
+//! Once a group has adopted version 21 of the commands, a long command in `record(i)` is replaced by
+//! its length and the SHA-256 of each of its pieces. A processor can compute several of those at once.
+//!
 //! Both restart from zero at every index that is a multiple of [`STRETCH`]. The entries from one
 //! such index to the next are called a *stretch*. Replicas that started keeping digests at
 //! different times thus agree from the next stretch on. The digests are stored in the transaction
@@ -27,11 +30,12 @@ use std::io;
 use std::ops::Bound;
 
 use aws_lc_rs::digest::{Context, SHA256};
+use bailiwick_hashing::sha256_each;
 use bailiwick_types::Digest;
 use bailiwick_types::store::{KeyRange, ReadStore, Row, StoreError, Table, WriteStore};
 use serde::{Deserialize, Serialize};
 
-use crate::raft::{Entry, decode, encode, record_pieces};
+use crate::raft::{Entry, decode, encode, record_length, record_pieces};
 use crate::storage::group_machine::APPLIED_TABLE;
 
 /// The number of Raft log entries that are hashed together before the digest restarts. Such a run
@@ -52,6 +56,48 @@ const WRITE_HEAD_BYTES: usize = 11;
 /// The number of bytes of writes that are checksummed together. They fit into the processor's
 /// first-level cache.
 const STAGED_BYTES: usize = 6 << 10;
+/// The size of a command's pieces. With its padding, a piece fills twelve blocks of SHA-256.
+const PIECE_BYTES: usize = 12 * 64 - 9;
+/// The size from which a command is hashed in pieces.
+const LONG_BYTES: usize = 8 * PIECE_BYTES;
+
+/// How an entry's command enters the digest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Hashing {
+    Whole,
+    InPieces,
+}
+
+impl Hashing {
+    /// Chooses for an entry. `allows_pieces` reads the store, so it is asked only about long entries.
+    pub(crate) fn of(
+        entry: &Entry,
+        allows_pieces: impl FnOnce() -> Result<bool, StoreError>,
+    ) -> Result<Self, StoreError> {
+        if record_length(entry) >= LONG_BYTES && allows_pieces()? {
+            Ok(Self::InPieces)
+        } else {
+            Ok(Self::Whole)
+        }
+    }
+
+    /// Adds one part of a record to a hash.
+    fn add(self, context: &mut Context, part: &[u8]) {
+        if self == Self::Whole || part.len() < LONG_BYTES {
+            return context.update(part);
+        }
+        context.update(&(part.len() as u64).to_le_bytes());
+        let mut digests = [[0; 32]; 128];
+        for span in part.chunks(digests.len() * PIECE_BYTES) {
+            let digests = &mut digests[..span.len().div_ceil(PIECE_BYTES)];
+            let mut pieces = span.chunks(PIECE_BYTES);
+            sha256_each(digests, &mut |_, message| {
+                message.raw(pieces.next().unwrap_or_default());
+            });
+            context.update(digests.as_flattened());
+        }
+    }
+}
 
 /// The digests of the Raft log entries applied from the last multiple of 64 up to some index.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -128,6 +174,7 @@ impl RunningDigest {
         &mut self,
         store: &mut dyn WriteStore,
         entry: &Entry,
+        hashing: Hashing,
         apply: impl FnOnce(&mut dyn WriteStore) -> Result<T, StoreError>,
     ) -> Result<T, StoreError> {
         let index = entry.log_id.index;
@@ -144,7 +191,7 @@ impl RunningDigest {
         sums.effects = checksummed.sum();
         let mut context = Context::new(&SHA256);
         context.update(&sums.entries.0);
-        record_pieces(entry, |piece| context.update(piece))
+        record_pieces(entry, |part| hashing.add(&mut context, part))
             .map_err(|error| StoreError(error.to_string()))?;
         sums.entries.0.copy_from_slice(context.finish().as_ref());
         if self.next.is_multiple_of(STRETCH) {
@@ -322,7 +369,7 @@ mod tests {
                 Ok(command)
             };
             running
-                .apply_with(store, &entry(index, command), put)
+                .apply_with(store, &entry(index, command), Hashing::Whole, put)
                 .expect("memory");
         }
         running.save(store).expect("memory");
@@ -344,6 +391,33 @@ mod tests {
         assert_eq!(point.index, 63);
         let expected = "7e8e64947f937005b481b823f00d1094b61ad2c50f92029691ac721d900bbcc8";
         assert_eq!(point.sums.entries.to_string(), expected);
+    }
+
+    /// The sizes and the order in this model are a format, which later releases must keep.
+    #[test]
+    fn a_long_command_is_hashed_in_pieces_only_if_the_group_allows_it() {
+        let sha256 = |bytes: &[u8]| aws_lc_rs::digest::digest(&SHA256, bytes).as_ref().to_vec();
+        for length in [0, 6071, 6072, 6073, 128 * 759, 128 * 759 + 1, 300_000] {
+            let command: Vec<u8> = (0..length).map(|at| (at % 251) as u8).collect();
+            let entry = entry(0, command.clone().leak());
+            let record = crate::raft::record(&entry).expect("encodes");
+            for is_allowed in [false, true] {
+                let mut input = [&[0; 32], &record[..record.len() - length]].concat();
+                if is_allowed && length >= 6072 {
+                    input.extend((length as u64).to_le_bytes());
+                    input.extend(command.chunks(759).flat_map(sha256));
+                } else {
+                    input.extend(&command);
+                }
+                let hashing = Hashing::of(&entry, || Ok(is_allowed)).expect("no error");
+                let mut running = RunningDigest::at(0);
+                running
+                    .apply_with(&mut MemoryStore::default(), &entry, hashing, |_| Ok([]))
+                    .expect("memory");
+                let digest = running.point().expect("begun").sums.entries;
+                assert_eq!(digest.0[..], sha256(&input), "{length}, {is_allowed}");
+            }
+        }
     }
 
     /// Earlier releases add each row to the checksum at once, and their checksums must stay equal to

@@ -28,7 +28,7 @@ use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::watch;
 
 use crate::consistency::replica_checks::{Checks, write_content};
-use crate::consistency::running_digest::RunningDigest;
+use crate::consistency::running_digest::{Hashing, RunningDigest};
 use crate::locks::lock;
 use crate::measure::Recorders;
 use crate::membership::member_id::MemberId;
@@ -63,10 +63,6 @@ const BATCH_BYTES: usize = 4 << 20;
 const MAX_BRIEF_ENTRIES: usize = 16;
 /// The maximum size in bytes of such a batch: a few blocks of 100 records.
 const MAX_BRIEF_BYTES: usize = 96 << 10;
-
-/// The size in bytes of new commands or rows below which a group counts as quiet. A checkpoint writes
-/// and syncs a file for each table, however few rows are new.
-const QUIET_BYTES: usize = 1 << 20;
 
 /// The size of the largest store without segment files that is rewritten while the group is
 /// running. Copying it takes about a second.
@@ -526,25 +522,24 @@ impl GroupMachine {
     }
 
     /// Returns whether the store should be made durable: it has changes, and either enough bytes
-    /// were applied or `period` has passed. A quiet group also waits for `quiet_period`.
+    /// were applied or `quiet_period` has passed. Changes that cannot wait so long are due after
+    /// `period`. A checkpoint writes and syncs a file for each table, however few rows are new.
     pub(crate) fn checkpoint_due(&self, period: Duration, quiet_period: Duration) -> bool {
         let bytes = self.0.bytes_since.load(Ordering::Relaxed);
         let changed = self.0.durable_before.load(Ordering::Acquire) < self.applied().next_index();
         let full = bytes >= self.0.options.checkpoint_bytes || self.0.store.needs_checkpoint();
         // If the lock is taken, the store is being flushed to disk right now.
         let age = self.0.checkpointing.try_lock().map(|last| last.elapsed());
-        let is_old = |age| age >= period && (age >= quiet_period || !self.is_quiet());
+        let is_old = |age| age >= period && (age >= quiet_period || !self.can_wait());
         changed && (full || age.is_ok_and(is_old))
     }
 
     /// Returns whether the changes since the last checkpoint can wait in the write-ahead log. A change
     /// of members cannot, because the repair of a damaged log reads them from the store. A store
     /// without segment files is cheap to write, and only a checkpoint makes it use them.
-    fn is_quiet(&self) -> bool {
+    fn can_wait(&self) -> bool {
         let members_changed_at = index_or_zero(*self.applied().membership.log_id());
-        self.unflushed_bytes() < QUIET_BYTES as u64
-            && self.counted_row_bytes() < QUIET_BYTES
-            && members_changed_at < self.0.durable_before.load(Ordering::Acquire)
+        members_changed_at < self.0.durable_before.load(Ordering::Acquire)
             && self.0.store.has_files()
     }
 
@@ -655,7 +650,8 @@ impl GroupMachine {
                     outcomes.push(Outcome::default());
                     continue;
                 });
-                outcomes.push(digest.apply_with(store, entry, |store| {
+                let hashing = Hashing::of(entry, || machine.allows_hashed_pieces(store))?;
+                outcomes.push(digest.apply_with(store, entry, hashing, |store| {
                     apply_entry(applied, machine.as_ref(), store, entry)
                 })?);
             }

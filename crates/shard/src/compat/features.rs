@@ -308,6 +308,8 @@ features! {
 
     /// An erasure can patch the index of a segment file, which earlier releases cannot read.
     IndexPatches = 21,
+    /// The replicas' running digest hashes a long command in pieces.
+    HashedPieces = 21,
     /// A key period has a queue of its records by age, so that a sweep reads only those of due hours.
     SweepQueues = 21,
     /// A desk can enter a request or a hold for a caseworker who is also enrolled for intake.
