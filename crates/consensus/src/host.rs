@@ -734,10 +734,7 @@ async fn maintain(host: Weak<Host>) {
             if let Err(error) = group.machine.remove_abandoned_files(patience).await {
                 tracing::warn!(group = %group.kind, %error, "cannot remove the files of an unfinished snapshot");
             }
-            if group
-                .machine
-                .checkpoint_due(timings.checkpoint_period, timings.quiet_checkpoint_period)
-            {
+            if group.machine.checkpoint_due(timings) {
                 let machine = group.machine.clone();
                 if let Err(error) = run_blocking(move || machine.checkpoint()).await {
                     tracing::error!(group = %group.kind, %error, "checkpoint failed");

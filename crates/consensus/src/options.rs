@@ -59,11 +59,11 @@ pub struct RaftTimings {
     pub copies_patience: Duration,
     /// How long a linearizable read waits for a majority to confirm the leader.
     pub read_deadline: Duration,
-    /// A record store is made durable this often while its members change, or while it has changes
-    /// but no segment file.
+    /// A record store is made durable this often while its changes cannot wait, for example because
+    /// they have 1 MiB and half of `keep_entries`.
     pub checkpoint_period: Duration,
-    /// Any other store is made durable this often, unless its changes are large or its rows take too
-    /// much memory. The write-ahead log has its commands until then.
+    /// Any other store that has changed is made durable this often. The write-ahead log has its
+    /// commands until then.
     pub quiet_checkpoint_period: Duration,
     /// A record store is also made durable after this many bytes of commands, which bounds the
     /// replay after a crash. New records reach the store's limit on rows in memory earlier.

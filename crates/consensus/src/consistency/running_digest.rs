@@ -12,6 +12,7 @@
 //! ```
 //! Once a group has adopted version 21 of the commands, a long command in `record(i)` is replaced by
 //! its length and the SHA-256 of each of its pieces. A processor can compute several of those at once.
+//! Such a record is preceded by a marker, because a short command could consist of the same bytes.
 //!
 //! Both restart from zero at every index that is a multiple of [`STRETCH`]. The entries from one
 //! such index to the next are called a *stretch*. Replicas that started keeping digests at
@@ -33,9 +34,10 @@ use aws_lc_rs::digest::{Context, SHA256};
 use bailiwick_hashing::sha256_each;
 use bailiwick_types::Digest;
 use bailiwick_types::store::{KeyRange, ReadStore, Row, StoreError, Table, WriteStore};
+use openraft::EntryPayload;
 use serde::{Deserialize, Serialize};
 
-use crate::raft::{Entry, decode, encode, record_length, record_pieces};
+use crate::raft::{Entry, decode, encode, record_pieces};
 use crate::storage::group_machine::APPLIED_TABLE;
 
 /// The number of Raft log entries that are hashed together before the digest restarts. Such a run
@@ -60,6 +62,8 @@ const STAGED_BYTES: usize = 6 << 10;
 const PIECE_BYTES: usize = 12 * 64 - 9;
 /// The size from which a command is hashed in pieces.
 const LONG_BYTES: usize = 8 * PIECE_BYTES;
+/// The byte before a record whose command is hashed in pieces. No record begins with it.
+const PIECES_MARKER: u8 = 0xff;
 
 /// How an entry's command enters the digest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,7 +78,10 @@ impl Hashing {
         entry: &Entry,
         allows_pieces: impl FnOnce() -> Result<bool, StoreError>,
     ) -> Result<Self, StoreError> {
-        if record_length(entry) >= LONG_BYTES && allows_pieces()? {
+        if let EntryPayload::Normal(proposal) = &entry.payload
+            && proposal.command.len() >= LONG_BYTES
+            && allows_pieces()?
+        {
             Ok(Self::InPieces)
         } else {
             Ok(Self::Whole)
@@ -191,6 +198,9 @@ impl RunningDigest {
         sums.effects = checksummed.sum();
         let mut context = Context::new(&SHA256);
         context.update(&sums.entries.0);
+        if hashing == Hashing::InPieces {
+            context.update(&[PIECES_MARKER]);
+        }
         record_pieces(entry, |part| hashing.add(&mut context, part))
             .map_err(|error| StoreError(error.to_string()))?;
         sums.entries.0.copy_from_slice(context.finish().as_ref());
@@ -339,7 +349,6 @@ impl WriteStore for ChecksummedStore<'_> {
 mod tests {
     use bailiwick_types::Timestamp;
     use bailiwick_types::store::MemoryStore;
-    use openraft::EntryPayload;
 
     use super::*;
     use crate::raft::{Proposal, log_id};
@@ -393,31 +402,50 @@ mod tests {
         assert_eq!(point.sums.entries.to_string(), expected);
     }
 
-    /// The sizes and the order in this model are a format, which later releases must keep.
+    fn sha256(bytes: &[u8]) -> Vec<u8> {
+        aws_lc_rs::digest::digest(&SHA256, bytes).as_ref().to_vec()
+    }
+
+    /// Returns the bytes that stand for a long command. Later releases must keep this format.
+    fn stand_in(command: &[u8]) -> Vec<u8> {
+        let length = (command.len() as u64).to_le_bytes();
+        let pieces = command.chunks(759).flat_map(sha256);
+        length.into_iter().chain(pieces).collect()
+    }
+
+    fn first_digest(command: &[u8], allows_pieces: bool) -> Digest {
+        let entry = entry(0, command.to_vec().leak());
+        let hashing = Hashing::of(&entry, || Ok(allows_pieces)).expect("no error");
+        let mut running = RunningDigest::at(0);
+        running
+            .apply_with(&mut MemoryStore::default(), &entry, hashing, |_| Ok([]))
+            .expect("memory");
+        running.point().expect("begun").sums.entries
+    }
+
     #[test]
     fn a_long_command_is_hashed_in_pieces_only_if_the_group_allows_it() {
-        let sha256 = |bytes: &[u8]| aws_lc_rs::digest::digest(&SHA256, bytes).as_ref().to_vec();
+        let head = crate::raft::record(&entry(0, b"")).expect("encodes");
         for length in [0, 6071, 6072, 6073, 128 * 759, 128 * 759 + 1, 300_000] {
             let command: Vec<u8> = (0..length).map(|at| (at % 251) as u8).collect();
-            let entry = entry(0, command.clone().leak());
-            let record = crate::raft::record(&entry).expect("encodes");
-            for is_allowed in [false, true] {
-                let mut input = [&[0; 32], &record[..record.len() - length]].concat();
-                if is_allowed && length >= 6072 {
-                    input.extend((length as u64).to_le_bytes());
-                    input.extend(command.chunks(759).flat_map(sha256));
-                } else {
-                    input.extend(&command);
-                }
-                let hashing = Hashing::of(&entry, || Ok(is_allowed)).expect("no error");
-                let mut running = RunningDigest::at(0);
-                running
-                    .apply_with(&mut MemoryStore::default(), &entry, hashing, |_| Ok([]))
-                    .expect("memory");
-                let digest = running.point().expect("begun").sums.entries;
-                assert_eq!(digest.0[..], sha256(&input), "{length}, {is_allowed}");
-            }
+            let whole = sha256(&[&[0; 32], &head[..], &command].concat());
+            assert_eq!(first_digest(&command, false).0[..], whole, "{length}");
+            let expected = match length {
+                ..6072 => whole,
+                _ => sha256(&[&[0; 32], &[0xff][..], &head, &stand_in(&command)].concat()),
+            };
+            assert_eq!(first_digest(&command, true).0[..], expected, "{length}");
         }
+    }
+
+    /// A leader could otherwise send one to each follower, and they would not notice.
+    #[test]
+    fn a_short_command_cannot_pass_for_a_long_one() {
+        let long = [7; LONG_BYTES];
+        assert_ne!(
+            first_digest(&long, true),
+            first_digest(&stand_in(&long), true)
+        );
     }
 
     /// Earlier releases add each row to the checksum at once, and their checksums must stay equal to

@@ -32,7 +32,7 @@ use crate::consistency::running_digest::{Hashing, RunningDigest};
 use crate::locks::lock;
 use crate::measure::Recorders;
 use crate::membership::member_id::MemberId;
-use crate::options::Fatal;
+use crate::options::{Fatal, RaftTimings};
 use crate::raft::{
     Entry, LogId, Outcome, SnapshotMeta, StoredMembership, Types, decode, encode, index_or_zero,
     record_length,
@@ -63,6 +63,9 @@ const BATCH_BYTES: usize = 4 << 20;
 const MAX_BRIEF_ENTRIES: usize = 16;
 /// The maximum size in bytes of such a batch: a few blocks of 100 records.
 const MAX_BRIEF_BYTES: usize = 96 << 10;
+
+/// The size in bytes of new commands or rows below which a group counts as quiet.
+const QUIET_BYTES: usize = 1 << 20;
 
 /// The size of the largest store without segment files that is rewritten while the group is
 /// running. Copying it takes about a second.
@@ -521,25 +524,34 @@ impl GroupMachine {
         Ok(true)
     }
 
-    /// Returns whether the store should be made durable: it has changes, and either enough bytes
-    /// were applied or `quiet_period` has passed. Changes that cannot wait so long are due after
-    /// `period`. A checkpoint writes and syncs a file for each table, however few rows are new.
-    pub(crate) fn checkpoint_due(&self, period: Duration, quiet_period: Duration) -> bool {
+    /// Returns whether the store should be made durable: it has changes, and they are large or have
+    /// waited long enough. A checkpoint writes and syncs a file for each table, however few rows are new.
+    pub(crate) fn checkpoint_due(&self, timings: &RaftTimings) -> bool {
         let bytes = self.0.bytes_since.load(Ordering::Relaxed);
         let changed = self.0.durable_before.load(Ordering::Acquire) < self.applied().next_index();
         let full = bytes >= self.0.options.checkpoint_bytes || self.0.store.needs_checkpoint();
         // If the lock is taken, the store is being flushed to disk right now.
         let age = self.0.checkpointing.try_lock().map(|last| last.elapsed());
-        let is_old = |age| age >= period && (age >= quiet_period || !self.can_wait());
+        let is_old = |age| {
+            age >= timings.checkpoint_period
+                && (age >= timings.quiet_checkpoint_period || !self.can_wait(timings.keep_entries))
+        };
         changed && (full || age.is_ok_and(is_old))
     }
 
     /// Returns whether the changes since the last checkpoint can wait in the write-ahead log. A change
     /// of members cannot, because the repair of a damaged log reads them from the store. A store
     /// without segment files is cheap to write, and only a checkpoint makes it use them.
-    fn can_wait(&self) -> bool {
+    ///
+    /// A busy group may wait for only half of the `kept_entries` that its log keeps, because a voter
+    /// replays them from its previous checkpoint to repair another replica.
+    fn can_wait(&self, kept_entries: u64) -> bool {
+        let durable_before = self.0.durable_before.load(Ordering::Acquire);
         let members_changed_at = index_or_zero(*self.applied().membership.log_id());
-        members_changed_at < self.0.durable_before.load(Ordering::Acquire)
+        let is_quiet =
+            self.unflushed_bytes() < QUIET_BYTES as u64 && self.counted_row_bytes() < QUIET_BYTES;
+        (is_quiet || self.applied_index() < durable_before + kept_entries / 2)
+            && members_changed_at < durable_before
             && self.0.store.has_files()
     }
 

@@ -383,6 +383,10 @@ async fn purge_waits_for_the_store() {
 }
 
 fn open_machine(machine: impl StateMachine) -> GroupMachine {
+    open_machine_with_memory(machine, 64 << 10)
+}
+
+fn open_machine_with_memory(machine: impl StateMachine, overlay_bytes: usize) -> GroupMachine {
     GroupMachine::open(MachineOptions {
         group: GroupId(1),
         disk: SimulatedDisk::new(1).shared(),
@@ -390,7 +394,7 @@ fn open_machine(machine: impl StateMachine) -> GroupMachine {
         log: Default::default(),
         store: RecordStoreOptions {
             cache_bytes: 1 << 20,
-            overlay_bytes: 64 << 10,
+            overlay_bytes,
         },
         machine: Arc::new(machine),
         fatal: Arc::new(|_| {}),
@@ -413,8 +417,31 @@ async fn a_store_with_enough_rows_in_memory_is_made_durable_at_once() {
         while machine.is_shared() {
             tokio::task::yield_now().await;
         }
-        let has_changes = machine.checkpoint_due(Duration::ZERO, Duration::ZERO);
+        let has_changes = machine.checkpoint_due(&crate::RaftTimings {
+            checkpoint_period: Duration::ZERO,
+            quiet_checkpoint_period: Duration::ZERO,
+            ..Default::default()
+        });
         assert_eq!(has_changes, round % 2 == 0, "round {round}");
+    }
+}
+
+#[tokio::test]
+async fn large_changes_wait_for_a_checkpoint_while_the_log_keeps_their_entries() {
+    let mut machine = open_machine_with_memory(Keeper, 16 << 20);
+    let layout = Layout::new(1, &[(ROWS.kind, Access::Ranges)]);
+    machine.store().use_files(&layout).unwrap();
+    apply(&mut machine, vec![proposal(1, 1, 10)]).await.unwrap();
+    machine.checkpoint().unwrap();
+    let timings = crate::RaftTimings {
+        checkpoint_period: Duration::ZERO,
+        keep_entries: 20,
+        ..Default::default()
+    };
+    for index in 2..14 {
+        let entries = vec![proposal(1, index, 256 << 10)];
+        apply(&mut machine, entries).await.unwrap();
+        assert_eq!(machine.checkpoint_due(&timings), index >= 12, "{index}");
     }
 }
 

@@ -11,7 +11,6 @@ use bailiwick_types::NodeId;
 use crate::support::{Cluster, FileKeeper, GROUP, steady, until};
 
 const COMMANDS: u64 = 10;
-const LARGE_COMMANDS: u64 = 4;
 
 fn segment_files(disk: &SimulatedDisk) -> usize {
     let names = disk.list("groups/1").unwrap();
@@ -46,13 +45,6 @@ async fn a_trickled_command_costs_one_sync_and_no_checkpoint() {
     let operations = disk.operations() - before;
     assert!(operations <= 6 * COMMANDS, "{operations}");
 
-    // Two megabytes are no reason for a checkpoint either.
-    for _ in 0..LARGE_COMMANDS {
-        cluster.propose(&vec![7; 512 << 10]).await;
-    }
-    tokio::time::sleep(Duration::from_secs(2)).await;
-    assert_eq!(segment_files(&disk), 1);
-
     // No later entry carries the last commit position to the disk.
     let last = cluster.status(cluster.leader().await).applied;
     let after_power_cut = until("the commit position on disk", || {
@@ -69,7 +61,7 @@ async fn a_trickled_command_costs_one_sync_and_no_checkpoint() {
     cluster.start(1).await;
     cluster.ensure(1).await;
     until("the replica to apply its log without a leader", || {
-        (cluster.local_rows(1).len() as u64 == COMMANDS + LARGE_COMMANDS + 1).then_some(())
+        (cluster.local_rows(1).len() as u64 == COMMANDS + 1).then_some(())
     })
     .await;
 }
