@@ -439,8 +439,12 @@ async fn large_changes_wait_for_a_checkpoint_while_the_log_keeps_their_entries()
         ..Default::default()
     };
     for index in 2..14 {
-        let entries = vec![proposal(1, index, 256 << 10)];
-        apply(&mut machine, entries).await.unwrap();
+        let command = Bytes::from(vec![7; 256 << 10]);
+        let entry = Entry {
+            log_id: log_id(1, index),
+            payload: EntryPayload::Normal(Proposal::new(Timestamp(1000 + index), command)),
+        };
+        apply(&mut machine, vec![entry]).await.unwrap();
         assert_eq!(machine.checkpoint_due(&timings), index >= 12, "{index}");
     }
 }
