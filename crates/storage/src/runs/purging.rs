@@ -11,6 +11,7 @@ use std::sync::atomic::Ordering;
 
 use super::cursor::{RunCursor, SegmentCursor};
 use super::folder::Allowance;
+use super::layout::Access;
 use super::merging::merge;
 use super::patch::Patch;
 use super::segment::{Description, OpenSegment, Segment};
@@ -21,6 +22,9 @@ use crate::merge::{Merge, RowVersion, Source, Sources};
 
 /// The runs are merged if at least one in this many rows marks a deletion.
 const DENSE_ONE_IN: u64 = 32;
+/// Runs with scattered keys are also merged if they have a deletion for every this many pages. More
+/// than a quarter of the pages are then affected, so each segment would be written anew anyway.
+const SCATTERED_PAGES: u64 = 3;
 /// A segment is written anew if more than one in this many of its bytes would be unused.
 const DEAD_ONE_IN: u64 = 4;
 
@@ -30,11 +34,7 @@ type Hits = BTreeMap<usize, Vec<usize>>;
 /// Returns the runs without their deleted rows. They must be all runs of a table that has no rows
 /// in the redb file.
 pub(crate) fn purge_deleted_rows(target: Target<'_>, runs: &[Run]) -> Result<Vec<Run>, StoreFault> {
-    let count = |field: fn(&Description) -> u32| -> u64 {
-        let counts = all_segments(runs).map(|segment| u64::from(field(&segment.description)));
-        counts.sum()
-    };
-    if count(|segment| segment.deletions) * DENSE_ONE_IN >= count(|segment| segment.rows) {
+    if is_merge_cheaper(target, runs) {
         return Ok(Vec::from_iter(merge(target, runs, false)?));
     }
     let marked: Vec<Vec<Arc<Segment>>> = runs.iter().map(with_deletions).collect();
@@ -72,6 +72,16 @@ pub(crate) fn purge_deleted_rows(target: Target<'_>, runs: &[Run]) -> Result<Vec
         purged.extend(writer.finish()?);
     }
     Ok(purged)
+}
+
+/// Returns whether so many pages have a deleted row that finding them first would be wasted work.
+fn is_merge_cheaper(target: Target<'_>, runs: &[Run]) -> bool {
+    let sum = |field: fn(&Segment) -> u64| all_segments(runs).map(|one| field(one)).sum::<u64>();
+    let deletions = sum(|segment| segment.description.deletions.into());
+    let rows = sum(|segment| segment.description.rows.into());
+    let pages = sum(Segment::live_bytes) / target.layout.page_bytes() as u64;
+    let is_scattered = target.layout.access(target.table) == Some(Access::Lookups);
+    deletions * DENSE_ONE_IN >= rows || (is_scattered && deletions * SCATTERED_PAGES >= pages)
 }
 
 fn with_deletions(run: &Run) -> Vec<Arc<Segment>> {

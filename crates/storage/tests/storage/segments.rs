@@ -257,6 +257,28 @@ fn erasing_a_record_changes_only_its_pages_and_waits_for_views() {
     assert_eq!(left.expect("rows").len(), 15_998);
 }
 
+/// One row in 100 is enough to affect most pages of an index.
+#[test]
+fn purging_many_scattered_rows_reads_their_table_once() {
+    let disk = SimulatedDisk::new(0);
+    let store = with_files(&disk, 8 << 20);
+    add(&store, 0..45_000);
+    let delete = |records: &mut dyn Iterator<Item = u64>| {
+        let ids: Vec<_> = records.map(scattered_id).collect();
+        let deleted =
+            store.write_durably(|rows| ids.iter().try_for_each(|id| rows.delete(IDS, id)));
+        deleted.expect("deleted");
+        let before = disk.reads();
+        store.rewrite().expect("rewritten");
+        disk.reads() - before
+    };
+    let one_in_100 = delete(&mut (0..45_000).step_by(100));
+    let one_in_10 = delete(&mut (1..45_000).step_by(10));
+    assert!(one_in_100 <= one_in_10 + 5, "{one_in_100} {one_in_10}");
+    let left = store.read().scan(IDS, ALL_KEYS, usize::MAX).expect("rows");
+    assert_eq!(left.len(), 45_000 - 450 - 4500);
+}
+
 #[test]
 fn the_size_of_a_store_is_known_without_opening_a_file() {
     let disk = SimulatedDisk::new(0);
