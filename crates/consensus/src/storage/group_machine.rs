@@ -10,7 +10,7 @@ use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, Weak};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use bailiwick_storage::{
     Disk, FileEntry, FileList, GroupLog, RecordStore, RecordStoreOptions, SnapshotReader, StoreView,
