@@ -22,8 +22,8 @@ use crate::merge::{Merge, RowVersion, Source, Sources};
 
 /// The runs are merged if at least one in this many rows marks a deletion.
 const DENSE_ONE_IN: u64 = 32;
-/// Runs with scattered keys are also merged if they have a deletion for every this many pages. More
-/// than a quarter of the pages are then affected, so each segment would be written anew anyway.
+/// Runs with scattered keys are also merged if they have a deletion for every this many pages. Such
+/// deletions usually affect over a quarter of the pages, so each segment would be written anew anyway.
 const SCATTERED_PAGES: u64 = 3;
 /// A segment is written anew if more than one in this many of its bytes would be unused.
 const DEAD_ONE_IN: u64 = 4;
@@ -79,9 +79,14 @@ fn is_merge_cheaper(target: Target<'_>, runs: &[Run]) -> bool {
     let sum = |field: fn(&Segment) -> u64| all_segments(runs).map(|one| field(one)).sum::<u64>();
     let deletions = sum(|segment| segment.description.deletions.into());
     let rows = sum(|segment| segment.description.rows.into());
-    let pages = sum(Segment::live_bytes) / target.layout.page_bytes() as u64;
-    let is_scattered = target.layout.access(target.table) == Some(Access::Lookups);
-    deletions * DENSE_ONE_IN >= rows || (is_scattered && deletions * SCATTERED_PAGES >= pages)
+    let bytes = sum(Segment::live_bytes);
+    let is_scattered = target.layout.access(target.table) == Some(Access::Lookups)
+        && deletions * SCATTERED_PAGES >= bytes / target.layout.page_bytes() as u64;
+    // One subject's rows lie together, and removing them page by page needs little space. A merge
+    // may use only half of the free space, so this leaves a margin.
+    let free_bytes = target.folder.disk.free_bytes();
+    let has_room = free_bytes.is_none_or(|free| free / 3 > bytes);
+    deletions * DENSE_ONE_IN >= rows || (is_scattered && has_room)
 }
 
 fn with_deletions(run: &Run) -> Vec<Arc<Segment>> {

@@ -280,6 +280,24 @@ fn purging_many_scattered_rows_reads_their_table_once() {
 }
 
 #[test]
+fn adjacent_rows_are_purged_although_their_table_has_no_room_for_a_copy() {
+    let disk = SimulatedDisk::new(0);
+    let store = with_files(&disk, 8 << 20);
+    let mut ids: Vec<_> = (0..100_000).map(scattered_id).collect();
+    ids.sort_unstable();
+    let written =
+        store.write_durably(|rows| ids.iter().try_for_each(|id| rows.put(IDS, id, &[3; 12])));
+    written.expect("written");
+    let deleted =
+        store.write_durably(|rows| ids[500..900].iter().try_for_each(|id| rows.delete(IDS, id)));
+    deleted.expect("deleted");
+    disk.set_capacity(Some(disk.bytes() + 3_900_000));
+    store.rewrite().expect("rewritten");
+    let left = store.read().scan(IDS, ALL_KEYS, usize::MAX).expect("rows");
+    assert_eq!(left.len(), 99_600);
+}
+
+#[test]
 fn the_size_of_a_store_is_known_without_opening_a_file() {
     let disk = SimulatedDisk::new(0);
     let store = with_files(&disk, 8192);
