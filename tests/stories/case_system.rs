@@ -4,7 +4,7 @@
 use anyhow::{Context, ensure};
 use bailiwick_tests::development::Development;
 use bailiwick_tests::ending;
-use bailiwick_tests::pages::{page, repository, run_as_shown};
+use bailiwick_tests::pages::{repository, run_as_shown};
 
 const BINARY: &str = env!("CARGO_BIN_EXE_bailiwick-process");
 const PAGE: &str = "docs/backends/case-system.md";
