@@ -24,8 +24,8 @@ STATES = {
 }
 # The states of a request for which nothing more can be approved or opened.
 ENDED = {"withdrawn", "recalled", "delivered", "closed"}
-# The desk's word for how far the clerks have come with an e-mail.
-ANSWERS = {Reading.UNREAD: "open", Reading.CHANGE: "yes", Reading.CLOSED: "no"}
+# How the desk says how far the clerks have come with an e-mail. A finished change has a closed note instead of "no".
+ANSWERS = {Reading.UNREAD: "open", Reading.CHANGE: "an open note", Reading.CLOSED: "no"}
 YEARLY_COLUMN = "Number of orders to provide information"
 
 
@@ -95,7 +95,10 @@ class Checks:
         """An e-mail is where it belongs, and is as open as the model says."""
         conversation = self.ask(f"/v1/arrivals/{self.office.ids[mail.name]}/messages")
         message, answer = conversation["own"], conversation["answer"]
-        compare(f"the reading of {mail}", "yes" if "yes" in answer else answer, ANSWERS[mail.reading])
+        if "yes" in answer:
+            answer = "a closed note" if answer["yes"].get("closed_at") else "an open note"
+        is_finished = mail.reading is Reading.CLOSED and mail.seen is not None
+        compare(f"the reading of {mail}", answer, "a closed note" if is_finished else ANSWERS[mail.reading])
         compare(f"the cases that {mail} has changed", set(conversation["changed"]), self.case_ids(mail.changed))
         waiting = self.case_ids([] if mail.is_automatic else mail.unread_in)
         compare(f"the cases that wait for {mail}", set(conversation["unread_in"]), waiting)
