@@ -21,10 +21,11 @@ impl Backend<'_> {
         events.extend(self.forge_logins());
         self.send(&events)?;
         let since = iso(self.story.world.during(Stage::Theft).from - MINUTE);
+        // A leader that has just taken over does not know the backends' names yet.
+        let options = format!("--backend backend-1 --since {since} --accept unknown-name --yes");
         for code in ["DE", "FR", "US"] {
             for operator in ["operator-1", "operator-2"] {
-                let command =
-                    format!("operator stolen {code} --backend backend-1 --since {since} --yes");
+                let command = format!("operator stolen {code} {options}");
                 self.cluster.run(operator, &command)?.checked()?;
             }
         }

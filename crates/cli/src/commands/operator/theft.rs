@@ -101,7 +101,8 @@ impl Preview {
             "nothing was declared",
             format!("no {kind} is known as {name} (known: {known})"),
             "check the spelling, because a declaration cannot be withdrawn. If the name is right, \
-             add --accept unknown-name",
+             add --accept unknown-name. The list can be incomplete while a partition does not \
+             answer, and just after its leader has changed",
         ))
     }
 
