@@ -76,7 +76,9 @@ pub(crate) fn purge_deleted_rows(target: Target<'_>, runs: &[Run]) -> Result<Vec
 
 /// Returns whether so many pages have a deleted row that finding them first would be wasted work.
 fn is_merge_cheaper(target: Target<'_>, runs: &[Run]) -> bool {
-    let sum = |field: fn(&Segment) -> u64| all_segments(runs).map(|one| field(one)).sum::<u64>();
+    let sum = |field: fn(&Segment) -> u64| -> u64 {
+        all_segments(runs).map(|segment| field(segment)).sum()
+    };
     let deletions = sum(|segment| segment.description.deletions.into());
     let rows = sum(|segment| segment.description.rows.into());
     let bytes = sum(Segment::live_bytes);
