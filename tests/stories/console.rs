@@ -179,7 +179,8 @@ async fn in_a_browser(
     let told = Box::pin(tell(&mut story, &cluster)).await;
     if let Err(error) = told {
         let shown = browser.script(SHOWN_PAGE, json!([])).await;
-        let (folder, faults) = (cluster.layout.root().display(), story.faults);
+        let folder = cluster.layout.root().display();
+        let faults = story.faults;
         return Err(error.context(format!(
             "in {folder}: {faults:#?}; the browser shows {shown:?}"
         )));

@@ -31,10 +31,8 @@ fn allow_many_emergencies(root: &Path) -> anyhow::Result<()> {
         "emergencies_per_officer_day = 2",
         "emergencies_per_officer_day = 200",
     );
-    let (old, new) = (
-        Policy::parse(&usual)?.digest(),
-        Policy::parse(&changed)?.digest(),
-    );
+    let old = Policy::parse(&usual)?.digest();
+    let new = Policy::parse(&changed)?.digest();
     ensure!(old != new, "the policy has another limit");
     for path in files(root)? {
         if path.ends_with("policies/DE.toml") {

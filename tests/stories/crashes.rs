@@ -243,7 +243,8 @@ impl Questions {
             from: 0,
             limit: 1000,
         };
-        let (from, to): (Minute, Minute) = (window().from.minute(), window().to.minute());
+        let from: Minute = window().from.minute();
+        let to: Minute = window().to.minute();
         let list = ListLabels {
             shard,
             subject: self.subject,

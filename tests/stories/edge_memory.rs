@@ -39,10 +39,8 @@ fn read_memory(process: u32) -> anyhow::Result<Vec<u8>> {
         if !rights.starts_with("rw") {
             continue;
         }
-        let (start, end) = (
-            u64::from_str_radix(start, 16)?,
-            u64::from_str_radix(end, 16)?,
-        );
+        let start = u64::from_str_radix(start, 16)?;
+        let end = u64::from_str_radix(end, 16)?;
         for address in (start..end).step_by(PAGE) {
             let mut page = [0; PAGE];
             memory.read_exact_at(&mut page, address)?;

@@ -94,7 +94,8 @@ async fn silent_region(cluster: &Running) -> anyhow::Result<()> {
         cluster.pause("vault-5")?,
         cluster.pause("vault-6")?,
     ];
-    let (edge, begun) = (cluster.edge_client()?, Instant::now());
+    let edge = cluster.edge_client()?;
+    let begun = Instant::now();
     let reply = edge
         .put(&PutRecords {
             records: logins(4001),

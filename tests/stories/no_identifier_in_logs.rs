@@ -115,7 +115,8 @@ impl Needles {
             let start = usize::from(text[0]) << 8 | usize::from(text[1]);
             by_start[start].get_or_insert_default().push(needle);
         }
-        let (by_start, mut rest) = (by_start.as_slice(), bytes);
+        let by_start = by_start.as_slice();
+        let mut rest = bytes;
         while let [first, after @ ..] = rest
             && let [second, ..] = after
         {

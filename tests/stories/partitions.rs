@@ -363,7 +363,8 @@ async fn every_partition_erases_without_a_retention(cluster: &Running) -> anyhow
         let [nobody, account, ..] = accounts.as_slice() else {
             anyhow::bail!("a partition has fewer than two of the accounts");
         };
-        let (nobody, subject) = (cluster.subject(nobody)?, cluster.subject(account)?);
+        let nobody = cluster.subject(nobody)?;
+        let subject = cluster.subject(account)?;
         eventually("the partition's first list", 3 * PATIENCE, || async {
             Ok(Some(erase_subject(&intake, home(), nobody).await?))
         })

@@ -251,7 +251,8 @@ fn unescape(html: &str) -> String {
 fn default_values(form: &str) -> Fields {
     let mut fields = Fields::new();
     for (tag, text) in form.split('<').filter_map(|piece| piece.split_once('>')) {
-        let (name, value) = (attribute(tag, "name"), attribute(tag, "value"));
+        let name = attribute(tag, "name");
+        let value = attribute(tag, "value");
         let is_chosen = tag.contains(" checked") || tag.contains(" selected");
         let needs_choice = matches!(
             attribute(tag, "type").as_deref(),

@@ -55,7 +55,8 @@ pub(crate) fn parse_end(text: &str) -> Result<StatedEnd> {
     }
     let mut clauses = text.split("; ");
     let first = clauses.next().unwrap_or(text);
-    let (mut ended_by, mut later_doubt) = (None, None);
+    let mut ended_by = None;
+    let mut later_doubt = None;
     for clause in clauses {
         if let Some(report) = clause
             .trim_start_matches("possible ")

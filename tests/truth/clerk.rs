@@ -263,10 +263,8 @@ impl Clerk<'_> {
             scope["connections"] = connections.into();
         }
         document["scope"] = scope;
-        let (unsigned, signed) = (
-            self.write("unsigned", &document.to_string())?,
-            self.file("json"),
-        );
+        let unsigned = self.write("unsigned", &document.to_string())?;
+        let signed = self.file("json");
         self.run(
             "intake-1",
             &format!("order sign {unsigned} --key dev/keys/officer-{court}.key --out {signed}"),
@@ -323,7 +321,8 @@ impl Clerk<'_> {
         if self.order.is_refused {
             return self.refuse(&entered, &signed);
         }
-        let (mut opened, mut packages) = (Vec::new(), Vec::new());
+        let mut opened = Vec::new();
+        let mut packages = Vec::new();
         for request in &entered {
             if self.approve(request)? {
                 packages.push(self.open(request)?);
@@ -383,7 +382,8 @@ impl Clerk<'_> {
     /// Enters the order. If several people match a target, the clerk takes the first. Returns the
     /// requests, and those targets.
     fn enter(&self, command: &str) -> Result<(Vec<Request>, Choices)> {
-        let (mut command, mut choices) = (command.to_owned(), Choices::new());
+        let mut command = command.to_owned();
+        let mut choices = Choices::new();
         for _ in 0..=self.order.targets.len() {
             let output = self.cluster.run("intake-1", &command)?;
             let entered = requests(&output.documents());

@@ -82,7 +82,8 @@ pub(crate) fn upgrade_backend(story: &mut Story, twins: &Twins) {
 
 /// Makes an ending name the latest confirmation's id, or nothing. Returns whether it is still sent.
 fn upgrade_ending(ending: &mut Event, confirmations: &[Event], account: &mut Account) -> bool {
-    let (at, mut earlier) = (ending.at, confirmations.to_vec());
+    let at = ending.at;
+    let mut earlier = confirmations.to_vec();
     earlier.retain(|event| event.account == ending.account && event.at < at);
     let is_after_change = account
         .holdings

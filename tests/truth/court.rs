@@ -68,7 +68,8 @@ pub(crate) fn invent_about(
     random: &mut Random,
 ) -> [Order; 2] {
     let mut court = Court { story, random };
-    let (accounts, to) = (&story.world.accounts[accounts], story.world.now + HOUR);
+    let accounts = &story.world.accounts[accounts];
+    let to = story.world.now + HOUR;
     let from = to - 175 * DAY;
     let names = accounts.iter().map(|account| account.name.clone());
     let by_account = Order {
@@ -94,11 +95,10 @@ pub(crate) fn invent_about(
 impl Court<'_> {
     /// Gives the courts their time zones in turn. Half of the orders get only a date, east or west of UTC.
     fn choose_zone(&mut self, order: &mut Order, turn: usize) {
-        let (east, west) = (
-            [HOUR, 330 * MINUTE, 14 * HOUR],
-            [-210 * MINUTE, -8 * HOUR, -10 * HOUR],
-        );
-        let (is_east, has_only_date) = (turn.is_multiple_of(2), turn % 4 >= 2);
+        let east = [HOUR, 330 * MINUTE, 14 * HOUR];
+        let west = [-210 * MINUTE, -8 * HOUR, -10 * HOUR];
+        let is_east = turn.is_multiple_of(2);
+        let has_only_date = turn % 4 >= 2;
         let has_day = order
             .last_address
             .is_some_and(|last| last.day_end.is_some());
@@ -205,7 +205,8 @@ impl Court<'_> {
     fn period(&mut self) -> Window {
         let mut edge =
             || self.random.pick(&self.story.moments) + self.random.pick(&[0, 0, 0, 20, MINUTE]);
-        let (first, second) = (edge(), edge());
+        let first = edge();
+        let second = edge();
         let latest = minute(self.story.world.now) - 5 * MINUTE;
         let (from, to) = match self.random.index(3) {
             0 => (first.min(second), first.max(second) + MINUTE),
@@ -338,7 +339,8 @@ impl Court<'_> {
     /// Asks about the numbers of accounts whose move is forgotten, or whose id has two spellings.
     fn about_known_limits(&mut self) -> Order {
         let world = &self.story.world;
-        let (from, to) = (world.now - 10 * MINUTE, world.now);
+        let from = world.now - 10 * MINUTE;
+        let to = world.now;
         let mut order = Order {
             asks_for_logins: true,
             ..self.order(Window { from, to })
@@ -529,7 +531,8 @@ impl Court<'_> {
     /// The reviewers in FR refuse the search, so the answer rests on the one in DE.
     fn with_refused_search(&mut self, is_typed: bool) -> Order {
         let rush = &self.story.rushes[self.random.index(3)];
-        let (from, to) = (rush.start, rush.start + 50 * MINUTE);
+        let from = rush.start;
+        let to = rush.start + 50 * MINUTE;
         let mut order = Order {
             searched: &["DE"],
             targets: self.accounts(1, "FR", &[]),
@@ -537,7 +540,8 @@ impl Court<'_> {
             is_typed,
             ..self.order(Window { from, to })
         };
-        let (numbers, addresses) = (self.numbers_around(order.window), self.addresses(rush));
+        let numbers = self.numbers_around(order.window);
+        let addresses = self.addresses(rush);
         self.fill(&mut order, numbers, 5);
         self.fill(&mut order, addresses, 10);
         order

@@ -562,7 +562,8 @@ impl Generator<'_> {
         // A user who moves keeps the address, so two jurisdictions have it for one account.
         for account in 0..ACCOUNTS {
             let moved = self.residences[account].windows(2).find_map(|pair| {
-                let (at, during) = (pair[1].0, start + 1..start + 10 * MINUTE);
+                let at = pair[1].0;
+                let during = start + 1..start + 10 * MINUTE;
                 (during.contains(&at) && pair[0].1? != pair[1].1?).then_some(at)
             });
             for at in moved.into_iter().flat_map(|at| [at - 1, at]) {

@@ -120,7 +120,8 @@ pub(crate) fn check(
         };
         records.iter().map(describe).collect()
     };
-    let (printed, filed) = (facts(&records), facts(enclosed));
+    let printed = facts(&records);
+    let filed = facts(enclosed);
     let differing: Vec<&String> = printed.symmetric_difference(&filed).collect();
     let text = format!("the letter and records.json differ in {differing:?}");
     judge.require(differing.is_empty(), Class::Contradiction, &[], &text);
@@ -177,7 +178,8 @@ impl<'b> Reader<'_, 'b> {
     }
 
     fn check_period(&mut self, text: &str) -> Result<()> {
-        let (world, order) = (self.judge.world, self.judge.order);
+        let world = self.judge.world;
+        let order = self.judge.order;
         let is_true = if let Some(cut_off) = text.strip_prefix("up to ") {
             order.is_cut_off(world, time::parse(cut_off)?)
         } else if order.is_current {
@@ -192,7 +194,8 @@ impl<'b> Reader<'_, 'b> {
 
     /// Checks the lines that have a label and a value, and notes those that introduce a user.
     fn check_line(&mut self, line: &str) -> Result<()> {
-        let (world, order) = (self.judge.world, self.judge.order);
+        let world = self.judge.world;
+        let order = self.judge.order;
         if let Some((_, deletions)) = line.split_once(" of this account id, ") {
             let (side, times) = deletions.split_once(" at ").context("no deletion")?;
             let mut times = times.trim_end_matches(':').split(" and ").map(time::parse);
@@ -256,7 +259,8 @@ impl<'b> Reader<'_, 'b> {
         let text = format!("the letter: {}", cells.join(" | "));
         match (row[0].0.as_str(), &cells[..]) {
             ("Target", &[target, result, details]) => {
-                let (cells, is_early) = ([target, result, details], self.kind == Kind::Early);
+                let cells = [target, result, details];
+                let is_early = self.kind == Kind::Early;
                 self.results
                     .check_row(self.judge, self.enclosed, cells, is_early)
             }
@@ -495,7 +499,8 @@ impl<'b> Reader<'_, 'b> {
 
     /// Checks the times of the searches for the last address, and the general sentences below the table.
     fn check_extent(&mut self, prose: &str) -> Result<()> {
-        let (world, order) = (self.judge.world, self.judge.order);
+        let world = self.judge.world;
+        let order = self.judge.order;
         let mut dated = BTreeSet::new();
         for (start, _) in prose.match_indices("Our search of ") {
             if let Some(values) = take(&mut &prose[start..], LAST_ADDRESS_SEARCH) {
@@ -537,11 +542,10 @@ impl<'b> Reader<'_, 'b> {
 
     /// Checks the paragraphs of the first pages or of an annex, once all have been read.
     fn check_prose(&mut self) -> Result<()> {
-        let (world, order) = (self.judge.world, self.judge.order);
-        let (prose, marks) = (
-            &std::mem::take(&mut self.prose),
-            std::mem::take(&mut self.marks),
-        );
+        let world = self.judge.world;
+        let order = self.judge.order;
+        let prose = &std::mem::take(&mut self.prose);
+        let marks = std::mem::take(&mut self.marks);
         if self.place.is_none() {
             self.check_extent(prose)?;
         }

@@ -173,7 +173,8 @@ struct Run {
 impl Run {
     fn test_world(&self, program: &Path) -> Result<Tally> {
         let mut random = Random::new(self.seed);
-        let (present, searches_abroad) = (timeline::present(time::now()), self.seed % 3 == 1);
+        let present = timeline::present(time::now());
+        let searches_abroad = self.seed % 3 == 1;
         let mut story = generator::generate(self.seed, present, searches_abroad, &mut random);
         let mut tally = Tally::default();
         let start = story.world.during(Stage::History).from;
@@ -286,7 +287,8 @@ fn answer_orders(
     partitions: u16,
     bad_disk: Option<BadDisk<'_>>,
 ) -> Result<Tally> {
-    let (world, next) = (&story.world, AtomicUsize::new(0));
+    let world = &story.world;
+    let next = AtomicUsize::new(0);
     let work = || {
         let mut tally = Tally::default();
         while let Some(order) = orders.get(next.fetch_add(1, Ordering::Relaxed)) {

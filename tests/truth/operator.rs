@@ -25,7 +25,8 @@ pub(crate) fn add_pseudonym_keys(cluster: &mut Cluster, random: &mut Random) -> 
     for code in JURISDICTIONS {
         let path = cluster.path(&format!("dev/keys/pseudonym-{code}.key"));
         let key: String = (0..4).map(|_| format!("{:016x}", random.next())).collect();
-        let (earlier, start) = (fs::read_to_string(&path)?, iso(cluster.clock.now()));
+        let earlier = fs::read_to_string(&path)?;
+        let start = iso(cluster.clock.now());
         fs::write(&path, format!("{}\n{key} {start}\n", earlier.trim_end()))?;
     }
     cluster.restart()?;

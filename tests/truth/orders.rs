@@ -56,7 +56,8 @@ impl Use {
     /// Returns how well a login from the address fits. One with another port does not fit at all,
     /// and neither does one from long after the order's time.
     fn fit(self, login: &Login) -> Option<Fit> {
-        let (earliest, latest) = (login.at - login.clock_error, login.at + login.clock_error);
+        let earliest = login.at - login.clock_error;
+        let latest = login.at + login.clock_error;
         let (after, before) = self
             .at
             .map_or((0, 0), |at| (earliest - (at.to - 1), at.from - latest));
@@ -205,7 +206,8 @@ impl Order {
     /// address has that of its times.
     pub(crate) fn window_of(&self, target: &Target) -> Window {
         let times = target.uses().iter().filter_map(|used| used.at);
-        let (from, to) = (times.clone().map(|at| at.from), times.map(|at| at.to));
+        let from = times.clone().map(|at| at.from);
+        let to = times.map(|at| at.to);
         match from.min().zip(to.max()) {
             Some((from, to)) if self.is_current => Window {
                 from: from - TOLERANCE,
@@ -332,7 +334,8 @@ impl Order {
         match target {
             // Each use can have its own user.
             Target::Address { address, uses } => uses.iter().any(|used| {
-                let (address, uses) = (*address, vec![*used]);
+                let address = *address;
+                let uses = vec![*used];
                 self.certain(world, &Target::Address { address, uses })
                     .len()
                     > 1
@@ -479,7 +482,8 @@ impl Order {
 
     /// Returns whether a target means exactly one account, so that no clerk may have to choose.
     pub(crate) fn is_clear(&self, world: &World, target: &Target) -> bool {
-        let (certain, possible) = (self.certain(world, target), self.possible(world, target));
+        let certain = self.certain(world, target);
+        let possible = self.possible(world, target);
         possible.len() == 1
             && certain.iter().any(|(account, _)| {
                 let mut links = self.all_links(world, account, target).into_iter();
@@ -497,7 +501,8 @@ impl Order {
             (None, false, true) => "current numbers",
             (None, false, false) => "numbers",
         };
-        let (from, to) = (iso(self.window.from), iso(self.window.to));
+        let from = iso(self.window.from);
+        let to = iso(self.window.to);
         format!(
             "{form} order {} from {} for {kinds}, {from} until before {to}, issued at {}",
             self.reference,

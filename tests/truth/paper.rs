@@ -168,7 +168,8 @@ impl<'a> Office<'a> {
                 order.offset
             }
         };
-        let (from, to) = (shown(window.from), shown(window.to));
+        let from = shown(window.from);
+        let to = shown(window.to);
         // The form takes a period of whole hours to end before the minute that is typed.
         let in_minutes = window == window.widened() && (to - MINUTE - from) % HOUR != 0;
         let (last, length) = if in_minutes {

@@ -118,7 +118,9 @@ pub(crate) fn read(pdf: &[u8]) -> Result<Vec<Block>> {
         .iter()
         .map(|font| font.lines().filter_map(parse_mapping).collect())
         .collect();
-    let (mut layout, mut run, mut font) = (Layout::default(), Run::default(), 0);
+    let mut layout = Layout::default();
+    let mut run = Run::default();
+    let mut font = 0;
     for line in pages.iter().flat_map(|page| page.lines()) {
         match line.split(' ').collect::<Vec<_>>()[..] {
             [name, size, "Tf"] => {

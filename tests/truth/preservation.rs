@@ -12,7 +12,8 @@ use crate::tally::{Class, Tally};
 pub(crate) fn preserve(cluster: &Cluster, story: &mut Story, tally: &mut Tally) -> Result<()> {
     for (position, index) in story.preserved.iter().enumerate() {
         let account = &mut story.world.accounts[*index];
-        let (written, reference) = (account.in_other_case(), format!("case-{position}"));
+        let written = account.in_other_case();
+        let reference = format!("case-{position}");
         let hold = if position == 0 {
             type_request(cluster, &written, &reference, tally)?
         } else {

@@ -41,7 +41,9 @@ impl Random {
     pub(crate) fn uuid(&mut self) -> String {
         let digits = format!("{:016x}{:016x}", self.next(), self.next());
         let part = |from: usize, to: usize| &digits[from..to];
-        let (a, b, c) = (part(0, 8), part(8, 12), part(13, 16));
+        let a = part(0, 8);
+        let b = part(8, 12);
+        let c = part(13, 16);
         format!("{a}-{b}-4{c}-a{}-{}", part(17, 20), part(20, 32))
     }
 }

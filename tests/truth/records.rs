@@ -120,7 +120,8 @@ impl Judge<'_> {
 
     /// Checks the statement that a target leads to an account in a jurisdiction.
     pub(crate) fn check_link(&mut self, subject: &str, name: &str, place: Place) {
-        let (world, order) = (self.world, self.order);
+        let world = self.world;
+        let order = self.order;
         let mut targets = order.targets.iter();
         let Some(target) = targets.find(|target| target.subject() == subject) else {
             let text = format!("{name} was found by {subject}, which the order does not name");
@@ -142,7 +143,8 @@ impl Judge<'_> {
     /// Returns whether an answer may count an account's number as in force in the order's period. If it
     /// may only because the record of a move is gone, that counts as `limit`.
     fn is_in_force(&mut self, account: &Account, number: &str, place: Place, limit: Limit) -> bool {
-        let (world, order) = (self.world, self.order);
+        let world = self.world;
+        let order = self.order;
         let mut is_forgotten = false;
         for holding in &account.holdings {
             if (holding.number.as_str(), holding.place) != (number, place) {
@@ -172,7 +174,8 @@ impl Judge<'_> {
 
     /// Returns whether the provider must have records of this kind that the order covers.
     pub(crate) fn must_have(&self, account: &Account, place: &str, logins: bool) -> bool {
-        let (world, order) = (self.world, self.order);
+        let world = self.world;
+        let order = self.order;
         if logins {
             account.logins.iter().any(|login| {
                 login.place == place
@@ -220,7 +223,8 @@ impl Judge<'_> {
 
     /// Checks all records of an answer that covers these jurisdictions.
     pub(crate) fn check_records(&mut self, records: &[Record], links: &Links, places: &[Place]) {
-        let (world, order) = (self.world, self.order);
+        let world = self.world;
+        let order = self.order;
         for (subject, name, place) in links {
             self.check_link(subject, name, place);
         }
@@ -277,7 +281,9 @@ impl Judge<'_> {
 
     /// Checks that a target names whom it must, and nobody by default if several people fit.
     fn check_attribution(&mut self, target: &Target, links: &Links, places: &[Place]) {
-        let (world, order, subject) = (self.world, self.order, target.subject());
+        let world = self.world;
+        let order = self.order;
+        let subject = target.subject();
         let certain = order.certain(world, target);
         let names: Vec<&str> = certain
             .iter()
@@ -305,7 +311,8 @@ impl Judge<'_> {
     }
 
     fn check_record(&mut self, account: &Account, record: &Record) {
-        let (names, text) = (&[account.name.as_str()], &record.text);
+        let names = &[account.name.as_str()];
+        let text = &record.text;
         let stored = match &record.fact {
             Fact::Login { .. } => self.check_login(account, record),
             Fact::Number { .. } => self.check_number(account, record),
@@ -326,8 +333,10 @@ impl Judge<'_> {
 
     /// Returns the stage in which the login was stored, if it exists.
     fn check_login(&mut self, account: &Account, record: &Record) -> Option<Stage> {
-        let (world, order) = (self.world, self.order);
-        let (names, text) = (&[account.name.as_str()], &record.text);
+        let world = self.world;
+        let order = self.order;
+        let names = &[account.name.as_str()];
+        let text = &record.text;
         let login = account.logins.iter().find(|login| {
             record.fact
                 == Fact::Login {
@@ -373,8 +382,10 @@ impl Judge<'_> {
 
     /// Returns the stage in which the number was stored, if the account had it.
     fn check_number(&mut self, account: &Account, record: &Record) -> Option<Stage> {
-        let (world, order) = (self.world, self.order);
-        let (names, text) = (&[account.name.as_str()], &record.text);
+        let world = self.world;
+        let order = self.order;
+        let names = &[account.name.as_str()];
+        let text = &record.text;
         let Fact::Number {
             number,
             from,
@@ -463,7 +474,8 @@ impl Judge<'_> {
         found: &Links,
         false_numbers: &[&str],
     ) {
-        let (world, order) = (self.world, self.order);
+        let world = self.world;
+        let order = self.order;
         let names = &[account.name.as_str()];
         let spellings: Vec<&str> = found.iter().map(|(_, name, _)| name.as_str()).collect();
         for holding in &account.holdings {
@@ -522,7 +534,8 @@ impl Judge<'_> {
         found: &Links,
         places: &[Place],
     ) {
-        let (world, order) = (self.world, self.order);
+        let world = self.world;
+        let order = self.order;
         let names = &[account.name.as_str()];
         let spellings: Vec<&str> = found.iter().map(|(_, name, _)| name.as_str()).collect();
         let logins = own.iter().filter(|record| record.fact.is_login());
@@ -546,7 +559,8 @@ impl Judge<'_> {
     /// Requires the latest deletion before each record. One from before the order's period must not be
     /// given, unless the answer has records of the deleted account.
     fn require_earlier_owner(&mut self, account: &Account, own: &[&Record]) {
-        let (order, names) = (self.order, &[account.name.as_str()]);
+        let order = self.order;
+        let names = &[account.name.as_str()];
         let is_ordered = |at| order.is_current || minute(order.window.from) <= at;
         for record in own {
             let stated = record.user.after;

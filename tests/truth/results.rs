@@ -65,7 +65,8 @@ impl Results {
         [target, label, details]: [&str; 3],
         is_early: bool,
     ) -> Result<()> {
-        let (world, order) = (judge.world, judge.order);
+        let world = judge.world;
+        let order = judge.order;
         let is_new_row = !target.is_empty();
         if is_new_row {
             target.clone_into(&mut self.target);
@@ -194,7 +195,8 @@ impl Results {
         judge: &mut Judge<'_>,
         enclosed: &[Record],
     ) -> Result<()> {
-        let (world, order) = (judge.world, judge.order);
+        let world = judge.world;
+        let order = judge.order;
         for record in enclosed {
             let Fact::Number { end, .. } = record.fact else {
                 let has = |claim| {
@@ -345,7 +347,9 @@ impl Results {
 impl<'a, 'b> Row<'a, 'b> {
     /// Returns whether a sentence is true, and the class of the fault if it is not.
     fn evaluate(&mut self, sentence: &Sentence) -> Result<(bool, Class)> {
-        let (world, order, target) = (self.judge.world, self.judge.order, self.target);
+        let world = self.judge.world;
+        let order = self.judge.order;
+        let target = self.target;
         let values: Vec<&str> = sentence.values.iter().map(String::as_str).collect();
         let time = |text: &str| time::parse(text).map(Some);
         let is_searched =
@@ -468,7 +472,8 @@ impl<'a, 'b> Row<'a, 'b> {
             }
             // Each jurisdiction counts its own accounts.
             (Claim::Matches, [count]) | (Claim::FitCount, [_, count, _]) => {
-                let (count, mut places) = (count.parse()?, self.results.places.iter());
+                let count = count.parse()?;
+                let mut places = self.results.places.iter();
                 let is_true = places.any(|place| order.fits(world, target, place).contains(&count));
                 (is_true && count > 0, Class::Summary)
             }
@@ -481,7 +486,8 @@ impl<'a, 'b> Row<'a, 'b> {
                 )
             }
             (Claim::PeriodSearched, [period]) => {
-                let (period, ordered) = (parse_period(period)?, order.window_of(target).widened());
+                let period = parse_period(period)?;
+                let ordered = order.window_of(target).widened();
                 let mut uses = target.uses().iter();
                 let has_times = uses.all(|used| used.at.is_some_and(|at| period.contains(at.from)));
                 let is_within = ordered.from <= period.from && period.to <= ordered.to;
@@ -519,23 +525,27 @@ impl<'a, 'b> Row<'a, 'b> {
     }
 
     fn evaluate_reservation(&mut self, claim: Claim, values: &[&str]) -> Result<(bool, Class)> {
-        let (world, order, target) = (self.judge.world, self.judge.order, self.target);
+        let world = self.judge.world;
+        let order = self.judge.order;
+        let target = self.target;
         let links = || Ok::<_, anyhow::Error>(order.all_links(world, self.truth()?, target));
         Ok(match (claim, values) {
             (Claim::ConfirmedAgain, [at, _]) => {
                 (has_confirmed(self.truth()?, time::parse(at)?), Class::End)
             }
             (Claim::Unconfirmed, [at, _]) => {
-                let (at, mut endings) =
-                    (time::parse(at)?, self.truth()?.endings_over_budget.iter());
+                let at = time::parse(at)?;
+                let mut endings = self.truth()?.endings_over_budget.iter();
                 (endings.any(|ended| minute(*ended) == at), Class::End)
             }
             (Claim::Unmatched, [at, _]) => {
-                let (at, mut reports) = (time::parse(at)?, self.truth()?.unmatched_reports.iter());
+                let at = time::parse(at)?;
+                let mut reports = self.truth()?.unmatched_reports.iter();
                 (reports.any(|reported| minute(*reported) == at), Class::End)
             }
             (Claim::ForgedEnd, [at, _]) => {
-                let (at, mut holdings) = (time::parse(at)?, self.truth()?.holdings.iter());
+                let at = time::parse(at)?;
+                let mut holdings = self.truth()?.holdings.iter();
                 (
                     holdings.any(|holding| holding.forged_end.map(minute) == Some(at)),
                     Class::Forgery,

@@ -222,7 +222,8 @@ impl User {
 
     /// Lets the user take a new number or an earlier one, give the number up, or move.
     fn next_row(&self, index: usize, since: Time, random: &mut Random) -> Row {
-        let (last, version) = (self.versions.last(), self.versions.len() + 1);
+        let last = self.versions.last();
+        let version = self.versions.len() + 1;
         let (mut place, mut former) = last.map_or(("DE", None), |last| (last.place, last.former));
         let current = last.and_then(|last| last.number.clone());
         let moves = last.is_some() && random.percent(20);
@@ -297,7 +298,8 @@ impl User {
                 });
             }
         }
-        let (in_table, delivered) = (self.versions.last(), self.delivered.last());
+        let in_table = self.versions.last();
+        let delivered = self.delivered.last();
         ensure!(
             in_table == delivered,
             "the table has {in_table:?}, but the latest row is {delivered:?}"

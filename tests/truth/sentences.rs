@@ -181,7 +181,8 @@ impl Notes {
     /// it.
     pub(crate) fn read(&mut self, details: &str) -> Result<Vec<Sentence>> {
         let details = format!("{details} ");
-        let (mut rest, mut sentences) = (details.as_str(), Vec::new());
+        let mut rest = details.as_str();
+        let mut sentences = Vec::new();
         while !rest.is_empty() {
             let cited = take(&mut rest, "Note {} also applies. ")
                 .or_else(|| take(&mut rest, "Notes {} also apply. "));

@@ -105,7 +105,8 @@ pub(crate) fn keep_later_country(cluster: &Cluster, story: &mut Story) -> Result
 /// The endings of earlier ones and the former custodies still name the country, and must reach DE.
 pub(crate) fn add_later_country(cluster: &Cluster, story: &mut Story) -> Result<()> {
     const KEYS: &str = "[pseudonym_keys]\n";
-    let (edge, until) = (cluster.path(EDGE), cluster.clock.now());
+    let edge = cluster.path(EDGE);
+    let until = cluster.clock.now();
     let text = fs::read_to_string(&edge)?.replace(KEYS, &format!("{KEYS}{LATER_KEY}"));
     let table = format!("country = \"{LATER_COUNTRY}\"\nkept_in = \"DE\"\nuntil = {until}");
     fs::write(&edge, format!("{text}\n[[earlier_custody]]\n{table}\n"))?;
@@ -130,10 +131,8 @@ impl Backend<'_> {
     /// Those who have confirmed one in DE since the country was added get a late ending of their former
     /// one, which names nothing and must not end the new one.
     pub(crate) fn use_later_country(&mut self) {
-        let (added, at) = (
-            self.story.world.during(Stage::History).to,
-            self.story.moments[1],
-        );
+        let added = self.story.world.during(Stage::History).to;
+        let at = self.story.moments[1];
         for index in 0..self.story.world.accounts.len() {
             let account = &mut self.story.world.accounts[index];
             let current = account

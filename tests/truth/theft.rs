@@ -94,7 +94,8 @@ impl Backend<'_> {
                 {
                     continue;
                 }
-                let (at, body) = (login.at, login.report(iso(login.at).into()));
+                let at = login.at;
+                let body = login.report(iso(login.at).into());
                 account.logins.push(Login {
                     place: "DE",
                     stored: Stage::Theft,

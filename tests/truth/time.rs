@@ -81,7 +81,9 @@ fn month_lengths(year: i64) -> [i64; 12] {
 
 /// Returns the year, the month from 1, and the day from 1.
 fn date(at: Time) -> (i64, usize, i64) {
-    let (mut year, mut month, mut days) = (1970, 0, at / DAY);
+    let mut year = 1970;
+    let mut month = 0;
+    let mut days = at / DAY;
     while days >= month_lengths(year)[month] {
         days -= month_lengths(year)[month];
         (year, month) = if month == 11 {

@@ -76,7 +76,9 @@ impl Case<'_> {
     }
 
     fn enter_signed(&mut self, fate: Fate) -> Result<()> {
-        let (cluster, name, now) = (self.cluster, &self.name, self.cluster.clock.now());
+        let cluster = self.cluster;
+        let name = &self.name;
+        let now = self.cluster.clock.now();
         let mut order: Value = serde_json::from_str(SAMPLE_ORDER)?;
         let mut findings: Value = serde_json::from_str(FINDINGS)?;
         order["reference"] = json!(name);
@@ -158,7 +160,8 @@ impl Case<'_> {
 
     /// Waits until the request is in one of these states, and notes what the court could get then.
     fn settle(&mut self, states: &[&str]) -> Result<()> {
-        let (cluster, id) = (self.cluster, &self.id);
+        let cluster = self.cluster;
+        let id = &self.id;
         let show = format!("request show {id} --jurisdiction DE");
         let state = wait_for(|| {
             let shown = cluster.run("auditor-1", &show)?.checked()?.documents();
@@ -204,7 +207,8 @@ impl Case<'_> {
         self.enter_typed("staatsanwaltschaft-berlin")?;
         self.settle(&["incomplete"])?;
         let mut mila = self.page("mila")?;
-        let (page, action) = (format!("{}/case", self.path), format!("{}/mail", self.path));
+        let page = format!("{}/case", self.path);
+        let action = format!("{}/mail", self.path);
         mila.load(&page)?;
         let is_offered_early = mila.form(&action, "").is_some();
         self.state("mila", "transcribed")?;
@@ -332,7 +336,8 @@ pub(crate) fn compare(program: &Path) -> Result<()> {
     };
     for way in ways {
         for fate in [Fate::Doubtful, Fate::Refused] {
-            let (with, without) = (play(way, fate, true)?, play(way, fate, false)?);
+            let with = play(way, fate, true)?;
+            let without = play(way, fate, false)?;
             ensure!(with == without, "{way:?}, {fate:?}:\n{with:?}\n{without:?}");
         }
         let seen = play(way, Fate::Approved, false)?;

@@ -82,7 +82,8 @@ fn wrong_rows(story: &Story) -> Vec<String> {
         for ((user, _), login) in users.iter().zip(recent) {
             if user.logins.iter().all(|own| own.at != login.at) {
                 let port = login.port.map(|port| port.to_string()).unwrap_or_default();
-                let (name, address) = (user.spelling(true), login.address);
+                let name = user.spelling(true);
+                let address = login.address;
                 rows.push(format!("{name},DE,,,{address},{port},{}\n", iso(login.at)));
             }
         }

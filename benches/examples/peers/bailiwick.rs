@@ -42,7 +42,8 @@ impl Bailiwick {
         served: usize,
         options: &Options,
     ) -> anyhow::Result<Self> {
-        let (program, conceals) = (options.program()?, options.conceal);
+        let program = options.program()?;
+        let conceals = options.conceal;
         let codes: Vec<&str> = COUNTRIES[..served].iter().map(|(code, _)| *code).collect();
         let change_files = |root: &Path| {
             add_jurisdictions(root, &codes[JURISDICTIONS.len()..])?;

@@ -91,7 +91,8 @@ fn print_goals(names: &[String], rows: &[Row]) {
         let (Some(goal), Some(postgres)) = (row.job.goal(), postgres) else {
             continue;
         };
-        let (ours, theirs) = (&row.figures[0], &row.figures[postgres]);
+        let ours = &row.figures[0];
+        let theirs = &row.figures[postgres];
         if let Some((ours, theirs)) = ours.rate().zip(theirs.rate()) {
             let ratio = ours / theirs;
             let [result, wanted] = [ratio, goal].map(|ratio| format!("{ratio:.2} times"));

@@ -65,7 +65,8 @@ pub(crate) async fn measure(program: &Path, folder: &Path, sizes: &[u64]) -> any
         );
         println!("|---|---|---|---|---|");
         for (title, seconds, cost) in upkeep.rows {
-            let (read, written) = (cost.read / 1e6, cost.written / 1e6);
+            let read = cost.read / 1e6;
+            let written = cost.written / 1e6;
             println!(
                 "| {title} | {seconds:.1} | {:.2} | {read:.2} | {written:.2} |",
                 cost.processor
@@ -183,7 +184,8 @@ impl Upkeep {
         work: impl AsyncFnOnce(&Self) -> anyhow::Result<()>,
     ) -> anyhow::Result<()> {
         note(title);
-        let (before, started_at) = (self.total_cost()?, Instant::now());
+        let before = self.total_cost()?;
+        let started_at = Instant::now();
         let result = tokio::time::timeout(PATIENCE, Box::pin(work(self))).await;
         result.with_context(|| format!("{title}: timed out"))??;
         let used = self.total_cost()?.plus(-1.0, before);
@@ -272,7 +274,8 @@ impl Upkeep {
     async fn restart(&mut self) -> anyhow::Result<()> {
         let title = "A restart";
         note(title);
-        let (mut seconds, mut cost) = (0.0, Cost::default());
+        let mut seconds = 0.0;
+        let mut cost = Cost::default();
         for vault in vaults() {
             seconds += self.cluster.restart(&vault).await?.as_secs_f64() / NODES as f64;
             cost = cost.plus(1.0 / NODES as f64, self.cost_of(&vault)?);
@@ -307,7 +310,8 @@ impl Upkeep {
     /// Deletes accounts that are spread evenly over the store, and whose records were not swept.
     async fn erase(&self) -> anyhow::Result<()> {
         let gap = self.records / LEAST_RECORDS * DUE_ONE_IN;
-        let (mut lines, time) = (Vec::new(), now());
+        let mut lines = Vec::new();
+        let time = now();
         for number in (0..ERASURES).map(|index| index * gap + 1) {
             writeln!(
                 lines,

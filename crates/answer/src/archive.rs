@@ -139,7 +139,8 @@ mod tests {
     #[test]
     fn a_large_file_is_compressed() {
         let text = "203.0.113.7,session\n".repeat(60_000);
-        let (name, bytes) = ("records.csv", text.as_bytes());
+        let name = "records.csv";
+        let bytes = text.as_bytes();
         let archive = archive(&[Entry { name, bytes }]).expect("an archive");
         let [packed, length] = [18, 22].map(|at| {
             u32::from_le_bytes(archive[at..at + 4].try_into().expect("four bytes")) as usize

@@ -59,7 +59,8 @@ pub fn reservations(
     };
     for end in &cover.links.ignored_ends {
         if end.target == target && end.account == account {
-            let (stored, issued) = (time(end.stored_at), after_issue(end.issued_at));
+            let stored = time(end.stored_at);
+            let issued = after_issue(end.issued_at);
             reservations.push(text::ignored_end(language, target, &name, &stored, &issued));
         }
     }

@@ -23,11 +23,13 @@ fn format_clock_error(record: &AnswerRecord) -> String {
 
 /// Gives the time, the zone and the port that a carrier needs for a use of an address, and its event.
 pub(crate) fn describe_use(login: &AnswerRecord, language: Language) -> String {
-    let (at, error) = (format_instant(&login.at), format_clock_error(login));
+    let at = format_instant(&login.at);
+    let error = format_clock_error(login);
     let port = login
         .port
         .map_or_else(|| language.of(UNKNOWN).to_owned(), |port| port.to_string());
-    let (label, event) = (language.of(PORT), describe_event(login, language));
+    let label = language.of(PORT);
+    let event = describe_event(login, language);
     format!("{at} UTC{error}, {label} {port} ({event})")
 }
 

@@ -87,7 +87,8 @@ mod tests {
             };
             RetentionLimit::affecting(&terms, kind, at(from), now)
         };
-        let (deleted, kept) = ("2026-07-03T00:25:00Z", "2026-07-03T00:26:00Z");
+        let deleted = "2026-07-03T00:25:00Z";
+        let kept = "2026-07-03T00:26:00Z";
         assert_eq!(limit(Category::Ip, true, kept), None);
         assert_eq!(limit(Category::Phone, true, kept), None);
         let germany = "DE".parse().expect("a jurisdiction");

@@ -45,7 +45,8 @@ fn group(
     let mut growing = BTreeMap::<&str, (usize, Timeliness)>::new();
     let mut previous = "";
     for login in logins {
-        let (address, mark) = (login.value.as_str(), Timeliness::of_record(login));
+        let address = login.value.as_str();
+        let mark = Timeliness::of_record(login);
         if stands_alone(login) {
             growing.remove(address);
         } else if let Some(&(position, own_mark)) = growing.get(address)

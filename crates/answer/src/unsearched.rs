@@ -32,7 +32,8 @@ pub fn before(start: Timestamp, language: Language) -> String {
 pub(crate) fn reservation(gaps: &[&SearchGap], language: Language) -> Option<String> {
     let introduction = language.of(text::COULD_NOT_SEARCH_SOME);
     let listed: Vec<String> = gaps.iter().map(|gap| describe(gap, language)).collect();
-    let (listed, remedy) = (listed.join("; "), language.of(text::REMEDY));
+    let listed = listed.join("; ");
+    let remedy = language.of(text::REMEDY);
     (!gaps.is_empty()).then(|| format!("{introduction} {listed}. {remedy}"))
 }
 

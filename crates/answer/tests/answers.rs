@@ -419,7 +419,8 @@ fn a_package_says_if_it_covers_only_a_part_of_the_period() {
             ..Cover::default()
         };
         let records = vec![record("ada", "192.0.2.7", Some(40123))];
-        let (request, salt) = ("25388b61".repeat(8), Digest([1; 32]));
+        let request = "25388b61".repeat(8);
+        let salt = Digest([1; 32]);
         let package = package(
             &heading(),
             &cover,
@@ -1088,7 +1089,8 @@ fn the_form_ticks_no_box_whose_words_are_untrue() {
 #[test]
 fn every_file_of_an_answer_says_that_a_loss_can_affect_it() {
     let at = |text| Timestamp::parse_rfc3339(text).unwrap();
-    let (from, until) = ("2026-12-02T10:00:00Z", "2026-12-02T11:30:00Z");
+    let from = "2026-12-02T10:00:00Z";
+    let until = "2026-12-02T11:30:00Z";
     let cover = Cover {
         losses: vec![Period {
             from: at(from),
@@ -1133,7 +1135,8 @@ fn every_file_of_an_answer_says_that_a_loss_can_affect_it() {
     assert!(!table.contains("uncertain") && !text.contains("uncertain"));
 
     let json = |cover: &Cover| {
-        let (english, salt) = (Language::English, Digest([1; 32]));
+        let english = Language::English;
+        let salt = Digest([1; 32]);
         let made = package(&heading(), cover, english, "25", &salt, records.clone());
         let files = made.unwrap().files;
         [1, 3].map(|file| serde_json::from_slice::<serde_json::Value>(&files[file].bytes).unwrap())

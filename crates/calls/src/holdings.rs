@@ -121,7 +121,8 @@ async fn look_up_in_jurisdiction(
     key: &PseudonymKey,
     asked: AskedAccounts<'_>,
 ) -> Result<BTreeSet<usize>, String> {
-    let (mut owners, mut lines) = (Vec::new(), Vec::new());
+    let mut owners = Vec::new();
+    let mut lines = Vec::new();
     for (index, account) in asked.accounts.iter().enumerate() {
         for spelling in std::iter::once(account.clone()).chain(other_cases(account)) {
             owners.push(index);

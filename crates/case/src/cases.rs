@@ -77,7 +77,8 @@ impl Cases {
         sender: &Sender,
         time: &RangeInclusive<Timestamp>,
     ) -> impl Iterator<Item = (Digest, &Case)> {
-        let (first, end) = ((*time.start(), Digest([0; 32])), *time.end());
+        let first = (*time.start(), Digest([0; 32]));
+        let end = *time.end();
         let done = self
             .done_changes
             .get(sender)

@@ -137,7 +137,8 @@ pub(crate) fn upgraded(
         ..Reading::default()
     };
     let senders = mail.verified_senders();
-    let (mut is_holding, mut names_emergency) = (false, false);
+    let mut is_holding = false;
+    let mut names_emergency = false;
     for order in orders.iter().filter(|_| old.answer != ChangeAnswer::No) {
         let Some(case) = cases.get(order.id) else {
             continue;

@@ -265,7 +265,8 @@ impl Case {
     /// Makes this message follow the one that it is about, which has moved from `old` into `new`.
     pub(crate) fn follow(&mut self, old: Digest, new: Digest) {
         if self.mail.is_aside && self.mail.reply_to == Some(old) {
-            let (is_unread, is_read) = (self.is_unread_in(new), self.closed_at.is_some());
+            let is_unread = self.is_unread_in(new);
+            let is_read = self.closed_at.is_some();
             self.mail.other_cases.retain(|link| link.case != new);
             self.mail.reply_to = Some(new);
             if is_unread {

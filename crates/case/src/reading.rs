@@ -228,7 +228,8 @@ impl Cases {
             fingerprint: case.mail.fingerprint,
             senders: self.senders_of(case),
             clearance: is_entered.then(|| {
-                let (count, orders) = (case.mail.versions.count(), case.entered_orders().concat());
+                let count = case.mail.versions.count();
+                let orders = case.entered_orders().concat();
                 sha256(format!("{id} {count} {orders}").as_bytes())
             }),
             issued_at: case

@@ -84,7 +84,8 @@ pub(crate) async fn may_hide_numbers(
         return false;
     }
     // A recipient may not read the vaults' version, but they serve this call from the same one on.
-    let (shard, request) = (ShardId::home(view.request.jurisdiction), view.id);
+    let shard = ShardId::home(view.request.jurisdiction);
+    let request = view.id;
     let read = ReadOrder { shard, request };
     let reply = cluster
         .send(shard, calls::READ_DOUBTFUL_ENDINGS, &read)

@@ -684,7 +684,8 @@ mod tests {
         use bailiwick_envelope::ending::{NumberTrace, TraceKind};
 
         let key = PseudonymKey::new(1, [1; 32]);
-        let (subject, minute) = (named_pseudonym(&key, "ada"), bailiwick_types::Minute(20));
+        let subject = named_pseudonym(&key, "ada");
+        let minute = bailiwick_types::Minute(20);
         let handover = NumberTrace::new(subject, minute, TraceKind::Handover);
         for traces in [&[][..], &[handover]] {
             let mut found = crate::confirmations::tests::confirmed(&[], &[]);

@@ -219,7 +219,8 @@ pub(crate) async fn fit_request(
     else {
         return Ok(Fit::default());
     };
-    let (request, names) = (&entered.request, &entered.document.accounts);
+    let request = &entered.request;
+    let names = &entered.document.accounts;
     let here = request.jurisdiction;
     let named = key.pseudonyms_by_account(names);
     let accounts = with_found_people(named.clone(), &request.scope, key);
@@ -395,7 +396,9 @@ async fn ask(
     let layout = partitions::layout(cluster, jurisdiction)
         .await
         .map_err(SendError::Failed)?;
-    let (mut owners, mut lines, mut asked) = (Vec::new(), Vec::new(), BTreeSet::new());
+    let mut owners = Vec::new();
+    let mut lines = Vec::new();
+    let mut asked = BTreeSet::new();
     for (account, pseudonyms) in accounts {
         for subject in pseudonyms {
             asked.extend(layout.of_kinds(subject, &[Category::Ip]));

@@ -91,7 +91,8 @@ fn is_complete(
     place: Jurisdiction,
     keys: &BTreeMap<Jurisdiction, &PseudonymKey>,
 ) -> Option<bool> {
-    let (mut all, mut own) = (BTreeSet::new(), BTreeSet::new());
+    let mut all = BTreeSet::new();
+    let mut own = BTreeSet::new();
     let mut is_whole = None;
     for file in files {
         let key = keys.get(&file.jurisdiction);

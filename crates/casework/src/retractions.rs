@@ -117,7 +117,8 @@ impl Retractions {
 
     /// Returns whether a record that a search has found has been retracted since.
     pub fn covers(&self, record: &FoundRecord) -> bool {
-        let (label, stored_at) = (&record.label, record.manifest.edge_time);
+        let label = &record.label;
+        let stored_at = record.manifest.edge_time;
         self.in_effect().any(|state| {
             let retraction = &state.retraction;
             retraction.jurisdiction == label.jurisdiction
@@ -176,7 +177,8 @@ impl Retractions {
         cluster: &Cluster,
         jurisdiction: Jurisdiction,
     ) -> Result<Vec<RequestView>, CallFailure> {
-        let (mut outdated, mut after) = (Vec::new(), None);
+        let mut outdated = Vec::new();
+        let mut after = None;
         loop {
             let page = list_requests(cluster, jurisdiction, after, 1000, false).await?;
             for summary in &page.requests {
@@ -245,7 +247,8 @@ mod tests {
     fn retracted(kind: Category, accounts: &[SubjectPseudonym]) -> Retractions {
         let mut filter = RecordFilter::new(day(10), day(11));
         filter.kinds = [kind].into();
-        let (place, reason) = ("DE".parse().expect("a code"), "a faulty export".to_owned());
+        let place = "DE".parse().expect("a code");
+        let reason = "a faulty export".to_owned();
         let mut retraction = Retraction::new(place, filter, reason, name("clerk"), day(19));
         retraction.accounts = accounts.iter().map(AccountHash::of).collect();
         let mut state = RetractionState::new(retraction, RetractedCount::default());

@@ -33,7 +33,8 @@ pub async fn others_of_case(
     place: Jurisdiction,
     view: &RequestView,
 ) -> Result<RequestList, SendError> {
-    let (shard, request) = (ShardId::home(place), &view.request);
+    let shard = ShardId::home(place);
+    let request = &view.request;
     let is_other = |summary: &RequestSummary| {
         summary.id != view.id
             && summary.authority == request.authority
@@ -46,7 +47,8 @@ pub async fn others_of_case(
         list.requests.retain(is_other);
         return Ok(list);
     }
-    let (mut requests, mut more) = (Vec::new(), true);
+    let mut requests = Vec::new();
+    let mut more = true;
     let mut list = ListRequests {
         shard,
         after: None,

@@ -218,7 +218,9 @@ impl Sources<'_> {
         view: &RequestView,
         omissions: Omissions<'_>,
     ) -> Result<(Notes, Standing), Failure> {
-        let (cluster, order, requests) = (self.cluster, self.order, &facts.requests);
+        let cluster = self.cluster;
+        let order = self.order;
+        let requests = &facts.requests;
         let mut whereabouts = Box::pin(find_whereabouts(profile, cluster, order, requests)).await?;
         let mut left_out = BTreeSet::new();
         if let Some(only) = omissions.only {
@@ -313,7 +315,8 @@ fn unrelated(
 /// Returns whether an unsigned request is known to name none of the order's targets. One that follows
 /// a search names the people found instead.
 fn names_others(order: &OrderSaid, keys: &Keys<'_>, view: &RequestView) -> bool {
-    let (targets, subjects) = (&order.targets, subjects(view));
+    let targets = &order.targets;
+    let subjects = subjects(view);
     let may_follow_search = view.request.purpose != Purpose::Search
         && targets.iter().any(|name| number_or_address(name).is_some());
     let key = keys.get(&view.request.jurisdiction);
@@ -387,7 +390,8 @@ mod tests {
 
     #[test]
     fn an_earlier_order_with_the_same_file_number_is_unrelated() {
-        let (key, de) = (key(), "DE".parse().expect("a state"));
+        let key = key();
+        let de = "DE".parse().expect("a state");
         let keys = Keys::from([(de, &key)]);
         let numbered = |number: u8, account| RequestView {
             id: RequestId([number; 32]),
@@ -395,7 +399,8 @@ mod tests {
             ..request(de, account, RequestState::NoData)
         };
         let [ada, bob, again] = [numbered(1, "ada"), numbered(2, "bob"), numbered(3, "ada")];
-        let (first, second) = (ada.id, bob.id);
+        let first = ada.id;
+        let second = bob.id;
         let case = [first];
         for (requests, entries, expected) in [
             (vec![ada.clone()], None, vec![]),

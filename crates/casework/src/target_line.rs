@@ -179,7 +179,9 @@ fn parse_with_time(text: &str, forum: Option<Jurisdiction>) -> Option<TargetLine
     }
     let mut words = all_words.into_iter().filter(|word| !is_filler(word));
     let mut target = words.next()?.to_owned();
-    let (mut day, mut clock, mut zone) = (None, None, String::new());
+    let mut day = None;
+    let mut clock = None;
+    let mut zone = String::new();
     while let Some(mut word) = words.next() {
         if matches!(word.trim_end_matches(':'), "port" | "quellport") {
             target = format!("{target} port {}", words.next()?);

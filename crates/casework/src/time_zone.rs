@@ -63,7 +63,8 @@ pub fn meanings(word: &str) -> Vec<(&'static str, String)> {
     let describe = |&(text, minutes): &(&'static str, i32)| {
         let place = text.strip_prefix(&word)?.strip_prefix(':')?;
         let sign = if minutes < 0 { '-' } else { '+' };
-        let (hours, rest) = (minutes.abs() / 60, minutes.abs() % 60);
+        let hours = minutes.abs() / 60;
+        let rest = minutes.abs() % 60;
         Some((text, format!("{place} (UTC{sign}{hours:02}:{rest:02})")))
     };
     MEANINGS.iter().filter_map(describe).collect()

@@ -88,7 +88,8 @@ impl Bundle {
 
     /// Lists the earlier custodies that arise if this bundle follows `before`, and that it lacks.
     pub fn custodies_left_since(&self, before: &Self) -> BTreeSet<EarlierCustody> {
-        let (old, new) = (before.keepers(), self.keepers());
+        let old = before.keepers();
+        let new = self.keepers();
         let of_others = self
             .services
             .earlier_custody

@@ -139,7 +139,8 @@ impl<'a> SuccessionRule<'a> {
     }
 
     fn check_quorum(&self, succession: &Succession, quorum: &Quorum) -> Result<(), CeremonyError> {
-        let (needed, count) = (quorum.needed, succession.consents_among(quorum));
+        let needed = quorum.needed;
+        let count = succession.consents_among(quorum);
         if count < usize::from(needed) || !quorum.is_complete() {
             return Err(self.no_consent(format!("{needed} of its approvers (it has {count})")));
         }

@@ -172,7 +172,8 @@ async fn enter(caller: &Caller, options: &EnterRetraction) -> Result<RetractionS
     if !options.kinds.is_empty() {
         filter.kinds = options.kinds.iter().copied().collect();
     }
-    let (reason, clerk) = (options.reason.clone(), profile.name.clone());
+    let reason = options.reason.clone();
+    let clerk = profile.name.clone();
     let mut retraction = Retraction::new(jurisdiction, filter, reason, clerk, now());
     if let Some(file) = &options.accounts {
         retraction.accounts = read_accounts(caller, jurisdiction, file)?;
@@ -245,7 +246,8 @@ async fn decide(
         .into_iter()
         .map(|(name, value)| format!("{name}: {}", crate::output::printable(&value)))
         .collect();
-    let (person, verb) = (&section.person, action.as_str());
+    let person = &section.person;
+    let verb = action.as_str();
     let question = format!(
         "{person} signs `{verb}` ({}). {consequences}",
         facts.join("; ")
@@ -388,7 +390,8 @@ async fn answers(caller: &Caller, name: &RetractionName) -> Result<(), Failure> 
 }
 
 async fn letter(caller: &Caller, view: RequestView) -> Result<(), Failure> {
-    let (profile, order) = (&caller.profile, OrderSaid::default());
+    let profile = &caller.profile;
+    let order = OrderSaid::default();
     let policies = policies_for(profile, view.request.forum);
     let keys = own_keys(profile);
     let sources = Sources {

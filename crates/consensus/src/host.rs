@@ -710,7 +710,8 @@ fn remove_unfinished(disk: &dyn Disk) -> std::io::Result<()> {
 /// Periodically makes the groups' stores durable, trims their logs and removes replaced members,
 /// until the host is dropped.
 async fn maintain(host: Weak<Host>) {
-    let (mut log_bytes, mut written_at) = (0, Instant::now());
+    let mut log_bytes = 0;
+    let mut written_at = Instant::now();
     loop {
         sleep(MAINTENANCE_PERIOD).await;
         let Some(host) = host.upgrade() else { return };

@@ -118,7 +118,8 @@ impl Host {
 
     /// Returns what this node has space for.
     pub fn space(&self) -> Space {
-        let (usable, reserve) = (self.usable_bytes(), self.options().reserve_bytes);
+        let usable = self.usable_bytes();
+        let reserve = self.options().reserve_bytes;
         if usable >= reserve {
             Space::Ample
         } else if usable >= FULL_BYTES {
@@ -211,7 +212,8 @@ impl Host {
     }
 
     async fn measure_disk(&self) -> io::Result<()> {
-        let (disk, reserve) = (self.options().disk.clone(), self.options().reserve_bytes);
+        let disk = self.options().disk.clone();
+        let reserve = self.options().reserve_bytes;
         let (adjusted, free) =
             run_blocking(move || Ok((adjust_spare_file(&*disk, reserve), disk.free_bytes())))
                 .await?;
@@ -317,7 +319,8 @@ mod tests {
 
     #[test]
     fn the_spare_file_is_given_up_when_another_program_fills_the_disk() {
-        let (disk, reserve) = (SimulatedDisk::new(1), 32 << 20);
+        let disk = SimulatedDisk::new(1);
+        let reserve = 32 << 20;
         let free_with = |capacity: u64| {
             disk.set_capacity(Some(capacity << 20));
             adjust_spare_file(&disk, reserve).expect("adjusted");

@@ -210,7 +210,8 @@ pub(super) async fn watch(
         }
         let now = clock::now();
         for announcement in by_mail.due(&waiting, pause, now) {
-            let (mailroom, mails) = (desk.mailroom.clone(), announcement.mails(&section));
+            let mailroom = desk.mailroom.clone();
+            let mails = announcement.mails(&section);
             let queued = move || mails.into_iter().for_each(|mail| mailroom.announce(mail));
             if tokio::task::spawn_blocking(queued).await.is_ok() {
                 by_mail.note(&announcement, &waiting, now);

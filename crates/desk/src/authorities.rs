@@ -86,7 +86,8 @@ pub(super) async fn read_register(
     desk: Call<Desk>,
     asked: RegisterRange,
 ) -> Result<RegisterDetail, Problem> {
-    let (cluster, jurisdiction) = (&desk.cluster, asked.jurisdiction);
+    let cluster = &desk.cluster;
+    let jurisdiction = asked.jurisdiction;
     desk.home_shard(jurisdiction).await?;
     let read = match (&asked.from, asked.limit) {
         (Some(first), _) => register::read_register_from(cluster, jurisdiction, first),

@@ -70,7 +70,9 @@ pub(super) async fn enter(
     of: OfArrival,
     plan: EntryPlan,
 ) -> Result<EntryOutcomes, Problem> {
-    let (id, caller, clerk) = (of.arrival, &*desk.caller, plan.clerk.as_ref());
+    let id = of.arrival;
+    let caller = &*desk.caller;
+    let clerk = plan.clerk.as_ref();
     let places: BTreeSet<Jurisdiction> =
         plan.requests.iter().map(|call| call.jurisdiction).collect();
     if places.is_empty() || places.len() < plan.requests.len() {
@@ -116,10 +118,13 @@ pub(super) async fn take_over(
     of: OfArrival,
     _: Nothing,
 ) -> Result<EntryOutcomes, Problem> {
-    let (id, caller) = (of.arrival, &*desk.caller);
+    let id = of.arrival;
+    let caller = &*desk.caller;
     let _turn = desk.turns.wait_for(id).await;
     let case = own_case(&desk, id)?;
-    let (mut unsigned, mut calls, mut steps) = (Vec::new(), Vec::new(), Vec::new());
+    let mut unsigned = Vec::new();
+    let mut calls = Vec::new();
+    let mut steps = Vec::new();
     for (place, request) in case.due_requests().collect::<Vec<_>>() {
         let view = find_request(&desk.cluster, place, request).await?;
         let is_unsigned = view
@@ -146,7 +151,8 @@ pub(super) async fn take_over(
     desk.save_calls(id, &steps, calls).await?;
     for step in case.planned() {
         desk.check_may_enter(caller, step.jurisdiction)?;
-        let (by, at) = (caller.clone(), clock::now());
+        let by = caller.clone();
+        let at = clock::now();
         steps.push(Step {
             by,
             at,
@@ -262,7 +268,8 @@ impl Desk {
     /// Carries out the plan of the case `id`, until only those jurisdictions remain that have just failed.
     /// The caller must have its turn.
     async fn go_on(self: &Arc<Self>, id: Digest) -> Result<EntryOutcomes, Problem> {
-        let (mut requests, mut silent) = (Vec::new(), BTreeSet::new());
+        let mut requests = Vec::new();
+        let mut silent = BTreeSet::new();
         loop {
             // A jurisdiction that has yet to stop a request gets no new one.
             let _ = self.stop_requests(id).await;
@@ -367,7 +374,9 @@ impl Desk {
             .as_ref()
             .map_or(step.at, |change| change.at)
             .plus(SLACK);
-        let (place, mut after, mut found) = (step.jurisdiction, None, Vec::<RequestId>::new());
+        let place = step.jurisdiction;
+        let mut after = None;
+        let mut found = Vec::<RequestId>::new();
         loop {
             let page = list_requests(&self.cluster, place, after, PAGE, false).await?;
             after = page.requests.last().map(|listed| listed.id);

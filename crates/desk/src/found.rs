@@ -201,7 +201,8 @@ impl Desk {
     }
 
     async fn missing_searches(&self, order: &Order, files: &[FoundFile]) -> MissingSearches {
-        let (searchable, keys) = (self.searchable(order), self.pseudonym_keys());
+        let searchable = self.searchable(order);
+        let keys = self.pseudonym_keys();
         MissingSearches::find(&self.cluster, order, files, &searchable, &keys).await
     }
 }

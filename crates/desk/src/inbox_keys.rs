@@ -40,7 +40,8 @@ impl InboxKeys {
         config: &DeskConfig,
         custodies: impl Iterator<Item = &'a Custody>,
     ) -> anyhow::Result<Self> {
-        let (mut seeds, mut own) = (Vec::new(), Vec::new());
+        let mut seeds = Vec::new();
+        let mut own = Vec::new();
         if let Some(path) = &config.inbox_key {
             let key = files::read_secret(path).context("inbox_key")?;
             seeds.push(derive(INBOX_LABEL, key.as_slice())?);

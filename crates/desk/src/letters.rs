@@ -181,7 +181,8 @@ async fn read_facts(
     let mut letter = sources
         .for_letter(view, &dispensable, entries.as_deref())
         .await?;
-    let (view, place) = (&letter.view, letter.view.request.jurisdiction);
+    let view = &letter.view;
+    let place = letter.view.request.jurisdiction;
     if place != of.jurisdiction && !desk.reach(&desk.caller, Post::Clerk)?.covers(place) {
         return Err(refusal(Obstacle::Lead(place)));
     }
@@ -204,7 +205,8 @@ async fn read_facts(
 
 /// Returns what the desk knows about a request that was entered without an arrival.
 fn notes_without_case(desk: &Desk, sources: &Sources<'_>, letter: &LetterFacts) -> Notes {
-    let (view, facts) = (&letter.view, &letter.facts);
+    let view = &letter.view;
+    let facts = &letter.facts;
     let part = desk.inbox.part((view.request.jurisdiction, view.id));
     let is_search = view.request.purpose == Purpose::Search;
     let entered = PartStanding::of_others(&facts.requests, &facts.targets, facts.now);

@@ -255,7 +255,8 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         // The background tasks are aborted when this set is dropped.
         let mut beside = JoinSet::new();
         if let Some(section) = config.backup.clone() {
-            let (data, health) = (config.data.clone(), desk.backup.clone());
+            let data = config.data.clone();
+            let health = desk.backup.clone();
             beside.spawn(backup::keep_writing(
                 section,
                 data,

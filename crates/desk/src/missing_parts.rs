@@ -66,7 +66,8 @@ impl EntryPlaces {
             let shard = desk.home_shard(*place).await;
             served.extend(shard.is_ok().then_some(*place));
         }
-        let (mut accounts, mut searchable) = (Vec::new(), Vec::new());
+        let mut accounts = Vec::new();
+        let mut searchable = Vec::new();
         if view.request.purpose == Purpose::Search {
             searchable = desk.searchable(order);
             searchable.retain(|place| served.contains(place));
@@ -180,7 +181,8 @@ impl Desk {
         lookups: Lookups<'_>,
         known: &RecordPlaces,
     ) -> Findings {
-        let (order, now) = (lookups.order, clock::now());
+        let order = lookups.order;
+        let now = clock::now();
         let mut keys = self.pseudonym_keys();
         keys.retain(|place, _| {
             let is_told = lookups.involved.contains(place) || known.found.contains(place);
@@ -242,7 +244,8 @@ impl Desk {
         let Some(latest) = case.current_entries().next_back() else {
             return Ok(());
         };
-        let (order, request) = (Order::parse(&latest.order)?, latest.request);
+        let order = Order::parse(&latest.order)?;
+        let request = latest.request;
         let lookups = Lookups {
             silent,
             ..Lookups::of_case(&case, &order)

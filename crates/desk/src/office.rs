@@ -282,7 +282,8 @@ pub(super) async fn look_up(
         }
         lines.retain(|line| !line.categories.is_empty());
     }
-    let (mut found, mut replaced) = (BTreeSet::new(), BTreeSet::new());
+    let mut found = BTreeSet::new();
+    let mut replaced = BTreeSet::new();
     if let Some(line) = lines.first() {
         let key = &desk.custody(jurisdiction)?.pseudonyms;
         let intake = Intake::new(desk.cluster.clone());

@@ -88,7 +88,8 @@ fn counting_seals(
     ticket: Option<&OrderTicket>,
     authority: Option<&AuthorityEntry>,
 ) -> Option<BTreeSet<Digest>> {
-    let (ticket, seals) = (ticket?, &authority?.seals);
+    let ticket = ticket?;
+    let seals = &authority?.seals;
     let counts = prefers_seal(forum?, custody?, &ticket.instrument, ticket.priority);
     (counts && !seals.is_empty()).then(|| seals.clone())
 }
@@ -176,7 +177,8 @@ impl Desk {
 
     /// Checks that the caller may enter a request in the name that it has.
     pub(super) fn check_clerk(&self, caller: &Identity, entered: &Entered) -> Result<(), Problem> {
-        let (clerk, place) = (&entered.request.entered_by, entered.request.jurisdiction);
+        let clerk = &entered.request.entered_by;
+        let place = entered.request.jurisdiction;
         if *clerk == caller.id {
             return Ok(());
         }

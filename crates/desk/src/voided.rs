@@ -53,7 +53,8 @@ mod tests {
 
     #[test]
     fn only_an_unfinished_request_under_another_policy_is_voided() {
-        let (old, new) = (Digest([1; 32]), Digest([2; 32]));
+        let old = Digest([1; 32]);
+        let new = Digest([2; 32]);
         let mut view = in_review(request("DE"), Awaited::Recipient);
         for (state, policies, expected) in [
             (RequestState::InReview, (new, new), false),

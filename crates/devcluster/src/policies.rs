@@ -66,7 +66,8 @@ pub fn authorities() -> impl Iterator<Item = (&'static str, &'static str)> + Clo
 /// Returns the policy with which [`ABROAD`] answers its own `authority` and those of [`SEARCHED`].
 pub(crate) fn policy_abroad(authority: &str) -> String {
     let own = |code: &str| format!("jurisdiction = \"{code}\"");
-    let (forums, listed) = ("forums = [", "authorities = [");
+    let forums = "forums = [";
+    let listed = "authorities = [";
     policy(SEARCHED, authority)
         .replacen(&own(SEARCHED), &own(ABROAD), 1)
         .replacen(forums, &format!("{forums}\"{ABROAD}\", "), 1)

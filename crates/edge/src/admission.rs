@@ -53,8 +53,10 @@ impl ValidRecord {
     }
 
     fn dated(&self, terms: &BTreeMap<Jurisdiction, RetentionTerms>) -> Dated {
-        let (custody, plaintext) = (self.record.custody, &self.record.plaintext);
-        let (category, at) = (plaintext.category(), plaintext.observed_at());
+        let custody = self.record.custody;
+        let plaintext = &self.record.plaintext;
+        let category = plaintext.category();
+        let at = plaintext.observed_at();
         Dated {
             custody,
             field: match category {
@@ -101,7 +103,8 @@ fn separate_collisions(key: &RecordKey, mut records: Vec<&mut ValidRecord>) {
         if same_id.iter().all(|valid| value(valid) == first) {
             continue;
         }
-        let (mut known, mut numbers) = (BTreeMap::new(), Vec::new());
+        let mut known = BTreeMap::new();
+        let mut numbers = Vec::new();
         for valid in &*same_id {
             let next = known.len();
             numbers.push(*known.entry(value(valid)).or_insert(next));

@@ -301,7 +301,8 @@ async fn read_batch(
     caller: &Arc<Identity>,
     body: Bytes,
 ) -> Result<Result<Vec<Admission>, FieldError>, Response> {
-    let (edge, caller) = (edge.clone(), caller.clone());
+    let edge = edge.clone();
+    let caller = caller.clone();
     let records = body.len() / USUAL_RECORD_BYTES;
     compute(records, move || edge.validate_batch(&caller.id, &body)).await
 }
@@ -351,7 +352,8 @@ async fn read_numbers(
     caller: &Arc<Identity>,
     body: Bytes,
 ) -> Result<Result<Translation, FieldError>, Response> {
-    let (edge, caller) = (edge.clone(), caller.clone());
+    let edge = edge.clone();
+    let caller = caller.clone();
     let rows = body.len() / USUAL_RECORD_BYTES;
     compute(rows, move || edge.translate_rows(&caller.id, &body)).await
 }

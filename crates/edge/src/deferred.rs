@@ -48,7 +48,9 @@ impl<T: DeserializeOwned + Send + 'static> Cursor<T> {
     /// Reads the next entries unless some are waiting. Returns whether there are any to deliver.
     async fn fill(&mut self, edge: &Edge, name: &str) -> io::Result<bool> {
         if self.waiting.is_empty() {
-            let (outbox, name, offset) = (edge.outbox.clone(), name.to_owned(), self.offset);
+            let outbox = edge.outbox.clone();
+            let name = name.to_owned();
+            let offset = self.offset;
             (self.waiting, self.offset) =
                 spawn_blocking(move || outbox.read(&name, offset, BATCH_RECORDS)).await??;
         }
@@ -88,7 +90,8 @@ impl Edge {
         cursor: &mut Cursor<CopiedEnding>,
     ) -> anyhow::Result<()> {
         while cursor.fill(self, name).await? {
-            let (mut endings, mut updates) = (Vec::new(), Vec::new());
+            let mut endings = Vec::new();
+            let mut updates = Vec::new();
             for entry in &cursor.waiting {
                 let Some((own, copies)) = entry.to_send(&self.stolen) else {
                     continue;

@@ -256,7 +256,8 @@ impl Edge {
         deletion: &NormalisedDeletion,
     ) -> Result<Option<Timestamp>, SendError> {
         let at = self.record_key.event_time(&subject, deletion.at);
-        let (backend, covers_stored) = (Some(backend.clone()), !deletion.is_stated);
+        let backend = Some(backend.clone());
+        let covers_stored = !deletion.is_stated;
         let message = DeleteAccountAt::new(shard, backend.clone(), subject, at, covers_stored);
         let action = Action::DeleteAccountAt {
             backend,

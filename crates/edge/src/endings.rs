@@ -205,7 +205,9 @@ impl Edge {
         for ((shard, (places, _)), answer) in groups.iter().zip(answers) {
             // The result stays `Unknown`, because the group may still store the endings.
             let Some(answer) = answer else { continue };
-            let (mut late_places, mut late, mut late_copies) = (Vec::new(), Vec::new(), Vec::new());
+            let mut late_places = Vec::new();
+            let mut late = Vec::new();
+            let mut late_copies = Vec::new();
             for (at, place) in places.iter().enumerate() {
                 let outcome = answer.as_ref().map(|outcomes| outcomes.get(at).copied());
                 (results[*place].status, results[*place].error) = match outcome {

@@ -191,7 +191,8 @@ mod tests {
     #[test]
     fn one_refused_change_or_missing_id_is_reported_for_an_hour() {
         let feeds = Feeds::register(&mut Registry::default());
-        let (backend, mut tally) = (name("backend-1"), Tally::default());
+        let backend = name("backend-1");
+        let mut tally = Tally::default();
         for code in ["erased", "past_retention", "over_budget"] {
             tally.add_change(&FieldError::new("account", code, "a reason"));
         }
@@ -218,7 +219,9 @@ mod tests {
     #[test]
     fn a_backend_is_reported_while_most_of_its_records_are_refused() {
         let feeds = Feeds::register(&mut Registry::default());
-        let (good, dead, now) = (name("backend-1"), name("shipper-1"), Instant::now());
+        let good = name("backend-1");
+        let dead = name("shipper-1");
+        let now = Instant::now();
         // A long good history must not hide that the feed has died.
         feeds.note(&dead, 1_000_000, &refused(0, 0), now);
         for call in 0..20 {

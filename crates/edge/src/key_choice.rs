@@ -227,7 +227,8 @@ impl Edge {
         let Some(served) = self.custodies.get(&custody) else {
             return Ok(numbers);
         };
-        let (mut candidates, mut places) = (Vec::new(), Vec::new());
+        let mut candidates = Vec::new();
+        let mut places = Vec::new();
         for (index, event) in events.iter().enumerate() {
             if event.is_number && numbers[index].newest > 1 {
                 let first = pseudonym(&served.pseudonym_key, event.account);

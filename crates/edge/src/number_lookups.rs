@@ -140,7 +140,8 @@ mod tests {
         let answerable = Arc::new(Semaphore::new(0));
         // Odd subjects have numbers, and a question about subject 0 fails.
         let ask = |subjects: &[u8]| {
-            let (sent, answerable) = (sent.clone(), answerable.clone());
+            let sent = sent.clone();
+            let answerable = answerable.clone();
             let subjects = subjects.iter().map(|byte| SubjectPseudonym([*byte; 16]));
             lookups.join(channel, subjects.collect(), move |all| async move {
                 sent.send(all.len())?;
@@ -149,7 +150,9 @@ mod tests {
                 Ok(all.iter().map(|subject| subject.0[0] % 2 == 1).collect())
             })
         };
-        let (first, abandoned, third) = (ask(&[1, 2]), ask(&[3]), ask(&[4, 5, 7]));
+        let first = ask(&[1, 2]);
+        let abandoned = ask(&[3]);
+        let third = ask(&[4, 5, 7]);
         drop(abandoned);
         assert_eq!(sizes.recv().await, Some(6));
         let late = [ask(&[0]), ask(&[1])];

@@ -140,7 +140,8 @@ impl Outbox {
             let mut reader = BufReader::new(file);
             reader.seek(SeekFrom::Start(offset))?;
             let mut entries = Vec::new();
-            let (mut line, mut next_checksum) = (Vec::new(), None);
+            let mut line = Vec::new();
+            let mut next_checksum = None;
             while entries.len() < count && reader.read_until(b'\n', &mut line)? > 0 {
                 let is_intact = next_checksum
                     .take()
@@ -206,7 +207,8 @@ mod tests {
         assert!(outbox.push("q", &[[5]], 10).is_err(), "the queue is full");
 
         let outbox = Outbox::open(&path)?;
-        let (mut delivered, mut offset) = (Vec::new(), 0);
+        let mut delivered = Vec::new();
+        let mut offset = 0;
         while !outbox.sizes()?.is_empty() {
             let (entries, next) = outbox.read::<[u8; 1]>("q", offset, 2)?;
             delivered.extend(entries);

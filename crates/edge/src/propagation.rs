@@ -389,7 +389,8 @@ impl Edge {
         &self,
         updates: &[&'a PlaceUpdate],
     ) -> anyhow::Result<Vec<(&'a Confirmation, WaitingEnding)>> {
-        let (mut confirmations, mut notes) = (Vec::new(), Vec::new());
+        let mut confirmations = Vec::new();
+        let mut notes = Vec::new();
         for &update in updates {
             if let PlaceUpdate::Confirmation(confirmation) = update
                 && let Some(id) = confirmation.record

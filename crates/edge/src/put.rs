@@ -104,7 +104,8 @@ impl Edge {
         let keys = self.choose_keys(&events, &patience).await;
         let edge = self.clone();
         let call = compute(records.len(), move || edge.prepare(records, keys)).await?;
-        let (mut changes, now) = (self.metrics.pending_changes(), clock::now());
+        let mut changes = self.metrics.pending_changes();
+        let now = clock::now();
         for (place, prepared) in call.places.iter().zip(&call.records) {
             let plaintext = &prepared.record.plaintext;
             if plaintext.category() == Category::Phone {
@@ -117,7 +118,9 @@ impl Edge {
         let mut results = call.results;
         let abandoned = |shard: ShardId| patience.until_abandoned(shard.jurisdiction).boxed();
         let outcomes = store_until(self.groups_for(&call.records), call.records, abandoned).await;
-        let (mut has_stored, mut overloaded, mut frozen) = (false, false, false);
+        let mut has_stored = false;
+        let mut overloaded = false;
+        let mut frozen = false;
         for (place, outcome) in call.places.into_iter().zip(outcomes) {
             has_stored |= outcome.is_ok();
             overloaded |= matches!(outcome, Err(SealingError::Overloaded));
@@ -191,9 +194,13 @@ impl Edge {
         call.records.reserve(keyed.len());
         call.places.reserve(keyed.len());
         for (keyed, first_pseudonym) in keyed.into_iter().zip(subjects) {
-            let (category, is_searched) = (keyed.category(), keyed.is_searched());
-            let (place, served, version) = (keyed.place, keyed.served, keyed.choice.stored);
-            let (record, is_concealed) = (keyed.valid.record, keyed.valid.is_concealed);
+            let category = keyed.category();
+            let is_searched = keyed.is_searched();
+            let place = keyed.place;
+            let served = keyed.served;
+            let version = keyed.choice.stored;
+            let record = keyed.valid.record;
+            let is_concealed = keyed.valid.is_concealed;
             let subject = served
                 .pseudonym_key
                 .pseudonym_under(version, first_pseudonym);

@@ -134,7 +134,8 @@ async fn ask(edge: &Edge, jurisdiction: Jurisdiction) -> bool {
 }
 
 async fn exchange(edge: &Edge, home: ShardId) -> Result<(), SendError> {
-    let (cluster, trust) = (&edge.cluster, &edge.identity.trust);
+    let cluster = &edge.cluster;
+    let trust = &edge.identity.trust;
     let mut thefts = cluster.send(home, calls::READ_THEFTS, &home).await?;
     thefts.retain(|declared| declared.theft.sender == Sender::Backend);
     let learn = |declarations: &[TheftDeclaration]| {

@@ -141,7 +141,8 @@ pub(crate) fn finish_each(kernel: Kernel, messages: &mut [Message]) -> [State; L
     let count = messages.len();
     let mut states = [[0; 8]; LANES];
     let mut padded: [&[Block]; LANES] = [&[]; LANES];
-    let (mut shortest, mut longest) = (usize::MAX, 0);
+    let mut shortest = usize::MAX;
+    let mut longest = 0;
     for ((message, state), padded) in messages.iter_mut().zip(&mut states).zip(&mut padded) {
         *state = message.state;
         *padded = message.pad();

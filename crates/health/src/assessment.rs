@@ -198,7 +198,8 @@ impl Assessment {
 
     /// Adds a margin. `has_ready_holders` is false if an absence stops the orders for some records.
     fn add_margin(&mut self, margin: KeyMargin, has_ready_holders: bool) {
-        let (jurisdiction, role) = (self.jurisdiction, margin.role);
+        let jurisdiction = self.jurisdiction;
+        let role = margin.role;
         let finding = if margin.most < 0 {
             Some(format!(
                 "cannot be opened, because too few {role} approvers have their keys on disk"

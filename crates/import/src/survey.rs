@@ -51,7 +51,8 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
     let mut foreign_ids = 0;
     let mut without_id = 0;
     let mut guessable_accounts = 0;
-    let (mut has_numbers, mut has_addresses) = (false, false);
+    let mut has_numbers = false;
+    let mut has_addresses = false;
     let mut first_line = None;
     let mut accounts = LongIds::default();
     let mut forms = TimeForms::default();

@@ -263,7 +263,8 @@ async fn send_due<S: Sink>(
         has_answered: AtomicBool::new(false),
         is_waiting: AtomicBool::new(false),
     });
-    let (mut ended, mut has_withheld) = (false, false);
+    let mut ended = false;
+    let mut has_withheld = false;
     loop {
         while !ended && calls.len() < pace.in_flight {
             let lines = next_lines(&mut source, journal, &mut summary.skipped)

@@ -227,7 +227,8 @@ async fn no_row_is_taken_for_its_twin() {
         let mut text = "account,residence,address,seen_at\n".to_owned();
         let rows = accounts * addresses;
         for row in 0..rows {
-            let (account, address) = (row % accounts, 1 + row / accounts);
+            let account = row % accounts;
+            let address = 1 + row / accounts;
             let at = ["2026-12-21T08:00:00Z", "2026-12-21 09:00:00+01:00"][address % 2];
             writeln!(text, "a{account},FR,2001:db8:{address:x}::a1b2:c3d4,{at}").unwrap();
         }

@@ -43,7 +43,8 @@ impl Row {
         let (None, normal) = text.validate(rules, Timestamp(u64::MAX / 2)).ok()? else {
             return None;
         };
-        let (account, residence) = (normal.account.as_str(), &record.residence);
+        let account = normal.account.as_str();
+        let residence = &record.residence;
         let (group, value) = match &normal.plaintext {
             Plaintext::Phone(phone) => (
                 hash((account, phone.confirmed_at.0)),
@@ -134,7 +135,8 @@ impl Twins {
             {
                 distinct.entry((row.group, row.value)).or_insert(row);
             }
-            let (is_whole, is_one_group) = (distinct.len() < ROWS_IN_MEMORY, bits == u64::BITS);
+            let is_whole = distinct.len() < ROWS_IN_MEMORY;
+            let is_one_group = bits == u64::BITS;
             let rows = distinct.into_values();
             if is_whole || is_one_group {
                 self.add_calls(rows.collect(), is_one_group, &salt)?;

@@ -390,7 +390,8 @@ impl Draft {
         assumed: Option<&'static str>,
     ) {
         if let Some(value) = value {
-            let (values, offset) = (vec![value.to_string()], None);
+            let values = vec![value.to_string()];
+            let offset = None;
             self.entries.insert(
                 key,
                 Entry {

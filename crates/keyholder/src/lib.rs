@@ -373,7 +373,8 @@ impl Health for Approver {
     }
 
     fn missing(&self) -> Vec<String> {
-        let (all, data) = (&self.config.jurisdictions, &self.config.data);
+        let all = &self.config.jurisdictions;
+        let data = &self.config.data;
         let mut problems = self.metrics.readiness_problems(all, data);
         // An approver that is not ready shows only these lines, and invites a restart.
         problems.extend(self.wrapping_fault().filter(|_| !problems.is_empty()));

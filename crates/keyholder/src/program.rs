@@ -65,7 +65,9 @@ pub fn main_with(arguments: impl Iterator<Item = OsString>) -> ExitCode {
 }
 
 fn parse(mut arguments: impl Iterator<Item = OsString>) -> Result<Command, String> {
-    let (mut config, mut role, mut sandbox) = (None, None, None);
+    let mut config = None;
+    let mut role = None;
+    let mut sandbox = None;
     let mut exit_with_parent = false;
     while let Some(argument) = arguments.next() {
         let (name, attached) = match argument.to_str().and_then(|text| text.split_once('=')) {

@@ -25,7 +25,9 @@ impl AuthenticationResults {
     pub(crate) fn parse(value: &str) -> Self {
         let mut rest = skip_comments(value);
         let (first_word, _) = split_word(rest, &[';']);
-        let (mut results, mut pairs, mut key) = (Vec::new(), Vec::new(), String::new());
+        let mut results = Vec::new();
+        let mut pairs = Vec::new();
+        let mut key = String::new();
         while !rest.is_empty() {
             let word;
             if let Some(after) = rest.strip_prefix(';') {
@@ -85,7 +87,8 @@ pub(crate) fn skip_comments(text: &str) -> &str {
 /// Returns the word at the start of a text without its quotes, and the text after it. The word ends
 /// at white space, at a comment, or at one of `ends`.
 pub(crate) fn split_word<'a>(text: &'a str, ends: &[char]) -> (String, &'a str) {
-    let (mut word, mut is_quoted) = (String::new(), false);
+    let mut word = String::new();
+    let mut is_quoted = false;
     let mut letters = text.char_indices();
     while let Some((at, letter)) = letters.next() {
         let is_end = letter.is_whitespace() || letter == '(' || ends.contains(&letter);

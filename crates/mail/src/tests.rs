@@ -332,8 +332,10 @@ fn msmtp_delivers_a_letter_to_mailpit() -> anyhow::Result<()> {
     let tools = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../target/tools");
     let folder = tempfile::tempdir()?;
     let bind = || std::net::TcpListener::bind("127.0.0.1:0");
-    let (smtp, web) = (bind()?, bind()?);
-    let (port, address) = (smtp.local_addr()?.port(), web.local_addr()?);
+    let smtp = bind()?;
+    let web = bind()?;
+    let port = smtp.local_addr()?.port();
+    let address = web.local_addr()?;
     drop((smtp, web));
     let port_option = format!("--port={port}");
     let command = ["msmtp", "--host=127.0.0.1", &port_option];

@@ -266,7 +266,8 @@ impl OrderScope {
         if !self.is_current {
             return Some(self.minutes());
         }
-        let (mut first, mut last) = (u64::MAX, 0);
+        let mut first = u64::MAX;
+        let mut last = 0;
         for used in self.uses(address) {
             let at = used.at?.seconds();
             first = first.min(at);

@@ -25,7 +25,8 @@ impl UtcOffset {
 
     /// Returns the offset at the end of a time, if that has digits. `+00:00` is one, and `Z` is not.
     pub fn stated_in(text: &str) -> Option<Self> {
-        let (text, noon) = (text.trim(), Timestamp::from_seconds(36 * 3600));
+        let text = text.trim();
+        let noon = Timestamp::from_seconds(36 * 3600);
         let suffix = text.get(text.len().saturating_sub(6)..).unwrap_or_default();
         Timestamp::parse_rfc3339(&format!("1970-01-02T12:00:00{suffix}"))
             .ok()
@@ -123,7 +124,8 @@ mod tests {
                 "day_end": day_end.map(|end| format!("2026-11-{end}:00:00Z")),
             });
             let order = Order::parse(&order.to_string()).expect("an order");
-            let (offset, at) = (order.issued_offset, order.issued_at);
+            let offset = order.issued_offset;
+            let at = order.issued_at;
             assert_eq!(offset.format(at), format!("2026-11-{local}"));
             assert_eq!(offset.is_midnight(at), is_midnight, "{issued}");
         }

@@ -61,7 +61,8 @@ mod tests {
     #[test]
     fn the_generator_has_no_state_from_which_earlier_output_could_be_recomputed() {
         assert_eq!(size_of_val(&rng()), 0);
-        let (mut first, mut copy) = (rng(), rng());
+        let mut first = rng();
+        let mut copy = rng();
         assert_ne!(first.next_u64(), copy.next_u64());
         assert_ne!(bytes::<32>(), bytes::<32>());
     }

@@ -299,7 +299,9 @@ mod tests {
         let key = BackupKey::read(&private).expect("read");
         let sealed = writer.seal(PLACE, b"rows").expect("sealed");
         assert_eq!(key.open(PLACE, &sealed), Some(b"rows".to_vec()));
-        let (object, number, is_last) = ("DE/1.base", 4, true);
+        let object = "DE/1.base";
+        let number = 4;
+        let is_last = true;
         for other in [
             PartPlace { object, ..PLACE },
             PartPlace { number, ..PLACE },
@@ -322,7 +324,8 @@ mod tests {
     fn a_regions_keys_neither_write_nor_read_for_another_region() -> anyhow::Result<()> {
         let folder = tempfile::tempdir()?;
         let [main_path, us_path] = ["backup.key", "us.key"].map(|name| folder.path().join(name));
-        let (eu, us): (Region, Region) = ("eu".parse()?, "us".parse()?);
+        let eu: Region = "eu".parse()?;
+        let us: Region = "us".parse()?;
         let eu_writer = WriterKey::read(&generate_for_region(&main_path, &eu)?)?;
         let main = BackupKey::read(&main_path)?;
         let us_writer = WriterKey::read(&derive(&main, &us, &us_path)?)?;

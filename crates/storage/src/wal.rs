@@ -215,7 +215,8 @@ impl Wal {
             is_new,
             recovered.has_lost_end,
         )?);
-        let (directory, cache_bytes) = (options.directory.clone(), options.cache_bytes);
+        let directory = options.directory.clone();
+        let cache_bytes = options.cache_bytes;
         let mut writer = Writer::new(Arc::clone(&disk), options, recovered, Arc::clone(&end_mark));
         let shared = Arc::new(writer.initial_shared_state(cache_bytes));
         writer.prepare(&shared)?;

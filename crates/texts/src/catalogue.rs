@@ -166,7 +166,8 @@ fn read_declaration(declaration: &str) -> Result<Value, Fault> {
 /// Checks that a pattern uses only declared values, and shows the same ones as the English text.
 /// Languages may differ in the numbers by which they select a variant.
 fn check_values(pattern: &Pattern, english: &Pattern, declared: &[Value]) -> Result<(), Fault> {
-    let (used, expected) = (pattern.used_values(), english.used_values());
+    let used = pattern.used_values();
+    let expected = english.used_values();
     for &name in used.shown.union(&used.selectors) {
         match declared.iter().find(|value| value.name == name) {
             None => return Err(Fault::UndeclaredValue(name.to_owned())),

@@ -55,7 +55,8 @@ fn function(text: &Text) -> String {
         .iter()
         .zip(&text.patterns)
         .map(|(locale, pattern)| {
-            let (variant, string) = (locale.variant, expression(pattern));
+            let variant = locale.variant;
+            let string = expression(pattern);
             format!("            super::Language::{variant} => {string},\n")
         })
         .collect();

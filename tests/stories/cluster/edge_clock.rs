@@ -24,7 +24,8 @@ async fn an_edge_with_a_wrong_clock_loses_nothing() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
     let edge = Clock::new(folder.path().join("edge"))?;
     let abroad = Clock::new(folder.path().join("abroad"))?;
-    let (program, own) = (folder.path().join("process"), binary());
+    let program = folder.path().join("process");
+    let own = binary();
     let script = format!(
         "#!/bin/sh\ncase \"$*\" in\n*edge-1*) {} exec {own} \"$@\";;\n\
          *vault-[456]*) {} exec {own} \"$@\";;\nesac\nexec {own} \"$@\"\n",
@@ -93,7 +94,8 @@ async fn expect(
 ) -> anyhow::Result<()> {
     let port = cluster.stage.layout.ports().edge();
     let mut client = HttpsClient::new(port, cluster.tls(BACKEND)?, ExpectedPeer::edge());
-    let (path, body) = (format!("/v1/{route}"), body.to_string());
+    let path = format!("/v1/{route}");
+    let body = body.to_string();
     let (got, text) = client.send("POST", &path, body.as_bytes()).await?;
     ensure!(
         got == status && text.contains(&format!("\"{word}\"")),

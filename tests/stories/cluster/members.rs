@@ -72,7 +72,8 @@ fn use_colliding_key(root: &Path) -> anyhow::Result<()> {
     };
     for seed in 0..10_000_u32 {
         let bytes = bailiwick_envelope::sha256(&seed.to_be_bytes()).0;
-        let (key, mut ids) = (RecordKey::new(bytes), BTreeSet::new());
+        let key = RecordKey::new(bytes);
+        let mut ids = BTreeSet::new();
         for login in logins(0) {
             ids.insert(identify(login, &rules, bailiwick_client::now(), &key)?.0.id);
         }

@@ -133,7 +133,8 @@ impl Team {
         self.clicks.clear();
         let answered = Box::pin(self.answer(order)).await;
         let shown = self.browser.script(SHOWN_PAGE, json!([])).await?;
-        let (name, clicks) = (order.name, &self.clicks);
+        let name = order.name;
+        let clicks = &self.clicks;
         let passphrase = answered.with_context(|| format!("{name}: {clicks:#?} led to {shown}"))?;
         println!("{name}: {} clicks", clicks.len());
         ensure!(

@@ -54,7 +54,8 @@ fn each(list: &Value, pointer: &str) -> Vec<Value> {
 /// The first half of a period has three logins, and the second has one. With a cap of two, the desk
 /// halves the period, and then its first half. Repeating the call gives the same requests.
 pub(super) async fn a_period_is_halved(cluster: &Running) -> anyhow::Result<()> {
-    let (from, to) = (window().from, window().to);
+    let from = window().from;
+    let to = window().to;
     let eighth = Duration::from_secs((to.seconds() - from.seconds()) / 8);
     let logins = [(1, 4001), (1, 4002), (3, 4003), (6, 4004)].map(|(eighths, port)| {
         let at = from.plus(eighth * eighths).to_string();
@@ -71,7 +72,8 @@ pub(super) async fn a_period_is_halved(cluster: &Running) -> anyhow::Result<()> 
         ensure!(status == 200, "{reply}");
         let results = &reply["requests"];
         ensure!(each(results, "/entered/count") == [2, 1, 1], "{reply}");
-        let (starts, ends) = (each(results, "/from"), each(results, "/to"));
+        let starts = each(results, "/from");
+        let ends = each(results, "/to");
         ensure!(starts.len() == 3 && starts[1..] == ends[..2], "{reply}");
         let stored = in_vaults(cluster, "halved-1").await?;
         ensure!(

@@ -284,7 +284,8 @@ async fn the_yearly_sheet(desk: &Socket) -> anyhow::Result<()> {
     desk.expect(422, "mila", line, wanted(year + 1)).await?;
     let said = desk.expect(200, "mila", line, wanted(year)).await?;
     let report: YearlyReport = serde_json::from_str(&said)?;
-    let (orders, unknown) = (report.orders, report.without_case_type);
+    let orders = report.orders;
+    let unknown = report.without_case_type;
     ensure!((1..orders).contains(&unknown), "{unknown} of {orders}");
     let total = report.csv.lines().nth(1).context("a total")?;
     ensure!(

@@ -147,10 +147,8 @@ async fn line_of_a_stopped_console() -> anyhow::Result<String> {
         socket: folder.path().join("console.sock"),
         user: None,
     };
-    let (watch, stop) = (
-        std::sync::Arc::<ConsoleWatch>::default(),
-        CancellationToken::new(),
-    );
+    let watch = std::sync::Arc::<ConsoleWatch>::default();
+    let stop = CancellationToken::new();
     let _stopped = stop.clone().drop_guard();
     watch.listen(&section, folder.path(), stop)?;
     send_heartbeat(&section.socket, None).await?;

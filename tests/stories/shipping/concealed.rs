@@ -127,7 +127,8 @@ fn disks_confirm_login(cluster: &Running, account: &str, at: &str) -> anyhow::Re
 /// Returns whether a vault's files have a tag near the account's pseudonym.
 fn disks_have(cluster: &Running, account: &str, tag: [u8; 4]) -> anyhow::Result<bool> {
     let subject = cluster.subject(account)?.0;
-    let (mut copies, mut is_confirmed) = (0, false);
+    let mut copies = 0;
+    let mut is_confirmed = false;
     for (vault, _) in VAULTS {
         for file in files(&cluster.root().join(format!("vault-{vault}/data")))? {
             // A running vault may have merged the file into another.

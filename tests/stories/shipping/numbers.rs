@@ -129,7 +129,8 @@ async fn refusals(cluster: &Running) -> anyhow::Result<()> {
     let mut client = HttpsClient::new(port, cluster.tls(BACKEND)?, ExpectedPeer::edge());
     for (route, body, expected) in calls {
         let before = count(cluster, "refused_changes").await?;
-        let (path, body) = (format!("/v1/{route}"), body.to_string());
+        let path = format!("/v1/{route}");
+        let body = body.to_string();
         let (_, answer) = client.send("POST", &path, body.as_bytes()).await?;
         let counted = count(cluster, "refused_changes").await? - before;
         ensure!(counted == expected, "{route}: {counted} for {answer}");
@@ -148,7 +149,8 @@ async fn refusals(cluster: &Running) -> anyhow::Result<()> {
 /// The caller has frozen the United States.
 pub(super) async fn a_freeze_holds_up_no_other_ending(cluster: &Running) -> anyhow::Result<()> {
     let row = |residence: &str, number: Option<&str>| {
-        let (number, since) = (number.map(str::to_owned), inside(window(), 6));
+        let number = number.map(str::to_owned);
+        let since = inside(window(), 6);
         NumberInput::new("row-4".to_owned(), residence.to_owned(), number, since)
     };
     let rows = vec![

@@ -38,7 +38,8 @@ async fn release_needs_its_leaf_under_a_fresh_fully_cosigned_checkpoint() -> any
     story(async |cluster| {
         let record = ip("tricked", "FR", "192.0.2.141", 4141, &inside(window(), 2));
         cluster.put(vec![record]).await?;
-        let (truth, tricks) = (|_, reply| reply, Arc::new(Tricks::default()));
+        let truth = |_, reply| reply;
+        let tricks = Arc::new(Tricks::default());
         let liar =
             LyingVault::start_voter(cluster, &WORKFLOW, Arc::new(truth), tricks.clone()).await?;
         let misled = liar.mislead(cluster, &WORKFLOW).await?;
@@ -85,7 +86,8 @@ async fn a_part_that_the_leader_refused_is_sent_again() -> anyhow::Result<()> {
     story(async |cluster| {
         let record = ip("refused", "FR", "192.0.2.161", 4161, &inside(window(), 2));
         cluster.put(vec![record]).await?;
-        let (truth, tricks) = (|_, reply| reply, Arc::new(Tricks::default()));
+        let truth = |_, reply| reply;
+        let tricks = Arc::new(Tricks::default());
         let liar =
             LyingVault::start_voter(cluster, &WORKFLOW, Arc::new(truth), tricks.clone()).await?;
         let misled = liar.mislead(cluster, &WORKFLOW).await?;

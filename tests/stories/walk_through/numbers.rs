@@ -90,7 +90,8 @@ pub(crate) async fn a_number_from_before_the_window(cluster: &Running) -> anyhow
     // The number was imported just now, and the answer must show that.
     let [from, until] = ["stored_from", "stored_until"]
         .map(|field| Timestamp::parse_rfc3339(records[0][field].as_str().unwrap_or_default()));
-    let (from, until) = (from?, until?);
+    let from = from?;
+    let until = until?;
     let is_recent = now.since(from) < Duration::from_secs(2 * 3600);
     ensure!(is_recent && now < until, "{records:?}");
     Ok(())

@@ -234,7 +234,8 @@ async fn an_old_recipient_gets_no_shares(cluster: &Running, case: &str) -> anyho
         find_request(&clerk, &name, Some(SEARCHED.parse()?), None).await?;
     let shard = ShardId::home(jurisdiction);
     // The message has the number of known partials, and the milliseconds to wait for more.
-    let (operation, message) = (Operation::ReadPartials, (shard, request, 0_u32, 1_000_u32));
+    let operation = Operation::ReadPartials;
+    let message = (shard, request, 0_u32, 1_000_u32);
     ensure!(operation.code() == 0x0703);
     let recipient = cluster.stage.cluster(RECIPIENT).map_err(failed)?;
     let reply: Result<Partials, _> = recipient

@@ -154,8 +154,8 @@ impl<'a> Case<'a> {
         state: RequestState,
     ) -> anyhow::Result<()> {
         let reach = self.cluster.stage.cluster(INTAKE).map_err(failed)?;
-        let (name, jurisdiction): (RequestName, Jurisdiction) =
-            (self.number.parse()?, jurisdiction.parse()?);
+        let name: RequestName = self.number.parse()?;
+        let jurisdiction: Jurisdiction = jurisdiction.parse()?;
         let what = format!("{} in {jurisdiction} {state}", self.number);
         eventually(&what, PATIENCE, || async {
             let (_, id) = find_request(&reach, &name, Some(jurisdiction), None).await?;
@@ -189,8 +189,8 @@ impl<'a> Case<'a> {
         self.reaches(jurisdiction, RequestState::InReview).await?;
         let [first, others @ ..] = REVIEWERS;
         let reach = self.cluster.stage.cluster(first).map_err(failed)?;
-        let (name, code_of): (RequestName, Jurisdiction) =
-            (self.number.parse()?, jurisdiction.parse()?);
+        let name: RequestName = self.number.parse()?;
+        let code_of: Jurisdiction = jurisdiction.parse()?;
         let (_, id) = find_request(&reach, &name, Some(code_of), None).await?;
         let view = read_request(&reach, code_of, id).await?;
         let profile = self.cluster.stage.profile(first).map_err(failed)?;

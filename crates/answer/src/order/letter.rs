@@ -414,7 +414,8 @@ impl<'a> OrderLetter<'a> {
                 None => doubts.push(doubt.to_owned()),
             }
             let link = (self.outline.targets[position].name.as_str(), account);
-            let (cover, records) = (&enclosure.cover, &enclosure.records);
+            let cover = &enclosure.cover;
+            let records = &enclosure.records;
             doubts.extend(crate::links::reservations(cover, link, records, language));
             paragraphs.extend(shown.notes.cite(doubts));
         }
@@ -449,7 +450,8 @@ impl<'a> OrderLetter<'a> {
 
     /// Explains that `count` accounts match the target at `position`, and that not all are named.
     fn ambiguous(&self, position: usize, count: usize, is_further: bool) -> String {
-        let (target, language) = (&self.outline.targets[position], self.outline.language);
+        let target = &self.outline.targets[position];
+        let language = self.outline.language;
         let question = self.question(position);
         if !is_further {
             return format!("{} {question}", words::ambiguous(language, count));
@@ -498,7 +500,8 @@ impl<'a> OrderLetter<'a> {
                     .iter()
                     .map(|account| format_account(account, language))
                     .collect();
-                let (place, annex) = (self.place(*part), self.annex_number(*part));
+                let place = self.place(*part);
+                let annex = self.annex_number(*part);
                 words::disclosed(language, &names.join(", "), place, *records, annex)
             }
             Outcome::NotHeld { part } => self.not_held(*part),
@@ -542,7 +545,8 @@ impl<'a> OrderLetter<'a> {
     /// Says that a part has no records of a target. The jurisdiction may have older addresses than
     /// the last one, so an order for that has its own sentence.
     fn not_held(&self, part: usize) -> String {
-        let (language, place) = (self.outline.language, self.place(part));
+        let language = self.outline.language;
+        let place = self.place(part);
         let search = self.name_search(part);
         if self.cutoff(part).is_some() {
             let no_address = describe_none(&search, place, language);

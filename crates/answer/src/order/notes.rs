@@ -94,7 +94,8 @@ impl OrderLetter<'_> {
             let records = &enclosure.records;
             let has_none = |account: &&String| records.iter().all(|own| own.account != **account);
             for account in search.accounts.iter().filter(has_none) {
-                let (cover, language) = (&enclosure.cover, self.outline.language);
+                let cover = &enclosure.cover;
+                let language = self.outline.language;
                 let link = (&*self.outline.targets[position].name, account.as_str());
                 reservations.extend(search.reservations(account, records, language));
                 reservations.extend(crate::links::reservations(cover, link, records, language));
@@ -118,7 +119,8 @@ impl OrderLetter<'_> {
             .iter()
             .filter_map(|(number, _)| self.enclosure(*number))
         {
-            let (count, language) = (enclosure.cover.unreadable_records, self.outline.language);
+            let count = enclosure.cover.unreadable_records;
+            let language = self.outline.language;
             if count > 0 {
                 let missing = words::unreadable_records(language, count);
                 reservations.push(format!("{missing} {}", self.say(words::UNREADABLE_EFFECT)));
@@ -154,7 +156,8 @@ impl OrderLetter<'_> {
         if !is_result(outcome) {
             return Vec::new();
         }
-        let (mut uses, mut periods) = (Vec::new(), BTreeSet::new());
+        let mut uses = Vec::new();
+        let mut periods = BTreeSet::new();
         for (number, part) in self.sources(position, outcome) {
             if let Status::Searched(report) = &part.status
                 && let Some(scope) = report.scopes.get(&position)
@@ -193,7 +196,8 @@ impl OrderLetter<'_> {
                 | Outcome::Shared
                 | Outcome::SuccessiveHolders(_)
         );
-        let (target, language) = (&self.outline.targets[position].name, self.outline.language);
+        let target = &self.outline.targets[position].name;
+        let language = self.outline.language;
         let mut reservations = Vec::new();
         for (_, search) in sources {
             if let Status::Searched(report) = &search.status
@@ -224,7 +228,8 @@ impl OrderLetter<'_> {
     /// Returns whether the letter can count a target's accounts in one of several searched jurisdictions.
     /// It does not show whether the others have any.
     fn has_partial_count(&self, position: usize) -> bool {
-        let (mut places, mut most) = (BTreeSet::new(), 0);
+        let mut places = BTreeSet::new();
+        let mut most = 0;
         for part in &self.outline.parts {
             if let Status::Searched(report) = &part.status
                 && let Some(matches) = report.matches.get(&position)

@@ -527,7 +527,8 @@ fn is_exact_match(enclosure: &Enclosure, address: &str) -> bool {
         let is_match = |login| search.is_login_of(account, login) && used.is_matched_by(login);
         enclosure.records.iter().any(is_match)
     };
-    let (accounts, uses) = (&search.accounts, &search.ordered);
+    let accounts = &search.accounts;
+    let uses = &search.ordered;
     (1..=uses.len()).contains(&accounts.len())
         && uses
             .iter()

@@ -48,7 +48,8 @@ struct Uses<'a> {
 impl Summary<'_> {
     /// Adds the results for `account`. `records` are its records, sorted as a package sorts them.
     pub(super) fn add_account(&mut self, account: &str, records: &[AnswerRecord]) {
-        let (cover, language) = (self.cover, self.language);
+        let cover = self.cover;
+        let language = self.language;
         let is_asked = |kind: Category| {
             let mut lookups = cover.asked.iter();
             lookups.any(|lookup| lookup.account == account && lookup.kind == kind)
@@ -83,7 +84,8 @@ impl Summary<'_> {
             }
             self.add_addresses(&addresses, &uses);
         }
-        let (search, place) = (self.search, self.place);
+        let search = self.search;
+        let place = self.place;
         if is_asked(Category::Phone) && !records.iter().any(AnswerRecord::is_phone) {
             self.add(if cover.is_current {
                 words::no_current_number(language, search, place)
@@ -187,7 +189,8 @@ impl Summary<'_> {
     /// Quotes the uses of one address that the order asks about. `logins` are sorted by time, and
     /// there is at least one.
     fn add_uses(&mut self, logins: &[&AnswerRecord], uses: &Uses<'_>) {
-        let (language, last) = (self.language, logins[logins.len() - 1]);
+        let language = self.language;
+        let last = logins[logins.len() - 1];
         let last_use = describe_use(last, language);
         if uses.newest.is_some() {
             return self.add(last_address::last_used(language, &last_use));

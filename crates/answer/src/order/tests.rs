@@ -246,7 +246,8 @@ fn a_target_is_not_denied_what_another_request_discloses() {
         request: RequestId([1; 32]),
         ..repeat(false)
     };
-    let (phone, ip) = (Category::Phone, Category::Ip);
+    let phone = Category::Phone;
+    let ip = Category::Ip;
     for (parts, expected) in [
         ([empty(phone), repeat(true)], "Disclosed + Not searched"),
         ([empty(phone), repeat(false)], "Disclosed"),

@@ -123,7 +123,8 @@ fn split_words(text: &str) -> Vec<&str> {
     let mut words = Vec::new();
     let mut start = 0;
     for (at, _) in text.match_indices(' ') {
-        let (before, after) = (&text[..at], &text[at + 1..]);
+        let before = &text[..at];
+        let after = &text[at + 1..];
         let after_digits = after.trim_start_matches(|character: char| character.is_ascii_digit());
         let is_count =
             before.ends_with(':') && (after_digits == "." || after_digits.starts_with(". "));

@@ -153,7 +153,8 @@ impl Document {
     /// first cell with a word that is too wide for its column stands above the other cells.
     fn columns(&mut self, widths: &[f32], cells: &[Cell]) -> Vec<Column> {
         let mut columns = Vec::new();
-        let (mut left, mut drop) = (0.0, 0.0);
+        let mut left = 0.0;
+        let mut drop = 0.0;
         for (width, cell) in widths.iter().zip(cells) {
             let is_last = columns.len() + 1 == widths.len();
             let own_room = if is_last { *width } else { width - GUTTER };

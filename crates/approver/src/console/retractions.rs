@@ -20,7 +20,8 @@ fn with_offers(
     roster: &TrustRoster,
     state: &RetractionState,
 ) -> RetractionCase {
-    let (seat, retraction) = (console.seat(), &state.retraction);
+    let seat = console.seat();
+    let retraction = &state.retraction;
     let is_signed = |offer: &SignedHoldDecision| {
         state.decisions.iter().any(|(known, _)| {
             (known.statement, known.role) == (offer.statement, seat.role)

@@ -103,7 +103,8 @@ impl Cluster {
         call: Call<(), Reply>,
         is_wanted: impl Fn(Reply) -> bool,
     ) -> bool {
-        let (addresses, procedure) = (self.addresses(), call.procedure());
+        let addresses = self.addresses();
+        let procedure = call.procedure();
         let mut asked = FuturesUnordered::new();
         for address in &addresses {
             asked.push(self.call_once(&[], address, procedure, bytes::Bytes::new(), CONNECT));

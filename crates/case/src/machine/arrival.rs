@@ -151,7 +151,8 @@ impl Work<'_> {
     /// A reply is kept as long as its case, and a case until its replies have been read. A done change is kept
     /// while an authority waits for an order that it holds back.
     pub(super) fn expire(&mut self, kept: Duration) -> Result<(), Refused> {
-        let (cases, now) = (self.cases, self.now);
+        let cases = self.cases;
+        let now = self.now;
         self.forget_old_parts()?;
         let has_done_change = cases
             .iter()

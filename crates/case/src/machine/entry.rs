@@ -137,7 +137,8 @@ impl Work<'_> {
     }
 
     pub(super) fn enter(&mut self, id: Digest, entry: Entry) -> Result<(), Refused> {
-        let (request, now) = (entry.request, self.now);
+        let request = entry.request;
+        let now = self.now;
         let is_harmless = self.is_harmless(id);
         let by = entry
             .clerk
@@ -329,7 +330,8 @@ impl Work<'_> {
 
     /// An arrival that has requests is closed automatically when they are finished.
     pub(super) fn close(&mut self, id: Digest, by: Name) -> Result<(), Refused> {
-        let (change, is_harmless) = (self.decided(id, by), self.is_harmless(id));
+        let change = self.decided(id, by);
+        let is_harmless = self.is_harmless(id);
         self.update(id, |case| {
             if case.is_waiting() || case.mail.versions.is_reopened {
                 case.closed_at = Some(change.at);

@@ -9,7 +9,9 @@ use crate::{Case, Decision, Refused};
 
 impl Work<'_> {
     pub(super) fn file(&mut self, id: Digest, decision: Decision) -> Result<(), Refused> {
-        let (action, case, now) = (decision.action, decision.case.unwrap_or(id), self.now);
+        let action = decision.action;
+        let case = decision.case.unwrap_or(id);
+        let now = self.now;
         let is_change = matches!(action, FilingAction::Correct | FilingAction::Withdraw);
         let message = self.get(id)?.clone();
         let order = self.cases.standing_order(case);
@@ -77,7 +79,8 @@ impl Work<'_> {
             return self.update(case, |stored| stored.withdraw(change));
         }
         // A reply to the correction may already take it back, and a later change may outdate it.
-        let (message, versions) = (self.get(id)?.clone(), &self.get(case)?.mail.versions);
+        let message = self.get(id)?.clone();
+        let versions = &self.get(case)?.mail.versions;
         let replies = self.cases.collect(|other, reply| {
             let may_change_it =
                 reply.is_unread_reply(id) || (other != id && message.mail.versions.rests_on(other));

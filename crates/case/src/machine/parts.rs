@@ -15,7 +15,8 @@ impl Work<'_> {
         request: RequestKey,
         change: PartChange,
     ) -> Result<(), Refused> {
-        let (cases, now) = (self.cases, self.now);
+        let cases = self.cases;
+        let now = self.now;
         if matches!(change, PartChange::Answered(_)) {
             for id in cases.entered_from(request.1) {
                 self.update(id, |case| case.mail.versions.is_answered_by_hand = true)?;
@@ -168,7 +169,8 @@ impl Work<'_> {
 
     /// Forgets whatever the parts have kept for long enough.
     pub(super) fn forget_old_parts(&mut self) -> Result<(), Refused> {
-        let (cases, now) = (self.cases, self.now);
+        let cases = self.cases;
+        let now = self.now;
         for (request, part) in cases.parts() {
             let mut kept = part.clone();
             kept.forget_old(now);

@@ -131,7 +131,8 @@ impl Work<'_> {
 
     /// Closes a change, and files it if it is nothing more.
     fn finish(&mut self, id: Digest, reading: &Reading) -> Result<(), Refused> {
-        let (mail, now) = (self.get(id)?, self.now);
+        let mail = self.get(id)?;
+        let now = self.now;
         if !self.cases.untyped(id, mail).is_empty() {
             return Err(Refused::UNTYPED);
         }

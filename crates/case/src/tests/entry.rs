@@ -33,7 +33,8 @@ fn sent_hours(
     let mut sent = Vec::new();
     while let Some(Effect::Submit(step)) = effects.pop() {
         let period = step.periods[0];
-        let (from, to) = (hour(period.from), hour(period.to));
+        let from = hour(period.from);
+        let to = hour(period.to);
         sent.push((from, to));
         let report = || Change::Submitted {
             call: step.call,
@@ -64,7 +65,8 @@ fn halving_ends_with_the_allowance_or_at_the_shortest_period() {
 #[test]
 fn the_plan_for_a_mistyped_text_does_not_go_on() {
     let mut desk = Desk::new();
-    let (id, mistyped) = (desk.receive(), Paper::new("innocent", START));
+    let id = desk.receive();
+    let mistyped = Paper::new("innocent", START);
     desk.change(
         id,
         Change::Planned(vec![mistyped.step(place("FR"), name("ada"), START)]),
@@ -85,7 +87,8 @@ fn the_plan_for_a_mistyped_text_does_not_go_on() {
 #[test]
 fn a_takeover_cancels_the_absent_clerks_plan_and_loses_none_of_its_requests() {
     let mut desk = Desk::new();
-    let (id, paper) = (desk.receive(), Paper::new("suspect", START));
+    let id = desk.receive();
+    let paper = Paper::new("suspect", START);
     let step = |code, clerk| paper.step(place(code), name(clerk), START);
     desk.change(
         id,
@@ -119,9 +122,11 @@ fn a_takeover_cancels_the_absent_clerks_plan_and_loses_none_of_its_requests() {
 fn an_answer_by_hand_does_not_end_an_order_whose_other_request_was_taken_back() {
     for is_taken_back_first in [false, true] {
         let mut desk = Desk::new();
-        let (id, paper) = (desk.receive(), Paper::new("suspect", START));
+        let id = desk.receive();
+        let paper = Paper::new("suspect", START);
         desk.read(id, Content::NewOrder);
-        let (home, abroad) = (desk.enter(id, &paper), (place("FR"), RequestId([7; 32])));
+        let home = desk.enter(id, &paper);
+        let abroad = (place("FR"), RequestId([7; 32]));
         desk.change(id, paper.entered(abroad, 0, name("ada")));
         let mut events = [
             Event::Part(home, PartChange::Answered(name("ada"))),

@@ -69,7 +69,8 @@ fn an_unread_email_is_due_in_four_hours_whoever_has_sent_it() {
 #[test]
 fn a_done_change_meets_only_an_order_that_it_may_have_overtaken() {
     let mut desk = Desk::new();
-    let (arrived_at, change) = (desk.now, desk.receive());
+    let arrived_at = desk.now;
+    let change = desk.receive();
     let seen = desk.order(&Paper::new("seen", START));
     desk.finish(change);
     let overtaken = desk.order(&Paper::new("overtaken", arrived_at));

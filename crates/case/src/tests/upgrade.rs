@@ -37,7 +37,8 @@ impl Desk {
 
 #[test]
 fn an_order_is_held_back_after_the_upgrade_exactly_if_it_was_before() {
-    let (before, after) = (START.minus(HOUR * 9), START.plus(HOUR * 2));
+    let before = START.minus(HOUR * 9);
+    let after = START.plus(HOUR * 2);
     let open = || json!({"holds_later_orders": true});
     let reference = "2027/suspect";
     let table = [

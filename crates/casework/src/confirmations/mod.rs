@@ -343,7 +343,8 @@ impl<'a> ConfirmationLookup<'a> {
         asked: AskedAccounts<'_>,
     ) -> Option<BTreeSet<usize>> {
         let key = *self.keys.get(&here)?;
-        let (mut owners, mut lines) = (Vec::new(), Vec::new());
+        let mut owners = Vec::new();
+        let mut lines = Vec::new();
         for (index, account) in asked.accounts.iter().enumerate() {
             for spelling in std::iter::once(account.clone()).chain(other_cases(account)) {
                 owners.push(index);

@@ -297,7 +297,8 @@ mod tests {
     /// Verifies the label `shown` against a block that has only the label `sealed`, and that the key
     /// `signer` has signed. The trust file has key 1.
     fn check(sealed: &Label, signer: u8, shown: Label) -> anyhow::Result<Confirmation> {
-        let (alpha, ciphertext_hash) = (Digest([4; 32]), Digest([5; 32]));
+        let alpha = Digest([4; 32]);
+        let ciphertext_hash = Digest([5; 32]);
         let manifest = BatchManifest {
             sid: sealed.sid,
             block: 0,

@@ -40,6 +40,7 @@ pub(crate) fn name_kinds(kinds: &[Category], language: Language) -> String {
 /// Names the kinds of record and the period that a request asked for.
 pub(crate) fn name_period(line: &ScopeLine, language: Language) -> String {
     let kinds = name_kinds(&line.categories, language);
-    let (from, to) = (line.from, line.to);
+    let from = line.from;
+    let to = line.to;
     text::period_checked(language, &from.to_string(), &to.to_string(), &kinds)
 }

@@ -354,7 +354,8 @@ mod tests {
 
     #[test]
     fn an_ending_under_another_pseudonym_is_shown_if_it_may_concern_the_number() {
-        let (record, handover) = (TraceKind::Record(NAMED), TraceKind::Handover);
+        let record = TraceKind::Record(NAMED);
+        let handover = TraceKind::Handover;
         let held_in = |at| TraceKind::EndingOfMinute(Minute(at), Doubt::Unmatched);
         for (traces, until, is_shown) in [
             (&[(20, record), (60, BY_ID)][..], None, true),

@@ -26,7 +26,8 @@ pub fn join_periods(records: &mut [DisclosedRecord], account_of: impl Fn(&str) -
         .sort_by_cached_key(|record| (holder(record), Timestamp::parse_rfc3339(&record.at).ok()));
     for holding in numbers.chunk_by_mut(|a, b| holder(a) == holder(b) && continues(a, b)) {
         let last = &holding[holding.len() - 1];
-        let (end, doubt) = (last.in_force.clone(), last.doubt.clone());
+        let end = last.in_force.clone();
+        let doubt = last.doubt.clone();
         let start = holding
             .iter()
             .filter_map(|record| Some(record.in_force.as_ref()?.from.clone()))
@@ -115,7 +116,8 @@ mod tests {
 
     #[test]
     fn a_number_under_two_pseudonyms_has_one_period() {
-        let (second, later) = (Minute(20), Minute(30));
+        let second = Minute(20);
+        let later = Minute(30);
         for (first_end, end) in [
             (NotBefore(second), Open),
             (NotBefore(second), NotBefore(second)),

@@ -225,7 +225,8 @@ impl Searched {
                 best.fit != Fit::Possible || !self.fits_only_from_afar(&best.used, &uses)
             })
             .collect();
-        let (mut meant, mut rivals) = (BTreeSet::new(), BTreeSet::new());
+        let mut meant = BTreeSet::new();
+        let mut rivals = BTreeSet::new();
         self.is_settled = true;
         for BestFit {
             used,

@@ -167,7 +167,8 @@ fn a_holder_is_proven_by_a_record_from_before_the_order_if_there_is_one() {
 #[test]
 fn a_key_period_can_prove_both_an_early_and_a_late_link() {
     for (minute, is_latest) in [(2, false), (5, true), (7, true)] {
-        let (early, mut late) = (record(5, 1), record(minute, 1));
+        let early = record(5, 1);
+        let mut late = record(minute, 1);
         late.manifest.edge_time = Timestamp::from_seconds(9);
         let person = &people([&late, &early].into_iter(), &mut Vec::new())[0];
         for issued_at in [8, 9].map(Timestamp::from_seconds) {
@@ -179,7 +180,8 @@ fn a_key_period_can_prove_both_an_early_and_a_late_link() {
 
 #[test]
 fn a_doubtful_holder_is_proven_by_the_suspect_record_of_its_minute() {
-    let (forged, mut sound) = (record(5, 1), record(5, 1));
+    let forged = record(5, 1);
+    let mut sound = record(5, 1);
     sound.manifest.edge_time = Timestamp::from_seconds(9);
     let mut person = people([&forged, &sound].into_iter(), &mut Vec::new()).remove(0);
     person.confirmations = person.confirmations();

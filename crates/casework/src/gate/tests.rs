@@ -102,14 +102,17 @@ fn content<'a>(
 }
 
 fn letter_about(facts: &Facts, view: &RequestView) -> Result<String, Obstacle> {
-    let (order, coverage, language) = (order("ada"), Coverage::default(), Language::English);
+    let order = order("ada");
+    let coverage = Coverage::default();
+    let language = Language::English;
     let reply = Reply::about(view, language).or(Reply::nobody_found(view, language));
     let content = content(&order, view, &coverage, reply.unwrap(), language);
     say(facts, Ask::Letter(content)).map(|said| said.into_letter().text)
 }
 
 fn outline_of(facts: &Facts, language: Language) -> Outline {
-    let (key, order) = (key(), order("ada"));
+    let key = key();
+    let order = order("ada");
     let is_own = |view: &&RequestView| !facts.unrelated.contains(&view.id);
     let request = |view: &RequestView| OrderRequest {
         view: view.clone(),
@@ -197,7 +200,8 @@ fn a_correction_has_the_same_words_with_and_without_records() {
         }
     }
     // A denial may have been sent before the order needed its lead.
-    let (views, heading) = ([part("FR", NoData)], heading());
+    let views = [part("FR", NoData)];
+    let heading = heading();
     let mut facts = facts(&views);
     let correct = |facts: &Facts| {
         say(
@@ -314,7 +318,9 @@ fn a_panels_refusal_blocks_even_the_denial_of_a_released_search() {
 
 #[test]
 fn the_letters_of_an_order_have_no_jurisdiction_in_their_names() {
-    let (order, coverage, language) = (order("ada"), Coverage::default(), Language::English);
+    let order = order("ada");
+    let coverage = Coverage::default();
+    let language = Language::English;
     for (states, expected) in [
         ([NoData, NoData], &["letter.txt", "letter-2.txt"][..]),
         ([NoData, Refused], &["letter.txt"]),

@@ -51,7 +51,8 @@ pub async fn read(cluster: &Cluster, view: &RequestView) -> Option<Vec<Jurisdict
     if !has_note(view) {
         return Some(Vec::new());
     }
-    let (shard, request) = (ShardId::home(view.request.jurisdiction), view.id);
+    let shard = ShardId::home(view.request.jurisdiction);
+    let request = view.id;
     let message = ReadFilePart::new(ReadOrder { shard, request }, FILE, NOTE_PART);
     let reading = cluster.send(shard, calls::READ_FILE_PART, &message);
     match tokio::time::timeout(READ_TIMEOUT, reading).await {

@@ -75,7 +75,8 @@ impl<'a> Draft<'a> {
         if !self.denies_records() {
             return Vec::new();
         }
-        let (request, language) = (&view.request, self.language);
+        let request = &view.request;
+        let language = self.language;
         let is_search = request.purpose == Purpose::Search;
         let scope = self.order.scope.as_ref();
         let has_stated_period =
@@ -100,7 +101,8 @@ impl<'a> Draft<'a> {
         let mut reservations = Vec::new();
         // Only a reply that names its jurisdiction may state that jurisdiction's retention.
         if let Some(view) = self.view.filter(|view| has_looked(view)) {
-            let (request, ordered) = (&view.request, self.order.scope.as_ref());
+            let request = &view.request;
+            let ordered = self.order.scope.as_ref();
             let limits = retention_of(self.policies, request, ordered, view.logged_at);
             let place = request.jurisdiction;
             reservations.extend(

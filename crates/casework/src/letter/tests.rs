@@ -294,7 +294,8 @@ fn a_letter_denies_only_what_its_writer_can_know() {
 
 #[test]
 fn a_denial_that_leaves_a_jurisdiction_out_answers_only_a_part() {
-    let (mut coverage, view) = (Coverage::default(), view(RequestState::NoData));
+    let mut coverage = Coverage::default();
+    let view = view(RequestState::NoData);
     for is_left_out in [false, true] {
         if is_left_out {
             coverage.leave_out_jurisdiction();

@@ -134,7 +134,8 @@ fn choose_among(
     for list in lists.iter().flatten() {
         required.extend(&list.in_references);
     }
-    let (mut chosen, mut silent) = (Vec::new(), Vec::new());
+    let mut chosen = Vec::new();
+    let mut silent = Vec::new();
     for (place, list) in places.iter().zip(lists) {
         match list {
             Some(list) if list.together.iter().any(|set| set.is_superset(&required)) => {

@@ -91,7 +91,8 @@ pub fn is_denial(view: &RequestView) -> bool {
 
 /// Returns whether `later` asks the same jurisdiction for everything that `earlier` did.
 fn repeats(later: &RequestView, earlier: &RequestView) -> bool {
-    let (new, old) = (&later.request, &earlier.request);
+    let new = &later.request;
+    let old = &earlier.request;
     earlier.logged_at < later.logged_at
         && (new.jurisdiction, new.purpose) == (old.jurisdiction, old.purpose)
         && old.scope.iter().all(|line| {

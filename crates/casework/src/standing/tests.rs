@@ -158,7 +158,8 @@ fn answer(order: &OrderSaid, views: &[RequestView], known: &Whereabouts) -> (Sta
         policies: &[],
     };
     let parts = PartStanding::of_others(views, &order.targets, NOW);
-    let (standing, mut outline) = (standing(known, &parts, false), whole.outline());
+    let standing = standing(known, &parts, false);
+    let mut outline = whole.outline();
     standing.complete(&mut outline);
     (standing, outline)
 }
@@ -409,16 +410,22 @@ fn a_refusal_by_reviewers_denies_no_records() {
 fn no_letter_is_final_or_denies_while_a_jurisdiction_may_have_more() {
     use RequestState::{Delivered, InReview, Incomplete, NoData, Refused};
 
-    let (order, accounts) = (order("ada"), ["ada".to_owned()]);
-    let (mut finals, mut denials) = (0, 0);
+    let order = order("ada");
+    let accounts = ["ada".to_owned()];
+    let mut finals = 0;
+    let mut denials = 0;
     for seed in 0..SEEDS {
         let mut dice = Dice(seed);
-        let (mut known, mut holdings) = (Whereabouts::default(), Holdings::default());
+        let mut known = Whereabouts::default();
+        let mut holdings = Holdings::default();
         let mut views = Vec::new();
-        let (mut is_over, mut has_refusal) = (true, false);
-        let (mut has_release, mut has_records_elsewhere) = (false, false);
+        let mut is_over = true;
+        let mut has_refusal = false;
+        let mut has_release = false;
+        let mut has_records_elsewhere = false;
         for (index, place) in places().into_iter().enumerate() {
-            let (has_records, accepts) = (dice.toss(), dice.toss());
+            let has_records = dice.toss();
+            let accepts = dice.toss();
             known.refusing.extend((!accepts).then_some(place));
             if index == 0 || dice.toss() {
                 let result = if has_records { Delivered } else { NoData };
@@ -432,7 +439,8 @@ fn no_letter_is_final_or_denies_while_a_jurisdiction_may_have_more() {
                 has_release |= state == Delivered;
                 continue;
             }
-            let (is_silent, is_left_out) = (dice.toss(), dice.pick(&[false, false, true]));
+            let is_silent = dice.toss();
+            let is_left_out = dice.pick(&[false, false, true]);
             if is_silent {
                 holdings.unknown.insert(place, "no answer".to_owned());
             } else {
@@ -570,7 +578,8 @@ fn an_uncleared_order_gets_the_same_letters_with_and_without_records() {
             view.selection.count = u32::from(index == 0 || dice.toss());
         }
         // A jurisdiction without a request is silent in both worlds, or has records in one.
-        let (mut nowhere, mut elsewhere) = (Whereabouts::default(), Whereabouts::default());
+        let mut nowhere = Whereabouts::default();
+        let mut elsewhere = Whereabouts::default();
         for place in self::places().into_iter().skip(count) {
             if dice.pick(&[false, false, true]) {
                 nowhere.expect(place, &[target.to_owned()]);

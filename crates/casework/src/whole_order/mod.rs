@@ -304,7 +304,8 @@ impl WholeOrder<'_> {
 
     /// Returns whether the later request leaves out a subject that a search found and the earlier request names.
     fn leaves_out_people(&self, later: &RequestView, earlier: &RequestView) -> bool {
-        let (later, earlier) = (subjects(later), subjects(earlier));
+        let later = subjects(later);
+        let earlier = subjects(earlier);
         self.searches
             .iter()
             .flat_map(|search| search.people.values())

@@ -388,7 +388,8 @@ fn a_narrowed_request_does_not_count_if_another_asks_for_more_about_some_matches
 
 #[test]
 fn the_outline_has_the_doubts_about_a_found_account_without_records() {
-    let (key, number) = (PseudonymKey::new(1, [1; 32]), "+491713920077");
+    let key = PseudonymKey::new(1, [1; 32]);
+    let number = "+491713920077";
     let holder = pseudonyms(&key, "holder");
     let at = Timestamp::from_seconds;
     let order = OrderSaid {
@@ -427,7 +428,8 @@ fn the_outline_has_the_doubts_about_a_found_account_without_records() {
 
 #[test]
 fn a_search_around_the_ordered_times_is_complete() {
-    let (number, address) = ("+491713920077", "203.0.113.51");
+    let number = "+491713920077";
+    let address = "203.0.113.51";
     let key = PseudonymKey::new(1, [1; 32]);
     for (times, is_complete) in [
         (&[Some(30)][..], true),
@@ -453,7 +455,8 @@ fn a_search_around_the_ordered_times_is_complete() {
             from,
             to,
         };
-        let (from, to) = (Minute(start + 20), Minute(start + 40));
+        let from = Minute(start + 20);
+        let to = Minute(start + 40);
         let mut view = view_about(&[]);
         (view.request.purpose, view.state) = (Purpose::Search, RequestState::NoData);
         view.request.scope = vec![

@@ -24,7 +24,9 @@ impl Organisation {
         rng: &mut impl CryptoRng,
     ) -> Result<String, CeremonyError> {
         self.check_in_office()?;
-        let (own, key, terms) = (self.roster(), &self.keys.signing, request.terms);
+        let own = self.roster();
+        let key = &self.keys.signing;
+        let terms = request.terms;
         let keys = self.open_shared_keys()?.unwrap_or_default();
         let mut digests = keys.digests();
         let mut consent = terms.sign(key);

@@ -71,7 +71,8 @@ impl Organisation {
             "the roster is older than the bundle, or has another key"
         );
         let issuer = Some(old.authority.clone());
-        let (name, domain) = (old.organisation.clone(), old.trust_domain.clone());
+        let name = old.organisation.clone();
+        let domain = old.trust_domain.clone();
         let mut incoming = Self::create(name, old.committee, domain, issuer, now, rng)?;
         let terms = Terms {
             from: old.key,
@@ -207,7 +208,8 @@ impl Organisation {
         }
         roster.successions.pop();
         roster.successions.push(succession);
-        let (name, to) = (&roster.organisation, &roster.encryption);
+        let name = &roster.organisation;
+        let to = &roster.encryption;
         self.state.sealed_keys = Some(keys.seal(&keys.digests(), name, to, rng)?);
         Ok(())
     }

@@ -42,7 +42,8 @@ impl SealedBundle {
             });
             Zeroizing::new(digest.0)
         };
-        let (own_locator, mask) = (derive("bundle locator"), derive("bundle mask"));
+        let own_locator = derive("bundle locator");
+        let mask = derive("bundle mask");
         let (pairs, _) = entries.as_chunks::<32>().0.as_chunks::<2>();
         let masked = pairs
             .iter()

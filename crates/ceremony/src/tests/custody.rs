@@ -7,7 +7,8 @@ const KEEPS: &str = "unserved = 'unknown'\n";
 
 /// Returns the provider's bundle with these jurisdictions and settings.
 fn bundle(jurisdictions: &str, settings: &str) -> Result<Bundle, CeremonyError> {
-    let (mut provider, mut counsel) = (TestOrganisation::provider(), TestOrganisation::counsel());
+    let mut provider = TestOrganisation::provider();
+    let mut counsel = TestOrganisation::counsel();
     for code in jurisdictions.split(' ') {
         provider.serve(code);
     }

@@ -98,7 +98,8 @@ fn a_bundle_of_the_first_format_still_opens() {
     let (_, mut counsel) = set_up_both_organisations();
     let bundle = counsel.publish_bundle();
     let (text, mut sealed) = seal(&mut counsel, &bundle);
-    let (sender, member) = (identity_key("sender"), identity_key("legal-1-person"));
+    let sender = identity_key("sender");
+    let member = identity_key("legal-1-person");
     let shared = member
         .verifying_key()
         .to_montgomery()

@@ -308,7 +308,8 @@ impl Model for Machine {
         accepted: &usize,
         (position, _): &Self::Step,
     ) -> Result<usize, &'static str> {
-        let (offer, is_recovery) = (&self.offers[*position], position + 1 == self.offers.len());
+        let offer = &self.offers[*position];
+        let is_recovery = position + 1 == self.offers.len();
         let before = self.offers[*accepted].bundle.as_ref().unwrap();
         let passed = offer
             .bundle

@@ -520,7 +520,8 @@ fn a_wait_counts_only_for_its_own_request() {
     assert!(wait.is_for(&first.request, now()));
     assert!(!wait.is_for(&first.request, now().minus(days(1))));
     let keys = (&identity_key("legal-1"), &encryption_key("legal-1"));
-    let (id, later) = (name("legal-1"), wait.ends());
+    let id = name("legal-1");
+    let later = wait.ends();
     let outcome = second
         .base
         .consent(&second.request, &wait, &id, keys, later, &mut counsel.rng);
@@ -612,7 +613,8 @@ fn a_new_key_keeps_its_organisations_own_issuer() {
     let issuer = Authority::create("Own issuer", validity.clone()).unwrap();
     let list = issuer.revocation_list(1, [], validity).unwrap();
     let certificate = Some(issuer.certificate().to_owned());
-    let (title, domain) = (name("counsel"), name("example.org"));
+    let title = name("counsel");
+    let domain = name("example.org");
     counsel.organisation = Organisation::create(
         title,
         Role::LegalReview,

@@ -90,7 +90,8 @@ mod tests {
     #[test]
     fn a_missing_or_replaced_key_fails() -> anyhow::Result<()> {
         let folder = tempfile::tempdir()?;
-        let (data, key) = (folder.path(), folder.path().join("wrapping.key"));
+        let data = folder.path();
+        let key = folder.path().join("wrapping.key");
         let source = MasterSource::KeyFile(key.clone());
         let level = || worst(&check(data, Some(&source)));
         write_secret(&key, &[1; 32])?;

@@ -325,7 +325,8 @@ impl Operator {
         reason: &str,
         voters: &BTreeSet<Name>,
     ) -> Result<bool, CallFailure> {
-        let (cluster, shard) = (&self.cluster, ShardId::home(jurisdiction));
+        let cluster = &self.cluster;
+        let shard = ShardId::home(jurisdiction);
         let message = Freeze {
             key: fresh_key(),
             shard,

@@ -45,7 +45,8 @@ pub(crate) struct BlockBytes {
 
 impl BlockBytes {
     fn tagged(&self) -> TaggedBlock {
-        let (wire, contents) = (self.wire.clone(), self.contents.clone());
+        let wire = self.wire.clone();
+        let contents = self.contents.clone();
         TaggedBlock::new(wire, contents, &self.numbers, &self.ranks)
     }
 

@@ -7,7 +7,8 @@ use bailiwick_types::{SubjectPseudonym, Timestamp};
 
 #[test]
 fn a_rank_is_derived_as_with_the_reference_hmac() {
-    let (key, subject) = ([7; 32], SubjectPseudonym([9; 16]));
+    let key = [7; 32];
+    let subject = SubjectPseudonym([9; 16]);
     for second in [0, 31, 59] {
         let time = Timestamp::from_seconds(1_800_000_000 + u64::from(second));
         let draw = |index: u8| {

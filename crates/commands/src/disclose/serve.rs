@@ -569,7 +569,8 @@ async fn archive(
     package: PathBuf,
     has_letter: bool,
 ) -> Result<Option<Vec<u8>>, Problem> {
-    let (own, authority) = (state.clone(), view.request.authority.clone());
+    let own = state.clone();
+    let authority = view.request.authority.clone();
     let pack = move || Handout::new(&own.profile, Some(&authority))?.archive(&package, has_letter);
     let Some(archive) = blocking(pack).await? else {
         return Ok(None);

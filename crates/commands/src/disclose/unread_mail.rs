@@ -78,7 +78,8 @@ async fn ask(address: &str, tls: &TlsIdentity, view: &RequestView) -> anyhow::Re
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
     let connector = std::sync::Arc::new(config).into();
     let mut connection = HttpConnection::open(address, Some(&connector)).await?;
-    let (jurisdiction, id) = (view.request.jurisdiction, view.id);
+    let jurisdiction = view.request.jurisdiction;
+    let id = view.id;
     let call = Request::get(format!("/v1/requests/{jurisdiction}/{id}/unread"))
         .header("host", address)
         .body(Bytes::new())?;

@@ -302,7 +302,8 @@ struct HashedEvents {
 
 impl HashedEvents {
     async fn read(caller: &Caller, jurisdiction: Jurisdiction) -> Result<Self, Failure> {
-        let (cluster, home) = (&caller.cluster, ShardId::home(jurisdiction));
+        let cluster = &caller.cluster;
+        let home = ShardId::home(jurisdiction);
         let thefts = cluster
             .send(home, calls::READ_THEFT_DECLARATIONS, &home)
             .await;

@@ -245,7 +245,8 @@ fn check_encloses_roster(
     if bundle.peer_file.is_some() {
         return Ok(());
     }
-    let (own, peer) = (&bundle.own.organisation, &bundle.peer.organisation);
+    let own = &bundle.own.organisation;
+    let peer = &bundle.peer.organisation;
     let why = format!(
         "the bundle lacks the signed roster of {peer}, so the key of {own} alone could replace \
          the approvers of {peer} on this machine"

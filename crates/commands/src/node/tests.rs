@@ -441,7 +441,8 @@ fn both_administrators_must_accept_an_outage_by_its_name() {
 /// Copies the provider's folder to `old`, as a backup does.
 fn back_up_provider(root: &Path) {
     for folder in ["", "private"] {
-        let (from, to) = (root.join("p").join(folder), root.join("old").join(folder));
+        let from = root.join("p").join(folder);
+        let to = root.join("old").join(folder);
         bailiwick_daemon::files::create_private_folder(&to).unwrap();
         for entry in std::fs::read_dir(from).unwrap().map(Result::unwrap) {
             if entry.path().is_file() {

@@ -163,7 +163,8 @@ pub(crate) fn load_compared(
     paths: &[PathBuf],
     order: &Order,
 ) -> Result<Vec<FoundFile>, Failure> {
-    let (mut files, mut keys) = (Vec::new(), BTreeMap::new());
+    let mut files = Vec::new();
+    let mut keys = BTreeMap::new();
     for path in paths {
         let file = load_found(path)?;
         let place = file.jurisdiction;
@@ -186,7 +187,8 @@ pub(crate) async fn missing_searches(
     if options.found.is_empty() {
         return Ok(MissingSearches::default());
     }
-    let (profile, cluster) = (&caller.profile, &caller.cluster);
+    let profile = &caller.profile;
+    let cluster = &caller.cluster;
     let order = read_order(&options.file)?;
     let files = load_compared(profile, &options.found, &order)?;
     let served = served(caller).await?;
@@ -300,7 +302,8 @@ async fn look_up(
     let mut holdings = custody::look(&caller.profile, &caller.cluster, asked).await?;
     custody::remove_replaced(&caller.profile, &caller.cluster, asked, &mut holdings).await?;
     if let Some(end) = entered.last_address_end() {
-        let (profile, cluster) = (&caller.profile, &caller.cluster);
+        let profile = &caller.profile;
+        let cluster = &caller.cluster;
         custody::add_last_addresses_for(
             profile,
             cluster,
@@ -316,7 +319,8 @@ async fn look_up(
 /// Enters an order wherever a search found a subject for its phone numbers or IP addresses, and wherever its accounts have
 /// records.
 pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(), Failure> {
-    let (profile, named) = (&caller.profile, &options.jurisdictions);
+    let profile = &caller.profile;
+    let named = &options.jurisdictions;
     let is_allowed = |place: &Jurisdiction| named.is_empty() || named.contains(place);
     let (ask, _) = request_from_options(options)?;
     let demand = demand(&ask).map_err(|error| order_failure(&options.file, &error))?;

@@ -315,7 +315,8 @@ pub fn enter<'a>(
             case: &first.request.reference,
         };
         let as_written = options.accounts_as_written;
-        let (profile, cluster) = (&caller.profile, &caller.cluster);
+        let profile = &caller.profile;
+        let cluster = &caller.cluster;
         let mut custodies =
             custodies_of_request(profile, cluster, named, asked, as_written).await?;
         if let Some((end, holdings)) = first.last_address_end().zip(custodies.holdings.as_mut()) {

@@ -129,7 +129,9 @@ fn describe(read: &CheckedOrder, request: &DisclosureRequest) -> String {
         lines.push(line("records", warning));
     }
     lines.extend(read.searches.iter().map(|search| {
-        let (address, accounts, others) = (search.address, search.accounts, search.other_ports);
+        let address = search.address;
+        let accounts = search.accounts;
+        let others = search.other_ports;
         line(
             "matched",
             &format!("{address}: accounts found: {accounts}; of these, with other ports: {others}"),
@@ -187,7 +189,8 @@ fn line(name: &str, value: &str) -> String {
 fn request_lines(scope: &[ScopeLine], offsets: WrittenOffsets) -> BTreeSet<String> {
     let describe = |asked: &ScopeLine| {
         let kinds: Vec<_> = asked.categories.iter().map(|kind| kind.as_str()).collect();
-        let (kinds, to) = (kinds.join(" and "), offsets.to.format(asked.to.start()));
+        let kinds = kinds.join(" and ");
+        let to = offsets.to.format(asked.to.start());
         let start = match asked.from.0 {
             0 => "at any time".to_owned(),
             _ => format!("from {} until", offsets.from.format(asked.from.start())),
@@ -198,9 +201,11 @@ fn request_lines(scope: &[ScopeLine], offsets: WrittenOffsets) -> BTreeSet<Strin
 }
 
 fn describe_window(order: &Order) -> String {
-    let (scope, offsets) = (&order.scope, order.offsets);
+    let scope = &order.scope;
+    let offsets = order.offsets;
     let Some(cutoff) = scope.last_address else {
-        let (from, to) = (offsets.from.format(scope.from), offsets.to.format(scope.to));
+        let from = offsets.from.format(scope.from);
+        let to = offsets.to.format(scope.to);
         return format!("from {from} until before {to}");
     };
     let at = |instant| order.issued_offset.format(instant);

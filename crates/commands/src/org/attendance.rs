@@ -50,7 +50,8 @@ impl RemainingApprovers {
             .iter()
             .filter(|name| !running.contains(&(self.role, (*name).clone())))
             .collect();
-        let (present, needed) = (self.names.len() - absent.len(), self.needed);
+        let present = self.names.len() - absent.len();
+        let needed = self.needed;
         let sentence = format!(
             "no vault is connected to {}, so only {present} of the committee's remaining approvers \
              can agree to this change, and {needed} must. No record would be stored or opened until \
@@ -76,7 +77,8 @@ impl RemainingApprovers {
 pub(super) fn running_approvers(folder: &OrgFolder) -> Option<Vec<(PeerRole, Name)>> {
     let publisher = Publisher::from_folder(folder, "the vaults were not asked").ok()?;
     let list = folder.organisation.roster().revocations.as_deref()?;
-    let (tls, vaults) = (publisher.identity(list).ok()?, publisher.vaults());
+    let tls = publisher.identity(list).ok()?;
+    let vaults = publisher.vaults();
     let replies = block_on(async {
         let cluster = publishing::client(tls);
         let calls = vaults

@@ -286,7 +286,8 @@ impl OrgFolder {
                 ));
             }
             let text = bundle.sign(key).map_err(refusal(what))?;
-            let (now, rng) = (bailiwick_client::now(), &mut bailiwick_random::rng());
+            let now = bailiwick_client::now();
+            let rng = &mut bailiwick_random::rng();
             signed.courier = self
                 .organisation
                 .make_courier(&text, now, rng)

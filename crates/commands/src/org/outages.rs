@@ -124,7 +124,8 @@ pub(super) fn undeclared_thefts(before: &Roster, after: &Roster) -> Vec<Finding>
     after.edge_thefts()
         .filter(|theft| before.edge_thefts().all(|known| known != *theft))
         .map(|theft| {
-            let (name, since) = (theft.name, theft.since);
+            let name = theft.name;
+            let since = theft.since;
             let sentence = format!(
                 "the records of {name} still open, but no order is answered until two operators have \
                  run `bailiwick operator stolen CODE --edge {name} --since {since}` for each \

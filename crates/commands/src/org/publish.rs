@@ -52,7 +52,8 @@ fn publish(
     sealed: &SealedBundle,
     output: Output,
 ) -> Result<(), Failure> {
-    let (tls, vaults) = (publisher.identity(list)?, publisher.vaults());
+    let tls = publisher.identity(list)?;
+    let vaults = publisher.vaults();
     let outcomes = block_on(async {
         let lists: Vec<String> = read_from_all(&tls, &vaults)
             .await

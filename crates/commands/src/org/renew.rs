@@ -108,7 +108,8 @@ fn catch_up(folder: &mut OrgFolder, path: &Path, key_files: &[PathBuf]) -> Resul
         keys.push(secrets.first);
         keys.extend(secrets.successors.into_iter().map(|(key, _)| key));
     }
-    let (now, rng) = (bailiwick_client::now(), &mut bailiwick_random::rng());
+    let now = bailiwick_client::now();
+    let rng = &mut bailiwick_random::rng();
     organisation
         .catch_up(&bundle, keys.iter().map(|key| &**key), now, rng)
         .map_err(refusal(&what))?;

@@ -44,7 +44,8 @@ fn give_due_list(courier: &Courier, folder: &Path, output: Output) -> Result<(),
     let publisher = Publisher::from_courier(courier, folder, WHAT)?;
     let outcomes = give_list(&publisher, list, &publisher.vaults())?;
     if courier.ends() < now.plus(DAY * WARNING_DAYS) {
-        let (ends, remedy) = (courier.ends(), courier::REMEDY);
+        let ends = courier.ends();
+        let remedy = courier::REMEDY;
         note(&format!(
             "warning: the courier's lists run out at {ends}: {remedy}"
         ));
@@ -73,7 +74,8 @@ fn sign_next_list(mut folder: OrgFolder, output: Output) -> Result<(), Failure> 
     let vaults = publisher.vaults();
     // A folder that was restored from an older copy lacks the later revocations. A vault therefore gets
     // the new list only after it has shown the one in force.
-    let (mut answered, mut outcomes) = (Vec::new(), Vec::new());
+    let mut answered = Vec::new();
+    let mut outcomes = Vec::new();
     let mut was_behind = false;
     for (address, reply) in block_on(async { Ok(read_from_all(&tls, &vaults).await) })? {
         match reply {
@@ -129,7 +131,8 @@ fn give_list(
 
 /// Prints the outcomes at all vaults, and fails unless most of them have taken the list.
 fn report(outcomes: Vec<Outcome>, remedy: &str, output: Output) -> Result<(), Failure> {
-    let (mut accepted, vaults) = (0, outcomes.len());
+    let mut accepted = 0;
+    let vaults = outcomes.len();
     for (address, outcome) in outcomes {
         match outcome {
             Ok(()) => accepted += 1,

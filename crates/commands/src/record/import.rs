@@ -261,7 +261,8 @@ pub(super) async fn run(
     for shown in survey.times.shown() {
         output::note(&format!("{shown}; --dates can say otherwise"));
     }
-    let (begun, stored_from) = (Instant::now(), bailiwick_client::now());
+    let begun = Instant::now();
+    let stored_from = bailiwick_client::now();
     let mut progress = Progress::new(survey.rows);
     let pace = Pace {
         in_flight: usize::from(options.in_flight),

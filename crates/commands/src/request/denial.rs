@@ -112,7 +112,8 @@ pub(super) async fn notes(
     sources: &Sources<'_>,
     letter: &LetterFacts,
 ) -> Result<Notes, Failure> {
-    let (profile, view) = (&caller.profile, &letter.view);
+    let profile = &caller.profile;
+    let view = &letter.view;
     let mut searches = Vec::new();
     if let Some(file) = &options.order {
         searches = options.searches(profile, file)?;

@@ -147,7 +147,8 @@ async fn write(
     let unentered = Coverage::default();
     let view = known.map(|known| &known.view);
     let coverage = known.map_or(&unentered, |known| &known.coverage);
-    let (profile, order) = (&caller.profile, sources.order);
+    let profile = &caller.profile;
+    let order = sources.order;
     let ask = || content(profile, request, order, view, coverage, sources.policies);
     let mut facts = known.map(|known| known.facts.clone()).unwrap_or_default();
     let (first, warnings) = ask()?;

@@ -84,7 +84,8 @@ mod tests {
         let listed = register
             .authority(&"tribunal-paris".parse()?)
             .expect("an entry");
-        let (mut suspended, mut other) = (listed.clone(), listed.clone());
+        let mut suspended = listed.clone();
+        let mut other = listed.clone();
         suspended.status = AuthorityStatus::Suspended;
         other.name = "cour-lyon".parse()?;
         assert!(may_ask(listed, None, &closed));

@@ -85,7 +85,8 @@ impl ReserveRow {
 
     /// Returns the line for an approver that is not ready.
     pub(super) fn line(&self) -> Option<String> {
-        let (jurisdiction, approver) = (self.jurisdiction, &self.approver);
+        let jurisdiction = self.jurisdiction;
+        let approver = &self.approver;
         (!self.is_ready).then(|| match &self.until {
             Some(until) => format!(
                 "{jurisdiction}: the keys that {approver} has in reserve run out on {until}, in {} days",

@@ -375,7 +375,8 @@ impl Host {
             last_membership_log_id: *membership.log_id(),
         };
         let nodes: Vec<NodeId> = former.iter().map(|seat| seat.member.node()).collect();
-        let (host, group) = (self.shared(), group.clone());
+        let host = self.shared();
+        let group = group.clone();
         tokio::spawn(async move {
             let changed = host.change_members(&group, change, false, Some(expected));
             match timeout(STEP_DEADLINE, changed).await {

@@ -57,7 +57,8 @@ impl Host {
 
     /// Returns whether this node is the group's maker, but could neither create it nor stand for election.
     fn has_lost_creation(&self, spec: &GroupSpec) -> io::Result<bool> {
-        let (node, disk) = (self.node(), &*self.options().disk);
+        let node = self.node();
+        let disk = &*self.options().disk;
         if !spec.can_be_created_again() || spec.id.maker(&spec.voters) != Some(node) {
             return Ok(false);
         }

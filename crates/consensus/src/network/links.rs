@@ -131,7 +131,8 @@ impl Connections {
 
     /// Works like [`Self::connection`], but also checks the region in the vault's certificate.
     async fn in_region(&self, to: VaultNode, purpose: Purpose) -> Result<Connection, LinkError> {
-        let (node, region) = (to.id, to.region.clone());
+        let node = to.id;
+        let region = to.region.clone();
         let connection = self.connection(to, purpose).await?;
         if connection.peer().region != Some(region) {
             return Err(LinkError::Region(node));

@@ -125,7 +125,9 @@ impl Host {
         let GroupKind::Shard(shard) = spec.kind else {
             return Ok(());
         };
-        let (disk, id, code) = (self.options().disk.clone(), spec.id, shard.jurisdiction);
+        let disk = self.options().disk.clone();
+        let id = spec.id;
+        let code = shard.jurisdiction;
         let saved = run_blocking(move || load_jurisdiction(&*disk, id)).await;
         if let Some(saved) = saved
             .map_err(HostError::storage)?
@@ -149,7 +151,8 @@ impl Host {
             }
             _ => return Ok(()),
         };
-        let (disk, id) = (self.options().disk.clone(), group.id);
+        let disk = self.options().disk.clone();
+        let id = group.id;
         let saved = run_blocking(move || save_jurisdiction(&*disk, id, code)).await;
         if saved.is_err() {
             let _ = group.raft.shutdown().await;
@@ -241,7 +244,8 @@ impl Host {
     /// Takes the list from a replica's rows, unless a newer one is known. Another vault has given an empty
     /// replica that newer list, so it counts only until the replica has caught up.
     pub(crate) async fn refresh_regions(&self, group: &HostedGroup) {
-        let (regions, machine) = (self.links().regions(), &group.machine);
+        let regions = self.links().regions();
+        let machine = &group.machine;
         let applied = Some(machine.applied_index());
         // A replica that replays an old membership of its own may not admit the present leader yet.
         let leaders_region = group
@@ -290,7 +294,8 @@ impl Host {
             .filter(|known| known.is_unsaved)
             .and_then(|known| known.list.clone());
         let Some(list) = unsaved else { return };
-        let (disk, saved) = (self.options().disk.clone(), list.clone());
+        let disk = self.options().disk.clone();
+        let saved = list.clone();
         match run_blocking(move || save(&*disk, id, &saved)).await {
             Ok(()) => regions.update(id, |known| known.is_unsaved = known.list != Some(list)),
             Err(error) => tracing::debug!(group = %id, %error, "the regions are not saved yet"),

@@ -350,7 +350,9 @@ impl Requests {
         self.group.wait_for_room().await;
         // Treat a broken connection like the end of the stream. The leader opens a new one.
         let message = self.receiver.recv().await.ok()??;
-        let (host, from, group) = (&self.host, self.from, &self.group);
+        let host = &self.host;
+        let from = self.from;
+        let group = &self.group;
         let checked = async move {
             let mut request = decode_append(message).map_err(|error| malformed(&error))?;
             host.check_append(from, group, &mut request).await?;

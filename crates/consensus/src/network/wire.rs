@@ -430,7 +430,8 @@ mod tests {
 
     #[test]
     fn golden_votes() {
-        let (vote, last) = (Vote::new(3, 1), Some(log_id(2, 6)));
+        let vote = Vote::new(3, 1);
+        let last = Some(log_id(2, 6));
         let vote_hex = "030000000000000001010000000000000000";
         let last_hex = "0102000000000000000600000000000000";
         for (from, flag) in [(None, "00"), (Some(Vote::new_committed(2, 2)), "01")] {

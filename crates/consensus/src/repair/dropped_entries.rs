@@ -59,7 +59,8 @@ impl Host {
         if !group.voters().contains(&self.node()) {
             return Ok(());
         }
-        let (disk, id) = (self.options().disk.clone(), group.id);
+        let disk = self.options().disk.clone();
+        let id = group.id;
         let Some(last) = run_blocking(move || read_note(&*disk, id)).await? else {
             is_settled.store(true, Ordering::Relaxed);
             return Ok(());

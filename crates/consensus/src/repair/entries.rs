@@ -142,7 +142,8 @@ impl Host {
         if !self.has_damaged_log() || log.state() == GroupState::default() {
             return Ok(());
         }
-        let (options, own_spec) = (self.options().clone(), spec.clone());
+        let options = self.options().clone();
+        let own_spec = spec.clone();
         let stored = run_blocking(move || Ok(stored_position(&options, &own_spec))).await;
         let stored = stored.map_err(HostError::storage)?.unwrap_or_default();
         if log.state().vote.is_none() {
@@ -331,7 +332,8 @@ impl LogRepair<'_> {
     }
 
     async fn note_dropped_entries(&self) -> io::Result<()> {
-        let (disk, log) = (self.host.options().disk.clone(), self.log.clone());
+        let disk = self.host.options().disk.clone();
+        let log = self.log.clone();
         let group = self.target.group;
         run_blocking(move || match LogEnds::read(&log)?.end() {
             Some(last) => save_note(&*disk, group, last),
@@ -406,7 +408,8 @@ impl LogRepair<'_> {
             if let Some(record) = agreed_record(own, &copies, self.voters.len(), later) {
                 return Ok(Some(record));
             }
-            let (health, patience) = (host.disk_health(), host.timings().inquiry_patience);
+            let health = host.disk_health();
+            let patience = host.timings().inquiry_patience;
             let is_late = |factor: u32| health.opened_at.elapsed() >= patience * factor;
             let is_waiting = self.awaits_a_voter(&copies);
             // The handover begins before the deadline, because it may need several attempts.

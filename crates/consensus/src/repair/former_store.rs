@@ -243,7 +243,8 @@ impl Host {
         let members = meta.last_membership.membership().voter_ids();
         witnesses.extend(members.map(|id| MemberId(id).node()));
         witnesses.retain(|node| ![from, self.node()].contains(node));
-        let (rows, files) = (rows.to_owned(), files.clone());
+        let rows = rows.to_owned();
+        let files = files.clone();
         let examined = with_temporary_store(group, move |machine| {
             let history = machine.state_machine().history();
             let examined = history.map(|history| examine_snapshot(machine, history, &rows, files));
@@ -350,12 +351,14 @@ mod tests {
 
     #[test]
     fn neither_the_sender_nor_another_of_its_receivers_confirms_a_snapshot() {
-        let (first, second) = (NodeId(1), NodeId(2));
+        let first = NodeId(1);
+        let second = NodeId(2);
         let since = Instant::now();
         let confirms = |sender, witnesses: &[(NodeId, bool)], waited: Duration| {
             Doubt { since, sender }.is_resolved(witnesses, 2, since + waited)
         };
-        let (sender, soon) = (Some(first), Duration::ZERO);
+        let sender = Some(first);
+        let soon = Duration::ZERO;
         assert!(confirms(sender, &[(second, true)], soon));
         assert!(!confirms(sender, &[(first, true), (second, false)], soon));
         assert!(confirms(sender, &[(second, false)], LONGEST_DOUBT));

@@ -98,7 +98,8 @@ impl Handover<'_> {
     }
 
     async fn read(&self, start: u64, count: u64) -> io::Result<Vec<Entry>> {
-        let (log, range) = (self.log.clone(), start..start.saturating_add(count));
+        let log = self.log.clone();
+        let range = start..start.saturating_add(count);
         run_blocking(move || {
             let records = log.read(range, READ_BYTES).map_err(io::Error::other)?;
             records
@@ -140,7 +141,8 @@ impl HostedGroup {
             return Ok(None);
         }
         let reach = self.raft.with_raft_state(|state| {
-            let (committed, last) = (*state.local_committed()?, *state.log_ids.last()?);
+            let committed = *state.local_committed()?;
+            let last = *state.log_ids.last()?;
             Some(LogReach { committed, last })
         });
         reach.await.map_err(io::Error::other)

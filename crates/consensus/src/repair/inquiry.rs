@@ -594,7 +594,8 @@ impl Inquirer {
 
     /// Asks one voter for its position, and passes on its report of a loss at once.
     async fn ask(&self, voter: NodeId, own: &Position) -> io::Result<Option<(NodeId, Position)>> {
-        let (target, patience) = (self.question.target, self.timings.election_min);
+        let target = self.question.target;
+        let patience = self.timings.election_min;
         let payload = encode(&self.question)?;
         let asked = self.links.call(
             target.group,
@@ -634,7 +635,8 @@ impl Inquirer {
     /// Returns whether a node has given up its first member id, as it does when it has lost its whole log.
     /// Returns `None` if it is silent.
     async fn has_new_id(&self, node: NodeId) -> Option<bool> {
-        let (target, patience) = (self.question.target, self.timings.election_min);
+        let target = self.question.target;
+        let patience = self.timings.election_min;
         let question = encode(&target).ok()?;
         let asked = self.links.call(
             target.group,

@@ -77,7 +77,8 @@ impl State {
 /// Returns the term for a [`LossClaim`] if a leader's message shows that its log lacks the entry
 /// `committed`. `own` is the receiver's vote, and `entries` are some of the leader's.
 fn contradiction(own: Vote, committed: LogId, leader: Vote, entries: &[LogId]) -> Option<u64> {
-    let (own, leader) = (own.leader_id, leader.leader_id);
+    let own = own.leader_id;
+    let leader = leader.leader_id;
     let term = committed.leader_id.term;
     // A deposed leader need not have the entry.
     if leader.term < own.term.max(term) {
@@ -196,7 +197,8 @@ impl Host {
         let mut others = group.voters();
         others.remove(&self.node());
         others.remove(&MemberId(leader.leader_id.voted_for).node());
-        let (target, patience) = (group.target(), self.timings().election_min);
+        let target = group.target();
+        let patience = self.timings().election_min;
         let ask =
             |node| MemberCall::Follows(leader).send::<bool>(self.links(), node, target, patience);
         let answers = join_all(others.into_iter().map(ask)).await;

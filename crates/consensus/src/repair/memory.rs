@@ -41,7 +41,8 @@ pub(crate) fn noted_damage(disk: &dyn Disk, directory: &str) -> io::Result<Optio
 
 /// Durably writes or removes the note. Blocks the thread.
 fn save_note(machine: &GroupMachine, damage: Option<String>) -> io::Result<()> {
-    let (disk, path) = (machine.disk(), machine.path(DAMAGE_NOTE));
+    let disk = machine.disk();
+    let path = machine.path(DAMAGE_NOTE);
     match damage {
         Some(damage) => {
             let file = disk.create(&path)?;

@@ -106,7 +106,9 @@ impl RangeQuestion {
             keys,
             sums: Vec::new(),
         };
-        let (mut rows, mut bytes, mut end) = (0_usize, 0_usize, None);
+        let mut rows = 0_usize;
+        let mut bytes = 0_usize;
+        let mut end = None;
         question.visit(view, |key, value| {
             if bytes > QUESTION_BYTES {
                 end = Some(key.to_vec());
@@ -168,7 +170,9 @@ impl RangeQuestion {
             hash_row(&mut context, key, value)
         })?;
         let differs = |bucket: usize| sums[bucket] != self.sums[bucket];
-        let (mut rows, mut bytes, mut refusal) = (Vec::new(), 0, None);
+        let mut rows = Vec::new();
+        let mut bytes = 0;
+        let mut refusal = None;
         self.visit(&own.view, |key, value| {
             if differs(bucket_of(key, count)) {
                 bytes += key.len() + value.len() + ROW_OVERHEAD_BYTES;
@@ -429,7 +433,8 @@ mod tests {
             store
         };
         let disk = SimulatedDisk::new(1);
-        let (damaged, sound) = (store_on(&disk), store_on(&SimulatedDisk::new(2)));
+        let damaged = store_on(&disk);
+        let sound = store_on(&SimulatedDisk::new(2));
         let newest = disk.paths().into_iter().max().expect("a file");
         assert!(disk.flip_bit(&newest, 20, 0));
         let rows = |store: &RecordStore| store.read().scan(TABLE, ALL_KEYS, usize::MAX);

@@ -67,7 +67,8 @@ impl Host {
             return;
         }
         let voters = group.voters();
-        let (target, patience) = (group.target(), self.timings().election_min);
+        let target = group.target();
+        let patience = self.timings().election_min;
         let mut calls = Vec::new();
         for voter in voters.iter().filter(|voter| **voter != self.node()) {
             let call = MemberCall::Refuses(vote);

@@ -57,7 +57,8 @@ impl Acknowledgements {
 /// Returns the vote that the leader with the vote `own` may adopt from a member's answer. A member can have
 /// a later vote for that leader if a disk has gone back in time. openraft would then go on leading its old term.
 pub(crate) fn adoptable_vote(own: Vote, answer: Vote) -> Vote {
-    let (own, later) = (own.leader_id, answer.leader_id);
+    let own = own.leader_id;
+    let later = answer.leader_id;
     if later.term > own.term && later.voted_for == own.voted_for {
         Vote::new(later.term, NO_MEMBER)
     } else if answer.committed && later.voted_for == NO_MEMBER {

@@ -114,7 +114,8 @@ impl Host {
             };
             result = result.and(repair.run().await);
         }
-        let (machine, log) = (group.machine.clone(), self.wal().group(group.id));
+        let machine = group.machine.clone();
+        let log = self.wal().group(group.id);
         match run_blocking(move || machine.apply_skipped(&log, may_resume)).await? {
             true => result,
             false => Err(MendError::NeedsCopy),
@@ -148,7 +149,8 @@ impl Host {
         question: RangeQuestion,
     ) -> io::Result<Bytes> {
         let _one = group.repair.answering.lock().await;
-        let (machine, log) = (group.machine.clone(), self.wal().group(group.id));
+        let machine = group.machine.clone();
+        let log = self.wal().group(group.id);
         run_blocking(move || {
             if machine.store().needs_replacement() || !machine.checks().agreement().serves() {
                 return encode(&RangeAnswer::NotYet);
@@ -178,7 +180,8 @@ fn salvage_tables(machine: &GroupMachine) -> io::Result<(Option<LogId>, Vec<Salv
 impl TableRepair<'_> {
     async fn run(mut self) -> Result<(), MendError> {
         let mut corrections = Corrections::new();
-        let (mut is_complete, mut bytes) = (true, 0_usize);
+        let mut is_complete = true;
+        let mut bytes = 0_usize;
         for mut gap in self.salvage.gaps.clone() {
             while gap.start < gap.end {
                 let (version, end) = self.fetch(gap.clone()).await?;
@@ -204,7 +207,8 @@ impl TableRepair<'_> {
             }
         }
         let rows = corrections.len();
-        let (machine, salvage) = (self.group.machine.clone(), self.salvage.clone());
+        let machine = self.group.machine.clone();
+        let salvage = self.salvage.clone();
         run_blocking(move || {
             machine.keep_past_state();
             let mended = machine.store().mend(&salvage, &corrections);

@@ -127,14 +127,16 @@ fn one_page_costs_under_a_hundredth_of_a_million_records() {
     for name in &names {
         let file = disk.open(&format!("store/{name}")).unwrap();
         // The pages come before the filter and the index.
-        let (offset, mut byte) = (file.length().unwrap() / 3, [0]);
+        let offset = file.length().unwrap() / 3;
+        let mut byte = [0];
         file.read_at(offset, &mut byte).unwrap();
         file.write_at(offset, &[byte[0] ^ 1]).unwrap();
         // A repair asks both other voters.
         costs.push(2 * mend(&damaged, &sound) as u64);
     }
     costs.sort_unstable();
-    let (median, most) = (costs[costs.len() / 2], costs[costs.len() - 1]);
+    let median = costs[costs.len() / 2];
+    let most = costs[costs.len() - 1];
     println!(
         "{count} records, {store_bytes} bytes, {} files: median {median} bytes, at most {most}",
         costs.len()

@@ -263,7 +263,8 @@ impl Host {
         if confirmation == Confirmation::Due {
             // The comparison counts as begun from now on, although its index is not chosen yet.
             group.begin_contents(self.node(), u64::MAX);
-            let (host, group) = (self.shared(), group.clone());
+            let host = self.shared();
+            let group = group.clone();
             tokio::spawn(async move {
                 if let Err(error) = host.have_contents_digested(&group).await {
                     tracing::info!(group = %group.kind, %error, "whole contents cannot be compared yet");

@@ -52,7 +52,8 @@ fn a_killed_leader_is_replaced_at_once_and_a_vanished_one_within_two_elections()
 fn a_transfer_of_leadership_waits_for_no_timeout() {
     simulate(1, async || {
         let scenario = Scenario::start(timings()).await;
-        let (host, next) = (scenario.leader.host().unwrap(), &scenario.followers[0]);
+        let host = scenario.leader.host().unwrap();
+        let next = &scenario.followers[0];
         within(AT_ONCE, host.transfer_leader(scenario.group.id, next.id))
             .await
             .unwrap();
@@ -82,7 +83,8 @@ fn an_idle_group_wakes_at_once_and_replaces_a_silent_leader_within_two_elections
 fn an_idle_group_reports_its_leader_all_the_time() {
     simulate(1, async || {
         let scenario = Scenario::start(timings()).await;
-        let (voters, group) = (scenario.cluster.members(&scenario.group), scenario.group.id);
+        let voters = scenario.cluster.members(&scenario.group);
+        let group = scenario.group.id;
         let is_idle = |node: &Arc<Node>| node.host().unwrap().is_idle(group);
         within(RECOVERY, until(|| voters.iter().all(is_idle))).await;
         let end = Instant::now() + timings().patience() * 2;
@@ -101,7 +103,8 @@ fn an_idle_group_reports_its_leader_all_the_time() {
 fn all_voters_report_a_lost_majority_within_twice_their_patience() {
     simulate(1, async || {
         let scenario = Scenario::start(timings()).await;
-        let (voters, group) = (scenario.cluster.members(&scenario.group), scenario.group.id);
+        let voters = scenario.cluster.members(&scenario.group);
+        let group = scenario.group.id;
         let names_leader = |node: &Arc<Node>| {
             let host = node.host().unwrap();
             let mut statuses = host.group_status().into_iter();

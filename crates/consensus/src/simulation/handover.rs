@@ -123,7 +123,8 @@ fn the_handover_is_repeated_before_the_wait_for_a_silent_voter_ends() {
             ..RaftTimings::default()
         })
         .await;
-        let (cluster, group) = (&scenario.cluster, scenario.group.id);
+        let cluster = &scenario.cluster;
+        let group = scenario.group.id;
         let (sender, [receiver, silent]) = (&scenario.leader, &scenario.followers);
         let lost = scenario.write(sender, "lost").await;
         scenario.write(sender, "everywhere").await;

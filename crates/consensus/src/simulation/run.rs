@@ -236,7 +236,8 @@ fn a_seed_repeats_itself() {
 fn all_seeds_hold() {
     let seeds = std::env::var(SEEDS).unwrap_or_else(|_| DEFAULT_SEEDS.to_string());
     let (from, to) = seeds.split_once("..").unwrap_or(("0", &seeds));
-    let (from, to): (u64, u64) = (from.parse().unwrap(), to.parse().unwrap());
+    let from: u64 = from.parse().unwrap();
+    let to: u64 = to.parse().unwrap();
     let begun = Instant::now();
     let sums = Mutex::new(BTreeMap::new());
     let failed = Mutex::new(Vec::new());

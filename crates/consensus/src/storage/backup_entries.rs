@@ -191,7 +191,8 @@ impl Host {
         }
         let (_, members) = group.voters_and_members();
         for node in members.into_iter().filter(|node| *node != self.node()) {
-            let (host, target) = (self.shared(), group.target());
+            let host = self.shared();
+            let target = group.target();
             tokio::spawn(async move {
                 let call = MemberCall::BackedUp(last);
                 // A member that misses the call keeps its entries until the next increment.

@@ -149,7 +149,8 @@ async fn another_groups_backlog_gives_way_to_an_erasure_only_on_a_small_disk() {
     (cluster.backup_bytes, cluster.reserve_bytes) = (100 << 20, 1);
     cluster.start_voters().await;
     propose_all(&cluster, &[b"erased".to_vec()]).await;
-    let (host, other) = (cluster.host(1), GroupId(2));
+    let host = cluster.host(1);
+    let other = GroupId(2);
     let spec = GroupSpec {
         id: other,
         voters: vec![NodeId(1)],
@@ -173,7 +174,8 @@ async fn a_snapshot_without_a_file_has_the_bytes_of_one_with_a_file() {
     let host = cluster.host(1);
     let [first, second] = [(); 2].map(|()| host.read_local(GROUP).unwrap());
     let file = host.save_snapshot(GROUP, first, 1).await.unwrap();
-    let (view, is_wanted) = (Arc::new(second), Arc::new(AtomicBool::new(true)));
+    let view = Arc::new(second);
+    let is_wanted = Arc::new(AtomicBool::new(true));
     let asked = is_wanted.clone();
     let open = SavedSnapshot::without_file(view.clone(), move || asked.load(Ordering::SeqCst));
     let open = open.unwrap();

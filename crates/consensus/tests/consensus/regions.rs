@@ -122,7 +122,8 @@ async fn add(cluster: &Cluster, node: u64) -> Result<(), AdministerError> {
 }
 
 async fn ask(cluster: &Cluster, from: u64, to: u64, call: impl Serialize) -> Option<Vec<u8>> {
-    let (payload, patience) = (codec::encode(&call).unwrap(), Duration::from_secs(20));
+    let payload = codec::encode(&call).unwrap();
+    let patience = Duration::from_secs(20);
     let asked = cluster
         .host(from)
         .ask(NodeId(to), Operation::RaftDigest, payload.into(), patience);
@@ -187,7 +188,8 @@ async fn restart(cluster: &mut Cluster) {
     cluster.start(1).await;
     lie(cluster, "us");
     for from in [AMERICAN, SPARE] {
-        let (host, pause) = (cluster.host(from), cluster.timings.heartbeat);
+        let host = cluster.host(from);
+        let pause = cluster.timings.heartbeat;
         let call = || {
             host.ask(
                 NodeId(1),

@@ -26,7 +26,8 @@ fn flip_bit_at(cluster: &Cluster, node: u64, offset: u64) {
         .max_by_key(|file| file.metadata().map_or(0, |metadata| metadata.len()));
     let mut options = std::fs::OpenOptions::new();
     let file = options.read(true).write(true).open(largest.unwrap().path());
-    let (file, mut byte) = (file.unwrap(), [0]);
+    let file = file.unwrap();
+    let mut byte = [0];
     file.read_exact_at(&mut byte, offset).unwrap();
     file.write_all_at(&[byte[0] ^ 1], offset).unwrap();
 }
@@ -45,7 +46,8 @@ async fn a_damaged_leader_hands_over_and_waits_for_a_confirmed_copy() {
         cluster.propose(&[number; 2000]).await;
     }
     let damaged = cluster.leader().await;
-    let (absent, sound) = (damaged % 3 + 1, (damaged + 1) % 3 + 1);
+    let absent = damaged % 3 + 1;
+    let sound = (damaged + 1) % 3 + 1;
     cluster.host(damaged).snapshot(GROUP).await.unwrap();
     cluster.stop(absent).await;
 
@@ -117,7 +119,8 @@ async fn until_all_have(cluster: &Cluster, count: usize) {
 async fn replicas_that_have_lost_different_pages_mend_each_other() {
     let cluster = cluster_with_three_pages().await;
     let leader = cluster.leader().await;
-    let (stuck, other) = (leader % 3 + 1, (leader + 1) % 3 + 1);
+    let stuck = leader % 3 + 1;
+    let other = (leader + 1) % 3 + 1;
     for (node, offset) in [(leader, 500), (other, 7000), (stuck, 13_000)] {
         flip_bit_at(&cluster, node, offset);
     }
@@ -211,7 +214,8 @@ async fn a_damaged_replica_with_the_longest_log_passes_it_on_and_remembers_its_d
     cluster.start_voters().await;
     cluster.propose(&[1; 2000]).await;
     let leader = cluster.leader().await;
-    let (damaged, behind) = (leader % 3 + 1, (leader + 1) % 3 + 1);
+    let damaged = leader % 3 + 1;
+    let behind = (leader + 1) % 3 + 1;
     cluster.stop(behind).await;
     cluster.propose(b"meanwhile").await;
     until("the follower to have applied both", || {
@@ -250,7 +254,9 @@ async fn a_replica_that_has_lost_the_end_of_its_log_elects_no_leader_without_it(
     };
     let mut cluster = Cluster::of_three(timings).await;
     cluster.propose(b"everywhere").await;
-    let (holder, forgetful, absent) = (1, 2, 3);
+    let holder = 1;
+    let forgetful = 2;
+    let absent = 3;
     cluster.stop(absent).await;
     let segment = cluster.data(forgetful).join("wal/0000000000000001.wal");
     let earlier = std::fs::read(&segment).unwrap();
@@ -410,7 +416,8 @@ async fn a_group_begins_although_its_maker_has_lost_its_log() {
 async fn a_first_voter_that_comes_late_makes_a_majority() {
     let mut cluster = Cluster::new(3, quick(), false).await;
     let maker = GROUP.maker(&cluster.spec().voters).unwrap().0;
-    let (wiped, late) = (maker % 3 + 1, (maker + 1) % 3 + 1);
+    let wiped = maker % 3 + 1;
+    let late = (maker + 1) % 3 + 1;
     for node in [wiped, maker] {
         cluster.start(node).await;
         cluster.ensure(node).await;

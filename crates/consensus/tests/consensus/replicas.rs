@@ -191,7 +191,8 @@ async fn a_replica_with_another_entry_serves_no_more_and_does_not_lead() {
 async fn no_backup_from_before_a_rebuild_is_continued_after_a_restart() {
     let mut cluster = of_three(steady(), 10).await;
     let leader = cluster.leader().await;
-    let (odd, fine) = (leader % 3 + 1, (leader + 1) % 3 + 1);
+    let odd = leader % 3 + 1;
+    let fine = (leader + 1) % 3 + 1;
     let end = cluster.status(leader);
     let continues = |cluster: &Cluster| {
         let host = cluster.host(fine);

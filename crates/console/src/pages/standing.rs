@@ -97,7 +97,8 @@ impl NextStep {
         task: &CaseTask,
         request: Option<&RequestDetail>,
     ) -> Self {
-        let (language, duty) = (reader.language, task.duty);
+        let language = reader.language;
+        let duty = task.duty;
         let has_entered = request.is_some_and(|request| request.entered_by == *reader.person);
         let seat = reader
             .seat

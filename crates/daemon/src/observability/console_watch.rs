@@ -49,7 +49,8 @@ impl ConsoleWatch {
         data: &Path,
         stop: CancellationToken,
     ) -> io::Result<()> {
-        let (watch, marker) = (self.clone(), data.join(MARKER));
+        let watch = self.clone();
+        let marker = data.join(MARKER);
         self.lock().heard_at = marker.exists().then(Instant::now);
         let section = ConsoleSection {
             socket: heartbeat_socket(&section.socket),
@@ -148,10 +149,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_console_is_missed_once_it_has_been_heard_and_also_after_a_restart() {
-        let (folder, stop) = (
-            tempfile::tempdir().expect("a folder"),
-            CancellationToken::new(),
-        );
+        let folder = tempfile::tempdir().expect("a folder");
+        let stop = CancellationToken::new();
         let _stopped = stop.clone().drop_guard();
         let later = || Instant::now() + 2 * SILENCE;
         let watch = start(folder.path(), &stop);
@@ -168,10 +167,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_certificate_that_ends_is_named_until_it_is_renewed() {
-        let (folder, stop) = (
-            tempfile::tempdir().expect("a folder"),
-            CancellationToken::new(),
-        );
+        let folder = tempfile::tempdir().expect("a folder");
+        let stop = CancellationToken::new();
         let _stopped = stop.clone().drop_guard();
         let watch = start(folder.path(), &stop);
         let now = Instant::now();

@@ -214,7 +214,8 @@ async fn send(
     let sent = cluster.send_to_member_of(hosted, address, call, &timed, REPORT_PERIOD);
     match sent.await {
         Err(SendError::TooOld(_)) => {
-            let (call, report) = (calls::REPORT_SERVICE, &timed.report);
+            let call = calls::REPORT_SERVICE;
+            let report = &timed.report;
             let sent = cluster.send_to_member_of(hosted, address, call, report, REPORT_PERIOD);
             sent.await
         }

@@ -116,7 +116,8 @@ impl Shelf {
         }
         let committee = manifest.committee;
         if index == 0 {
-            let (manifest, parts) = (manifest.clone(), Vec::new());
+            let manifest = manifest.clone();
+            let parts = Vec::new();
             uploads.insert(committee, SealedBundle { manifest, parts });
         }
         let Some(upload) = uploads

@@ -111,7 +111,8 @@ impl Writer {
 
     /// Keeps a new and empty desk from replacing the backup that it should be restored from.
     fn claim_folder(&self) -> anyhow::Result<()> {
-        let (own_path, owner_path) = (self.data.join(OWN_ID), self.section.folder.join(OWNER));
+        let own_path = self.data.join(OWN_ID);
+        let owner_path = self.section.folder.join(OWNER);
         let own = files::optional(std::fs::read(&own_path))?;
         if let Some(owner) = files::optional(std::fs::read(&owner_path))? {
             ensure!(

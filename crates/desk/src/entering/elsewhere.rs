@@ -68,11 +68,9 @@ impl Desk {
         search: PartSearch,
         priority: Priority,
     ) -> Result<(Option<RecordPlaces>, Vec<MissingPart>), Problem> {
-        let (desk, arrival, here) = (
-            self.clone(),
-            search.arrival,
-            search.view.request.jurisdiction,
-        );
+        let desk = self.clone();
+        let arrival = search.arrival;
+        let here = search.view.request.jurisdiction;
         let unfinished = search.without_records.is_some().then(|| RecordPlaces {
             unknown: self
                 .custodies
@@ -150,7 +148,8 @@ impl Desk {
             .await
             .ok()?
             .without(view.request.jurisdiction);
-        let (found, mut empty) = (holdings.found(), holdings.empty());
+        let found = holdings.found();
+        let mut empty = holdings.empty();
         let inquiry = Inquiry::of_lookup(&view.request.scope);
         let mut unknown = inquiry.doubtful_places(&self.cluster, empty.clone()).await;
         empty.retain(|place| !unknown.contains(place));

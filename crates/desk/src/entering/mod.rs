@@ -182,7 +182,8 @@ impl Desk {
             });
         }
         let sent = Box::pin(self.send_request(&entry, entered)).await?;
-        let (submission, view) = (&sent.submission, &sent.submission.view);
+        let submission = &sent.submission;
+        let view = &sent.submission.view;
         let mut warnings = warning_lines(&submission.warnings)?;
         warnings.extend(self.note_clerk(&entry, &sent).await?);
         let places = EntryPlaces::new(
@@ -332,7 +333,8 @@ impl Desk {
         if is_sealed {
             entered.request.entered_by = caller.id.clone();
         } else if let Some((clerk, id)) = named_clerk.zip(place.arrival) {
-            let (role, object) = (AccessRole::Program.as_str(), format!("{id}/{clerk}"));
+            let role = AccessRole::Program.as_str();
+            let object = format!("{id}/{clerk}");
             let access = Access::new(caller.id.as_str(), role, "name-clerk", &object);
             self.record_access(access).await?;
         }
@@ -364,11 +366,10 @@ impl Desk {
                 case: &attributed(&own.request.reference, &caller.id),
             }),
         };
-        let (document, scope) = (own.document.digest(), own.request.scope.clone());
-        let (accounts, order) = (
-            own.document.accounts.clone(),
-            own.ticket.as_ref().map(|ticket| ticket.order),
-        );
+        let document = own.document.digest();
+        let scope = own.request.scope.clone();
+        let accounts = own.document.accounts.clone();
+        let order = own.ticket.as_ref().map(|ticket| ticket.order);
         let submitted = submit(&self.cluster, own.with_reach(policies), options).await;
         let submission = submitted.map_err(submission_problem)?;
         Ok(Sent {
@@ -413,7 +414,8 @@ impl Desk {
 
     /// Returns the warnings about an order that has been entered before.
     fn repetition_warnings(&self, entry: &Checked<'_>, sent: &Sent) -> Vec<WarningLine> {
-        let (ask, view) = (entry.call.ask, &sent.submission.view);
+        let ask = entry.call.ask;
+        let view = &sent.submission.view;
         let mut warnings = Vec::new();
         for warning in &sent.submission.warnings {
             if let Warning::BeforeRestore(since) = warning {
@@ -453,7 +455,8 @@ impl Desk {
             },
             view,
         ) = (entry.call, &sent.submission.view);
-        let (request, arrival) = ((place.jurisdiction, view.id), place.arrival);
+        let request = (place.jurisdiction, view.id);
+        let arrival = place.arrival;
         let is_empty = view.selection.count == 0;
         // An entry that is interrupted during its look-ups must not leave a final denial.
         if arrival.is_none() && (is_empty || entry.is_search) {
@@ -492,7 +495,8 @@ impl Desk {
         // Only the console needs a list of the requests that still await a reply. A case management
         // system keeps its own.
         let is_due = self.config.console.is_some();
-        let (view, order) = (view.clone(), Order::parse(&ask.package.order).ok());
+        let view = view.clone();
+        let order = Order::parse(&ask.package.order).ok();
         self.in_inbox(move |inbox| {
             inbox.note_request(&view, order.as_ref(), arrival, is_due, clock::now())
         })

@@ -50,7 +50,8 @@ pub(super) fn report_damage(data: &Path, name: &str, left: &[u8]) -> io::Result<
 pub(super) fn faults(data: &Path) -> Vec<String> {
     let fault = |path: &PathBuf| {
         let is_report = path.extension()?.to_str()?.starts_with(DAMAGED);
-        let (name, report) = (path.file_stem()?.display(), path.display());
+        let name = path.file_stem()?.display();
+        let report = path.display();
         is_report.then(|| {
             format!(
                 "its `{name}` was damaged or partly lost: see docs/operators/desk-backup.md, then \

@@ -243,7 +243,8 @@ async fn read_answered(
     arrival: &Case,
     requests: &[RequestId],
 ) -> Result<(Vec<(RequestKey, bool)>, Vec<RequestView>), Problem> {
-    let (mut completes, mut answered) = (Vec::new(), Vec::new());
+    let mut completes = Vec::new();
+    let mut answered = Vec::new();
     for entry in arrival
         .entries
         .iter()
@@ -278,10 +279,8 @@ fn cover_text(
         (MailKind::AnswerWithPassphrase, _) => text::WITH_PASSPHRASE,
         (MailKind::Letter | MailKind::Acknowledgement, _) => text::LETTER,
     });
-    let (label, sender) = (
-        language.of(text::REFERENCE),
-        desk.config.letterhead.join("\n"),
-    );
+    let label = language.of(text::REFERENCE);
+    let sender = desk.config.letterhead.join("\n");
     format!("{label} {reference}\n\n{sentence}\n\n{sender}")
 }
 

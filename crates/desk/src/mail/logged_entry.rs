@@ -93,7 +93,8 @@ mod tests {
         let sample = include_str!("../../../../config/register.toml");
         let register = Register::parse(sample).expect("the sample");
         let own = register.authorities().next().expect("an entry");
-        let (mut moved, mut other) = (own.clone(), own.clone());
+        let mut moved = own.clone();
+        let mut other = own.clone();
         moved.callback_contact += ", somebody@elsewhere.example";
         other.name = name("another-court");
         let logged = |entry: &AuthorityEntry| RegisteredAuthority {

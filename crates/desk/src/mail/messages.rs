@@ -110,7 +110,8 @@ pub(super) fn check_reach(
 }
 
 pub(crate) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<Conversation, Problem> {
-    let (id, reach) = (asked.arrival, desk.reach(&desk.caller, Post::Clerk)?);
+    let id = asked.arrival;
+    let reach = desk.reach(&desk.caller, Post::Clerk)?;
     desk.inbox
         .look(|cases| cases.conversation(id, |case| covers(&reach, case)))
         .ok_or_else(no_such_arrival)

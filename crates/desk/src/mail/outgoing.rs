@@ -37,7 +37,8 @@ impl Mailroom {
     /// Adds a clerk's e-mail to an arrival, unless it must not be sent.
     pub(super) fn post(&self, arrival: Digest, dispatch: Dispatch, file: &[u8]) -> io::Result<()> {
         let _state = lock(&self.state);
-        let (id, now) = (dispatch.mail.id, dispatch.mail.at);
+        let id = dispatch.mail.id;
+        let now = dispatch.mail.at;
         // A repeated form is refused, and must not replace the attachment of the first.
         let is_new = self.find_dispatch(|it| it.mail.id == id).is_none();
         if is_new {
@@ -106,7 +107,8 @@ impl Mailroom {
         else {
             return Ok(announcement.cloned());
         };
-        let (id, to) = (mail.id, mail.to.clone());
+        let id = mail.id;
+        let to = mail.to.clone();
         let attachment = match mail.kind.file_name() {
             None => None,
             Some(name) => match self.inbox.read(*arrival, &id.to_string()) {

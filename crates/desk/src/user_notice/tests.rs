@@ -278,7 +278,8 @@ impl History {
 
     /// Lets the desk read the vaults, and compares the task with the model's.
     fn refresh(&mut self, is_hourly: bool) -> Users {
-        let (model, key) = (&mut self.model, key());
+        let model = &mut self.model;
+        let key = key();
         let now = time(model.today);
         let parts: Vec<_> = model
             .requests
@@ -306,7 +307,8 @@ impl History {
         let now = time(self.model.today);
         let clerk = CLERKS[self.dice.roll(2)];
         let chosen = self.dice.roll(self.model.requests.len());
-        let (model, arrival) = (&mut self.model, &mut self.arrival);
+        let model = &mut self.model;
+        let arrival = &mut self.arrival;
         match self.dice.roll(32) {
             // Without limits on requests and extensions, few cases would ever end.
             0 if model.requests.len() < 3 => self.enter(),
@@ -404,7 +406,9 @@ impl History {
 
 #[test]
 fn random_histories_agree_with_the_model() {
-    let (mut offered, mut stopped, mut deleted) = (0, 0, 0);
+    let mut offered = 0;
+    let mut stopped = 0;
+    let mut deleted = 0;
     for seed in 0..400_u32 {
         let mut history = History {
             model: Model::default(),
@@ -553,7 +557,8 @@ fn an_extension_stops_the_notices_of_the_cases_other_arrivals() -> std::io::Resu
         let order = json!({"authority": authority, "reference": reference}).to_string();
         let id = inbox.add(String::new(), time(0), &[order.clone().into_bytes()])?;
         let id = id.expect("room");
-        let (key, findings) = (key(), Findings::new(&[answered()], time(1)));
+        let key = key();
+        let findings = Findings::new(&[answered()], time(1));
         let users = Users::new(&[answered()], |_| Some(&key));
         for change in [
             entry(ids.len(), order),

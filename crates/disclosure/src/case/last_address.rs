@@ -83,7 +83,8 @@ impl LastAddresses {
         let Some(cutoff) = ordered else {
             return Ok(());
         };
-        let (follower, earlier) = (sources.follower, sources.earlier);
+        let follower = sources.follower;
+        let earlier = sources.earlier;
         let Some(entries) = earlier.entries_of_order(follower, place, request, order.issued_at)
         else {
             return Ok(());

@@ -83,7 +83,8 @@ impl CaseAssembly<'_> {
             .flat_map(|history| history.decisions())
             .filter(|logged| logged.place.index < index)
             .filter_map(|logged| {
-                let (approval, said) = (&logged.approval, &logged.approval.statement);
+                let approval = &logged.approval;
+                let said = &logged.approval.statement;
                 let roster = trust.roster();
                 roster.reviewer(said.role, said.slot, &approval.reviewer)?;
                 approval.verify_in(trust.origin()).ok()?;

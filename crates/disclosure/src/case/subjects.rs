@@ -551,10 +551,8 @@ fn check_keys(
     pseudonyms: &PseudonymKey,
     named_subjects: &BTreeSet<SubjectPseudonym>,
 ) -> Result<(), SubjectRefusal> {
-    let (needed, got) = (
-        pseudonyms.needed_for(&request.scope),
-        request.pseudonym_keys(),
-    );
+    let needed = pseudonyms.needed_for(&request.scope);
+    let got = request.pseudonym_keys();
     if request.purpose != Purpose::Search && needed != got {
         return Err(SubjectRefusal::Keys { needed, got });
     }

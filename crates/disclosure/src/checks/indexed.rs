@@ -319,7 +319,8 @@ impl IndexVerifier {
 
     fn check_all_proven(&self) -> Result<(), IndexRefusal> {
         self.unproven.first().map_or(Ok(()), |(index, _, record)| {
-            let (kid, minute) = (index.kid, record.minute);
+            let kid = index.kid;
+            let minute = record.minute;
             Err(IndexRefusal::Omitted { kid, minute })
         })
     }

@@ -401,7 +401,8 @@ pub(crate) fn evaluate_both(
     let custody = facts.request.jurisdiction;
     let forum = facts.request.forum;
     let copy = |state| policies.get(state).ok_or(PolicyRefusal::NoCopy(state));
-    let (ours, theirs) = (copy(custody)?, copy(forum)?);
+    let ours = copy(custody)?;
+    let theirs = copy(forum)?;
     let mut evaluations = vec![(custody, evaluate_beside(ours, theirs, facts))];
     if forum != custody {
         evaluations.push((forum, evaluate_beside(theirs, ours, facts)));

@@ -564,7 +564,8 @@ fn an_order_without_a_period_covers_only_the_current_number() {
 /// authority's suspension.
 #[test]
 fn continued_log_keeps_officer_budgets_and_suspensions() {
-    let (authority, digest) = (name("parquet-paris"), Digest([1; 32]));
+    let authority = name("parquet-paris");
+    let digest = Digest([1; 32]);
     let mut story = Story::new();
     story.world.trust.budget.orders.requests_per_officer_day = 1;
     story

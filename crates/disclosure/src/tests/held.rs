@@ -652,7 +652,8 @@ fn a_hold_keeps_earlier_numbers_of_one_minute_only() {
 
         // A retracted number replaces none, and still gets a capsule.
         let later = agreed(&world, |it| it.filter.from = Minute(NOON.minute().0 - 5000));
-        let (trust, pages) = (&world.trust, &listed.pages);
+        let trust = &world.trust;
+        let pages = &listed.pages;
         let signed = SignedRetractions::verify(vec![later], trust);
         let both = HeldRecords::verify_after_retractions(
             &logged,

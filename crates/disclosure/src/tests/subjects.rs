@@ -177,7 +177,8 @@ fn documents_of_others_are_refused() {
 #[test]
 fn only_a_uuid_may_also_be_asked_for_in_its_other_case() {
     let lower = "f81d4fae-7dec-11d0-a765-00a0c91e6bf6";
-    let (upper, mixed) = (lower.to_uppercase(), lower.replace('f', "F"));
+    let upper = lower.to_uppercase();
+    let mixed = lower.replace('f', "F");
     let mut world = World::without_records();
     let order = document(&["ada", lower]);
     let member_seat = all_seats(&world)[0];
@@ -198,8 +199,10 @@ fn only_a_uuid_may_also_be_asked_for_in_its_other_case() {
 #[test]
 fn the_letter_cases_of_a_uuid_count_as_one_subject() {
     let lower = "f81d4fae-7dec-11d0-a765-00a0c91e6bf6";
-    let (upper, mixed) = (lower.to_uppercase(), lower.replace('f', "F"));
-    let (upper, mixed) = (upper.as_str(), mixed.as_str());
+    let upper = lower.to_uppercase();
+    let mixed = lower.replace('f', "F");
+    let upper = upper.as_str();
+    let mixed = mixed.as_str();
     let mut world = World::without_records();
     let member_seat = all_seats(&world)[0];
     for (named, asked, repeated) in [
@@ -225,7 +228,8 @@ fn a_request_must_cover_exactly_the_keys_that_its_window_needs() {
     let member_seat = seat(Role::LegalReview, 2);
     let sealed = seal(&mut world, &order.to_bytes(), order.digest(), member_seat);
     let old = request(&world, &["dissident-7", "suspect-1"], order.digest());
-    let (start, end) = (old.scope[0].from, old.scope[0].to);
+    let start = old.scope[0].from;
+    let end = old.scope[0].to;
     let check = |own: &PseudonymKey, request: &DisclosureRequest| {
         let keys = &world.member(member_seat).keys;
         SubjectsConfirmed::verify(keys, &world.trust, own, request, &sealed).err()

@@ -55,7 +55,8 @@ impl<Record> Events<Record> {
         validate: impl Fn(&RecordText<'_>) -> Result<Record, FieldError>,
     ) -> Result<Self, TooMany> {
         let mut records = Vec::with_capacity(body.len() / USUAL_RECORD_BYTES);
-        let (mut endings, mut deletions) = (Vec::new(), Vec::new());
+        let mut endings = Vec::new();
+        let mut deletions = Vec::new();
         let is_broken = LazyCell::new(|| has_invalid_json(body));
         let check_removal = |field: &str, text: &[u8]| {
             if *is_broken && !is_whole_line(body, text) {
@@ -87,7 +88,8 @@ impl<Record> Events<Record> {
             }
             Ok(())
         };
-        let (mut invalid, mut place) = (Outcomes::default(), 0);
+        let mut invalid = Outcomes::default();
+        let mut place = 0;
         let mut invalid_changes = Tally::default();
         split(body, INGEST_RECORDS, |piece| {
             let text = piece.text;
@@ -161,7 +163,8 @@ mod tests {
             let body = format!("{line}\n").repeat(50_000);
             let mut events = None;
             let memory = allocation_counter::measure(|| events = Some(parse(&body, true)));
-            let (peak, limit) = (memory.bytes_max, body.len() as u64);
+            let peak = memory.bytes_max;
+            let limit = body.len() as u64;
             assert!(peak <= limit, "{line}: {peak} bytes for a body of {limit}");
             let reply = events.expect("a result").invalid.into_reply();
             assert_eq!((reply.refused, reply.refusals.len()), (50_000, 100));

@@ -97,7 +97,8 @@ async fn ingest(
         return Err(refuse(status, "content-type", "unsupported", reason));
     }
     let records = body.len() / USUAL_RECORD_BYTES;
-    let (reader, sender) = (edge.clone(), caller.clone());
+    let reader = edge.clone();
+    let sender = caller.clone();
     let parse = move || read_events(&reader, &sender.id, &body);
     let events = compute(records, parse).await?.map_err(|_| {
         let reason = format!("a call can have at most {INGEST_RECORDS} records");

@@ -79,7 +79,8 @@ fn sealer() -> anyhow::Result<Sealer> {
         let members = threshold.slots().map(member).collect();
         Committee { threshold, members }
     };
-    let (now, day) = (clock::now(), Duration::from_secs(86_400));
+    let now = clock::now();
+    let day = Duration::from_secs(86_400);
     let period = Period {
         not_before: now,
         not_after: now.plus(day),
@@ -168,8 +169,10 @@ fn seal(sealer: &mut Sealer, call: &PreparedCall) -> Vec<u8> {
 #[test]
 fn a_record_costs_at_most_three_allocations_on_both_routes() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
-    let (edge, mut sealer) = (sample_edge(folder.path())?, sealer()?);
-    let (backend, body) = (name("backend-1"), production_body());
+    let edge = sample_edge(folder.path())?;
+    let mut sealer = sealer()?;
+    let backend = name("backend-1");
+    let body = production_body();
     // The first phone number compiles its country's numbering plan.
     edge.validate_batch(&backend, body.as_bytes())?;
     for is_ingested in [false, true] {
@@ -205,9 +208,11 @@ fn every_record_of_a_call_gets_its_own_values() -> anyhow::Result<()> {
     let edge = sample_edge(folder.path())?;
     let body = production_body().replace(r#"7","residence":"FR""#, r#"7","residence":"XX""#);
     let validate = || edge.validate_batch(&name("backend-1"), body.as_bytes());
-    let (call, given) = (prepare(&edge, validate()?), validate()?);
+    let call = prepare(&edge, validate()?);
+    let given = validate()?;
     assert_eq!(call.records.len(), RECORDS / 10 * 9);
-    let (key, record_key) = (&edge.custodies[&france()].pseudonym_key, &edge.record_key);
+    let key = &edge.custodies[&france()].pseudonym_key;
+    let record_key = &edge.record_key;
     for (place, prepared) in call.places.iter().zip(&call.records) {
         let record = &given[*place].as_ref().map_err(Clone::clone)?.record;
         let id = record_key.id_of(record);
@@ -296,7 +301,8 @@ fn a_shippers_values_get_different_ids_in_whichever_batches_they_are() -> anyhow
     };
     let body = Vec::from_iter((0..2 * RECORDS).map(line)).join("\n");
     let events = read_events(&edge, &name("shipper"), body.as_bytes()).expect("few enough");
-    let (mut ids, mut usual_ids) = (BTreeSet::new(), BTreeSet::new());
+    let mut ids = BTreeSet::new();
+    let mut usual_ids = BTreeSet::new();
     for (_, valid) in events.records {
         let (id, tag) = edge.record_key.identify_as("a", &valid.record.plaintext);
         let call = prepare(&edge, vec![Ok(valid)]);
@@ -376,7 +382,8 @@ fn a_single_jurisdiction_keeps_a_foreign_number_that_has_no_residence() -> anyho
     let folder = tempfile::tempdir()?;
     let mut edge = sample_edge(folder.path())?;
     let custody = |edge: &Edge, residence: &str| {
-        let (number, at) = (r#""number":"+442079460001""#, "1700000000");
+        let number = r#""number":"+442079460001""#;
+        let at = "1700000000";
         let record = format!(
             r#"{{"records":[{{"account":"a",{residence}"phone":{{{number},"confirmed_at":{at}}}}}]}}"#
         );
@@ -417,7 +424,8 @@ fn stored_in_clear(edge: &Edge, id: &str, value: &str) -> anyhow::Result<impl Pa
     };
     let body = format!(r#"{{"records":[{{"id":"{id}","account":"{ACCOUNT}",{content}}}]}}"#);
     let validate = || edge.validate_batch(&name("backend-1"), body.as_bytes());
-    let (call, refused) = (prepare(edge, validate()?), validate()?.remove(0)?);
+    let call = prepare(edge, validate()?);
+    let refused = validate()?.remove(0)?;
     let if_too_old = edge.confirmations_for_places(&refused.record, refused.is_concealed, None);
     assert_eq!(if_too_old.is_empty(), !value.starts_with('+'));
     let mut row = SealedBlock::from_wire(&seal(&mut sealer()?, &call))?
@@ -489,7 +497,8 @@ fn a_row_is_concealed_and_its_id_depends_on_its_account_and_time() -> anyhow::Re
         let confirmations = serde_json::to_string(&call.confirmations)?;
         anyhow::Ok((prepared.record.record, confirmations))
     };
-    let (real, since) = ("+33612345671", "2026-01-02T03:04:05Z");
+    let real = "+33612345671";
+    let since = "2026-01-02T03:04:05Z";
     let first = stored(ACCOUNT, real, since)?;
     assert_eq!(first, stored(ACCOUNT, "+33798765432", since)?);
     assert_eq!(first, stored(ACCOUNT, real, "2026-01-02T04:04:05+01:00")?);
@@ -546,7 +555,8 @@ fn an_edges_keys_cannot_tell_concealed_numbers_apart() -> anyhow::Result<()> {
     const ID: &str = "0e3f5a1c-9d2b-4c6e-8f70-123456789abc";
     let folder = tempfile::tempdir()?;
     let mut edge = sample_edge(folder.path())?;
-    let (real, guess) = ("+33612345671", "+33798765432");
+    let real = "+33612345671";
+    let guess = "+33798765432";
     for is_concealed in [false, true] {
         edge.config.conceal_numbers = is_concealed;
         let is_same = stored_in_clear(&edge, ID, real)? == stored_in_clear(&edge, ID, guess)?;

@@ -324,7 +324,8 @@ impl KeyCertificate {
         let body = &self.body;
         let mut absent: Vec<(Role, Slot)> = Vec::new();
         for ((role, member), signed) in body.members().zip(&self.signatures) {
-            let (slot, signature) = (member.slot, &signed.signature);
+            let slot = member.slot;
+            let signature = &signed.signature;
             let fill = |e: &mut Encoder| {
                 e.bytes(&id.0);
             };

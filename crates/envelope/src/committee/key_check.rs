@@ -40,7 +40,8 @@ pub struct CertificateKeys {
 impl CertificateKeys {
     /// Describes a certificate's periods, which must be given in their order.
     pub fn new(certificate: CertificateId, periods: impl IntoIterator<Item = Holding>) -> Self {
-        let (mut held, mut lost) = (0, 0);
+        let mut held = 0;
+        let mut lost = 0;
         for (index, holding) in (0..u64::BITS).zip(periods) {
             held |= u64::from(holding == Holding::Held) << index;
             lost |= u64::from(holding == Holding::Lost) << index;

@@ -55,7 +55,8 @@ impl Residency {
 impl fmt::Display for Residency {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let regions: Vec<&str> = self.regions.iter().map(Name::as_str).collect();
-        let (regions, replicas) = (regions.join(", "), self.replicas);
+        let regions = regions.join(", ");
+        let replicas = self.replicas;
         let retired = if self.is_retired { "; retired" } else { "" };
         write!(formatter, "regions {regions}; replicas {replicas}{retired}")
     }

@@ -276,7 +276,8 @@ mod tests {
             let slot = usize::from(rank.slot());
             assert_eq!(seconds[slot], second);
             for other in 0..64 {
-                let (low, high) = (slot.min(other), slot.max(other));
+                let low = slot.min(other);
+                let high = slot.max(other);
                 let expected = low != high && high < SECONDS && {
                     let pair = high * (high - 1) / 2 + low;
                     let pad = (pads[pair / 8] >> (pair % 8)) & 1 == 1;
@@ -310,7 +311,8 @@ mod tests {
     #[test]
     fn ranks_of_near_and_distant_seconds_look_alike() {
         let averages = |second: u64| {
-            let (mut slots, mut bits) = (0.0, 0.0);
+            let mut slots = 0.0;
+            let mut bits = 0.0;
             for seed in 0..400 {
                 let pair = ranks(seed, &[0, second * MICROS_PER_SECOND]);
                 slots += f64::from(pair[0].slot().abs_diff(pair[1].slot()));
@@ -319,7 +321,8 @@ mod tests {
             }
             (slots / 400.0, bits / 400.0)
         };
-        let (near, distant) = (averages(1), averages(59));
+        let near = averages(1);
+        let distant = averages(59);
         assert!((near.0 - distant.0).abs() < 4.0, "{near:?} {distant:?}");
         assert!((near.1 - distant.1).abs() < 1.5, "{near:?} {distant:?}");
     }

@@ -69,9 +69,11 @@ fn sign((key, secret): &Known, (commitment, nonce): &Known, message: &[u8]) -> [
 
 #[test]
 fn both_verifiers_agree_on_points_of_small_and_mixed_order() {
-    let (keys, commitments) = (points(3), points(5));
+    let keys = points(3);
+    let commitments = points(5);
     assert_eq!(keys.len(), 8 + 14);
-    let (mut accepted, mut refused_as_small) = (0, 0);
+    let mut accepted = 0;
+    let mut refused_as_small = 0;
     for key in &keys {
         for commitment in &commitments {
             for message in (0..8).map(|number| [number; 32]) {
@@ -96,7 +98,8 @@ fn both_verifiers_refuse_unreduced_scalars_and_changed_bits() {
         let scalar = Scalar::from_bytes_mod_order([seed; 32]);
         (EdwardsPoint::mul_base(&scalar).compress().0, scalar)
     };
-    let (key, message) = (known(3), [1; 32]);
+    let key = known(3);
+    let message = [1; 32];
     let valid = sign(&key, &known(5), &message);
     assert!(both_accept(&key.0, &message, &valid));
 
@@ -111,7 +114,8 @@ fn both_verifiers_refuse_unreduced_scalars_and_changed_bits() {
         assert!(!both_accept(&key.0, &message, &signature));
     }
     for bit in 0..512 {
-        let (mut signature, mut other_key) = (valid, key.0);
+        let mut signature = valid;
+        let mut other_key = key.0;
         signature[bit / 8] ^= 1 << (bit % 8);
         other_key[bit / 8 % 32] ^= 1 << (bit % 8);
         assert!(!both_accept(&key.0, &message, &signature));

@@ -365,7 +365,8 @@ fn assertion_with_impossible_lengths_is_refused() {
 /// reserved domain `.example`.
 #[test]
 fn a_development_passkey_decides_nothing_elsewhere() {
-    let (rp_id, origin) = ("localhost", "http://localhost:7404");
+    let rp_id = "localhost";
+    let origin = "http://localhost:7404";
     let answer = Answer {
         rp_id,
         origin,

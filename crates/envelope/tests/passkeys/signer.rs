@@ -178,7 +178,8 @@ pub fn wrong_signatures(challenge: Digest) -> Vec<(&'static str, DecisionSignatu
     wrong.push(("page", by_passkey(answer.sign(elsewhere))));
 
     // The same signature is presented with a different passkey for the same page.
-    let (rp_id, origin) = ("decide.example.org", "https://decide.example.org");
+    let rp_id = "decide.example.org";
+    let origin = "https://decide.example.org";
     let mut point: [u8; 65] = parse_hex(PUBLIC).unwrap();
     point[64] ^= 1;
     let number: [u8; 32] = point[1..33].try_into().unwrap();

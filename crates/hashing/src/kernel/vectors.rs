@@ -144,7 +144,8 @@ fn transpose(rows: &[__m256i; 8]) -> [__m256i; 8] {
     }
     let mut columns = quarters;
     for index in 0..4 {
-        let (upper, lower) = (quarters[index], quarters[index + 4]);
+        let upper = quarters[index];
+        let lower = quarters[index + 4];
         columns[index] = _mm256_permute2x128_si256::<0x20>(upper, lower);
         columns[index + 4] = _mm256_permute2x128_si256::<0x31>(upper, lower);
     }
@@ -157,7 +158,8 @@ fn transpose(rows: &[__m256i; 8]) -> [__m256i; 8] {
 #[target_feature(enable = "avx2")]
 fn load_big_endian(bytes: &[u8; 32]) -> __m256i {
     let part = |index: usize| i64::from_le_bytes(bytes.as_chunks().0[index]);
-    let (low, high) = (0x0405_0607_0001_0203, 0x0c0d_0e0f_0809_0a0b);
+    let low = 0x0405_0607_0001_0203;
+    let high = 0x0c0d_0e0f_0809_0a0b;
     _mm256_shuffle_epi8(
         _mm256_setr_epi64x(part(0), part(1), part(2), part(3)),
         _mm256_setr_epi64x(low, high, low, high),

@@ -104,7 +104,8 @@ impl World {
     }
 
     fn rotate_keys(&mut self) {
-        let (number, size) = (self.certificates.len(), self.machines.len());
+        let number = self.certificates.len();
+        let size = self.machines.len();
         self.certificates
             .push(Threshold::new(self.needed, size as u8).unwrap());
         for period in (0..PERIODS).map(|index| (number, index)) {
@@ -159,7 +160,8 @@ impl World {
             9..=11 if !self.records.is_empty() => drop(self.records.remove(0)),
             _ => {
                 let index = self.random.below(PERIODS.into()) as u16;
-                let (period, plain) = ((self.certificates.len() - 1, index), self.random.next());
+                let period = (self.certificates.len() - 1, index);
+                let plain = self.random.next();
                 let masked = plain ^ self.masks[&period];
                 self.records.push(Record {
                     period,

@@ -48,7 +48,8 @@ impl Bitmap {
             let stretched = length.checked_mul(factor)?;
             (1..=MAX_SIDE).contains(&stretched).then_some(stretched)
         };
-        let (across, down) = (side(stored.0, stretch.0)?, side(stored.1, stretch.1)?);
+        let across = side(stored.0, stretch.0)?;
+        let down = side(stored.1, stretch.1)?;
         let orientation = directory
             .number(Tag::Orientation)
             .filter(|orientation| (1..=8).contains(orientation))

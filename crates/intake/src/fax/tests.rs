@@ -107,7 +107,8 @@ fn describe(page: &FaxPage) -> String {
     let Some(png) = page.picture() else {
         return "unreadable".to_owned();
     };
-    let (width, zero) = (usize::from(png[19]), png[41]);
+    let width = usize::from(png[19]);
+    let zero = png[41];
     let mut bytes = Vec::new();
     let mut decoder = ZlibDecoder::new(&png[59..]);
     decoder.read_to_end(&mut bytes).expect("compressed rows");

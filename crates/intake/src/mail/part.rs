@@ -238,7 +238,8 @@ fn uudecode(body: &[u8]) -> Option<Vec<u8>> {
             return None;
         }
         bytes.extend((0..length).map(|index| {
-            let (at, shift) = (1 + index / 3 * 4 + index % 3, 2 + index % 3 * 2);
+            let at = 1 + index / 3 * 4 + index % 3;
+            let shift = 2 + index % 3 * 2;
             (digit(at) << shift) | (digit(at + 1) >> (6 - shift))
         }));
     }

@@ -113,7 +113,8 @@ impl Approver {
         let begun = Instant::now();
         let is_locked = self.reopen_wrapping().is_err();
         let state = self.disk_check.lock();
-        let (expected, collected) = (state.expected.clone(), state.collected.clone());
+        let expected = state.expected.clone();
+        let collected = state.collected.clone();
         drop(state);
         let found = expected.into_iter().map(|(jurisdiction, (places, log))| {
             let disk = Disk {
@@ -163,7 +164,8 @@ impl Disk<'_> {
         periods: u16,
         place: Place,
     ) -> CertificateKeys {
-        let (keystore, jurisdiction) = (self.keystore, self.jurisdiction);
+        let keystore = self.keystore;
+        let jurisdiction = self.jurisdiction;
         let plain = read(
             &keystore
                 .data

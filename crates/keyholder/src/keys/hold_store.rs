@@ -215,7 +215,8 @@ impl Keystore {
                 _ => &*name,
             };
             let place = stem.split_once('.').and_then(|(hold, kid)| {
-                let (hold, kid): (Digest, Digest) = (hold.parse().ok()?, kid.parse().ok()?);
+                let hold: Digest = hold.parse().ok()?;
+                let kid: Digest = kid.parse().ok()?;
                 Some((HoldId(hold.0), KeyId(kid.0)))
             });
             stored.extend(place);

@@ -293,7 +293,8 @@ impl Releases {
         if !request.has_extensions() {
             return Ok(None);
         }
-        let (shard, id) = (self.member.shard, request.id());
+        let shard = self.member.shard;
+        let id = request.id();
         let shown = link.call(calls::READ_EXTENSIONS, &(shard, id)).await?;
         if let Err(error) = RequestProperties::verify(request, shown.as_ref()) {
             tracing::warn!(%shard, request = %id, %error, "a release waits");

@@ -167,7 +167,8 @@ impl Releases {
         let trust = self.member.trust.clone();
         AbortOnDropHandle::new(tokio::spawn(async move {
             let voters = &*voters;
-            let (approver, trust) = (&*approver, &trust);
+            let approver = &*approver;
+            let trust = &trust;
             let comparisons =
                 answers
                     .into_iter()

@@ -22,7 +22,8 @@ impl Releases {
         connection: &LeaderConnection<'_>,
         certificates: &Certificates,
     ) {
-        let (log, member) = (connection.log(), &self.member);
+        let log = connection.log();
+        let member = &self.member;
         let is_misdated = connection.cosigned().is_some_and(|signed| {
             CommitteesCheckpoint::is_misdated(signed, &member.trust, clock::now())
         });

@@ -38,7 +38,8 @@ impl ReviewService {
         let Some(view) = page.holds.last().filter(|view| view.order.id() == hold) else {
             return Err(Fault::Refused(Refusal::NotFound(format!("hold {hold}"))));
         };
-        let (scope, keys) = (&view.order.scope, view.order.pseudonym_keys());
+        let scope = &view.order.scope;
+        let keys = view.order.pseudonym_keys();
         let key = self.approver.pseudonyms.get(&jurisdiction);
         // The page divides the hold's pseudonyms by its number of keys, so that number must be true.
         if keys > 1 && !key.is_some_and(|key| is_whole(key, keys, scope)) {
@@ -86,7 +87,8 @@ mod tests {
 
     #[test]
     fn the_lookup_for_a_hold_does_not_log_its_basis() {
-        let (key, basis) = (PseudonymKey::new(1, [1; 32]), "StPO 100g (1 Js 47/26)");
+        let key = PseudonymKey::new(1, [1; 32]);
+        let basis = "StPO 100g (1 Js 47/26)";
         let hash = bailiwick_calls::case_hash::CaseHash::new(&key, basis).hash;
         let logged = logged_basis(Some(&key), basis, "anna");
         assert_eq!(logged, format!("{hash} [by anna]"));

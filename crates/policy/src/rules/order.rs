@@ -99,7 +99,8 @@ fn is_invented(account: impl AsRef<str>) -> bool {
 /// with its entry, so the log must have that entry too.
 fn admission_fault(context: &Context<'_>) -> Option<(Code, Reason)> {
     let request = context.facts.request;
-    let (asked, reach) = (&request.authority, context.policy.reach());
+    let asked = &request.authority;
+    let reach = context.policy.reach();
     let entry = context.facts.case.and_then(|case| case.authority.as_ref());
     let reason = match entry {
         Some(entry) if reach.admits(asked, request.forum, entry.kind) => {

@@ -69,7 +69,8 @@ fn an_unlisted_authority_needs_its_state_its_kind_and_a_logged_entry() {
 fn a_drill_cannot_ask_about_a_real_user() {
     let mut world = World::new();
     world.policy = european("\"polizei-berlin\"]", "\"polizei-berlin\", \"drill\"]");
-    let (court, usual) = ("amtsgericht-berlin", world.case.order.instrument.clone());
+    let court = "amtsgericht-berlin";
+    let usual = world.case.order.instrument.clone();
     let longer = format!("{INVENTED}0");
     let [upper, word] = ["F", "g"].map(|letter| INVENTED.replace('f', letter));
     for (authority, instrument, subjects, passes) in [

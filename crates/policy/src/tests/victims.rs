@@ -44,8 +44,10 @@ fn french_policies() -> [Policy; 3] {
 fn only_a_cleared_emergency_that_both_policies_allow_does_without_an_offence() {
     let german = [european(OFF, ON), shipped("EU")];
     let french = french_policies();
-    let (mut world, offence) = (missing_child(), World::new().case.order.offence);
-    let (panel, decisions) = (world.case.panel.clone(), world.decisions.clone());
+    let mut world = missing_child();
+    let offence = World::new().case.order.offence;
+    let panel = world.case.panel.clone();
+    let decisions = world.decisions.clone();
     for (role, bits) in SubjectRole::ALL
         .iter()
         .flat_map(|role| (0..512_usize).map(move |bits| (*role, bits)))

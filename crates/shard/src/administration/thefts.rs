@@ -48,7 +48,8 @@ pub fn declared(store: &dyn ReadStore) -> Result<Vec<DeclaredTheft>, StoreError>
 
 /// Records and logs an operator's declaration. It takes effect if another operator has made the same.
 pub(crate) fn declare(machine: &mut Machine<'_>, theft: Theft) -> Result<Outcome, Stop> {
-    let (by, at) = (machine.by.clone(), machine.stamp);
+    let by = machine.by.clone();
+    let at = machine.stamp;
     if theft.since > at {
         return Err(Rejection::Malformed.into());
     }

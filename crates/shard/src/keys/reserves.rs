@@ -16,7 +16,8 @@ use crate::state::tables::{RESERVES, member_key};
 
 /// Replaces the reserve of a member of the newest certificate.
 pub(crate) fn replace(machine: &mut Machine<'_>, reserve: &KeyReserve) -> Result<Outcome, Stop> {
-    let (role, slot) = (reserve.role, reserve.member.slot);
+    let role = reserve.role;
+    let slot = reserve.member.slot;
     let newest = machine.state.certificates;
     let is_member = member(machine.reader(), newest, role, slot, machine.stamp)?
         .is_some_and(|seated| seated.identity == reserve.member.identity);

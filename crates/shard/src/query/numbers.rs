@@ -65,7 +65,8 @@ pub fn number_links(
         return Ok(found);
     }
     let asked = &records[..records.len().min(PAGE)];
-    let (periods, last) = (number_periods(store)?, request.not_after.minute());
+    let periods = number_periods(store)?;
+    let last = request.not_after.minute();
     let subjects: BTreeSet<SubjectPseudonym> = request
         .scope
         .iter()

@@ -195,7 +195,8 @@ pub fn blocks_root(
     if size > log_size(store)? {
         return Ok(None);
     }
-    let (mut end, mut later) = (0, size);
+    let mut end = 0;
+    let mut later = size;
     while end < later {
         let middle = end + (later - end) / 2;
         let logged = leaf(store, middle)?.ok_or_else(|| corrupt(LEAVES))?;

@@ -291,7 +291,8 @@ fn store_records(
         })
         .collect();
     let late = choose_late(machine, &late)?;
-    let (mut new_records, mut new_phones) = (0, 0);
+    let mut new_records = 0;
+    let mut new_phones = 0;
     let mut duplicates = Vec::new();
     let mut lookups = known.look_up(machine.reader(), &block.records)?;
     for (index, record) in (0_u16..).zip(&block.records) {

@@ -148,7 +148,8 @@ pub(crate) fn await_numbers(
         let after = awaited(machine.reader(), subject)?
             .filter(|row| Some(row.until) == previous)
             .map_or(previous, |row| row.after);
-        let (key, row) = (tombstones::key(subject), AwaitedRow { after, until });
+        let key = tombstones::key(subject);
+        let row = AwaitedRow { after, until };
         write(machine.store, AWAITED_NUMBERS, &key, &row)?;
     }
     Ok(())

@@ -104,7 +104,8 @@ pub(crate) fn place(
     source: Source<'_>,
 ) -> Result<(), StoreError> {
     let known = read(machine.reader(), subject)?;
-    let (at, last) = (last, extend(known, last));
+    let at = last;
+    let last = extend(known, last);
     if let Source::Edge(backend) = source
         && known == Some(last)
     {

@@ -74,7 +74,8 @@ pub(super) fn check_approval(
     let Some(root) = root(store)? else {
         return Ok(());
     };
-    let (role, slot) = (approval.statement.role, approval.statement.slot);
+    let role = approval.statement.role;
+    let slot = approval.statement.slot;
     let reviewer = |known: &Approval| root.signers.owner(Right::Reviewer, &known.reviewer);
     let by = reviewer(approval).ok_or(DecisionRejection::NotReviewer { role, slot })?;
     let mut votes = case.iter().flat_map(|case| &case.panel);
@@ -84,7 +85,9 @@ pub(super) fn check_approval(
     } else if votes.any(|(vote, ..)| root.signers.owner(Right::Panel, &vote.key) == Some(by)) {
         Err(DecisionRejection::PanelPerson(by.clone()).into())
     } else if let Some(known) = earlier.find(|known| reviewer(known) == Some(by)) {
-        let (by, role, slot) = (by.clone(), known.statement.role, known.statement.slot);
+        let by = by.clone();
+        let role = known.statement.role;
+        let slot = known.statement.slot;
         Err(DecisionRejection::SamePerson { by, role, slot }.into())
     } else {
         Ok(())

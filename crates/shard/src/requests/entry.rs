@@ -91,7 +91,8 @@ fn log_person(machine: &mut Machine<'_>, id: [u8; 32], person: Name) -> Result<(
 /// act for a service, and only a service may act for a clerk who has her own enrolment.
 fn check_person(machine: &Machine<'_>, person: &Name) -> Result<(), Stop> {
     check_service(machine)?;
-    let (store, by) = (machine.reader(), &machine.by);
+    let store = machine.reader();
+    let by = &machine.by;
     if person == by || find(store, Kind::Intake, person)?.is_none() {
         return Ok(());
     }
@@ -101,6 +102,7 @@ fn check_person(machine: &Machine<'_>, person: &Name) -> Result<(), Stop> {
     {
         return Ok(());
     }
-    let (entered_by, by) = (person.clone(), by.clone());
+    let entered_by = person.clone();
+    let by = by.clone();
     Err(RequestRejection::OtherPerson { entered_by, by }.into())
 }

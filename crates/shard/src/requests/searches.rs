@@ -439,7 +439,8 @@ pub(crate) fn records_of_tokens(
         for searched in label_entries(store, shard, &request.scope, &[(*index, entry)])? {
             for position in &positions {
                 let (record, _) = reader.read(entry.period, *position)?;
-                let (kind, place) = (record.category, (entry.period, *position));
+                let kind = record.category;
+                let place = (entry.period, *position);
                 if retracted.has_record(store, &record.subject, kind, record.minute, place)? {
                     continue;
                 }

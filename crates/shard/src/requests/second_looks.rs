@@ -139,7 +139,8 @@ fn find_decision(
     if !look.is_allowed_for(&row.decisions[at].approval) {
         return Err(DecisionRejection::Confirmation.into());
     }
-    let (role, slot) = (look.statement.role, look.statement.slot);
+    let role = look.statement.role;
+    let slot = look.statement.slot;
     let key = &look.reviewer;
     check_reviewer(machine, certificates, role, slot, key, row)?;
     look.verify_in(&machine.state.origin)

@@ -25,7 +25,8 @@ pub(super) fn examine(
     machine: &mut Machine<'_>,
     pass: &mut Pass,
 ) -> Result<(Vec<PlacedRecord>, bool), StoreError> {
-    let (period, now) = (pass.period, machine.deletion_time());
+    let period = pass.period;
+    let now = machine.deletion_time();
     let mut state = queue::load(machine.reader(), period)?;
     let mut batch = Batch {
         store: machine.reader(),
@@ -34,7 +35,8 @@ pub(super) fn examine(
         pass,
         gone: Vec::new(),
     };
-    let (mut changes, mut staying) = (Vec::new(), Vec::new());
+    let mut changes = Vec::new();
+    let mut staying = Vec::new();
     let finished = match &mut state {
         Some(state) if state.is_complete => batch.read_queue(&mut state.after, &mut changes)?,
         _ => batch.read_period(&mut staying)?,
@@ -151,7 +153,8 @@ impl Batch<'_> {
         let table = records(self.pass.period);
         let position = Position::from_key_tail(&row.0).ok_or_else(|| corrupt(table))?;
         let record = SealedRecord::from_row(&row.1).map_err(|_| corrupt(table))?;
-        let (category, minute) = (record.category, record.minute);
+        let category = record.category;
+        let minute = record.minute;
         if self.is_due(category, minute) {
             if self.guard.keeps(&record)? {
                 self.pass.held += u64::from(!is_late(self.store, self.pass.period, position)?);

@@ -55,14 +55,18 @@ fn find_kept<'a>(
     machine: &Machine<'_>,
     late: &'a [LateRecord],
 ) -> Result<Vec<(&'a LateRecord, bool)>, StoreError> {
-    let (store, now) = (machine.reader(), machine.deletion_time());
+    let store = machine.reader();
+    let now = machine.deletion_time();
     let terms = known_terms(store, machine.stamp)?;
-    let (periods, with_numbers) = (statistics(store)?, number_periods(store)?);
+    let periods = statistics(store)?;
+    let with_numbers = number_periods(store)?;
     let mut guard = Guard::new(store, now);
     let mut known_ids = BTreeMap::new();
     let mut kept = Vec::new();
     for record in late {
-        let (subject, category, minute) = (record.subject, record.category, record.time.minute);
+        let subject = record.subject;
+        let category = record.category;
+        let minute = record.time.minute;
         // The minute by which a number has ended. An ending can only make that earlier.
         let mut end = None;
         let mut ends_number = false;

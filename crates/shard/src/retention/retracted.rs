@@ -68,7 +68,8 @@ fn next_batch(
         } else {
             Vec::new()
         };
-        let (mut covered, mut room) = (Vec::new(), RECORDS_PER_STEP);
+        let mut covered = Vec::new();
+        let mut room = RECORDS_PER_STEP;
         // This key is shorter than a session's, so the scan starts just before the cursor's session.
         let first_session = last.get(..3).unwrap_or_default().to_vec();
         for row in rows_between(store, sessions(period), first_session, None, PAGE) {

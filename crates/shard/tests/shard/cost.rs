@@ -44,9 +44,11 @@ impl CountingStore {
 /// Returns the number of rows that `query` reads. A benchmark run also limits its time to a second.
 #[allow(clippy::print_stderr, reason = "a benchmark shows its figure")]
 pub fn rows_read(store: &CountingStore, query: impl FnOnce()) -> usize {
-    let (before, begun) = (store.cost(), Instant::now());
+    let before = store.cost();
+    let begun = Instant::now();
     query();
-    let (rows, took) = (store.cost() - before, begun.elapsed());
+    let rows = store.cost() - before;
+    let took = begun.elapsed();
     eprintln!("{rows} rows in {took:?}");
     if std::env::var_os("BAILIWICK_BENCHMARK").is_some() {
         assert!(took < Duration::from_secs(1), "{took:?}");

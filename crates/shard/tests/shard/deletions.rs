@@ -389,7 +389,8 @@ fn a_recipient_learns_between_which_deletions_of_an_id_a_record_lies() {
     for (stored, deleted) in [(10, Some(8)), (6, Some(4)), (2, None)] {
         store(&mut world, 1, stored);
         if let Some(last) = deleted.map(days_ago) {
-            let (shard, subject) = (world.shard, subject(1));
+            let shard = world.shard;
+            let subject = subject(1);
             let body = CommandBody::DeleteAccount {
                 shard,
                 subject,
@@ -429,7 +430,9 @@ fn a_recipient_learns_between_which_deletions_of_an_id_a_record_lies() {
     );
 
     // A clerk's erasure hides neither these deletions, nor an earlier one that arrives after it.
-    let (shard, subject, last) = (world.shard, subject(1), days_ago(1));
+    let shard = world.shard;
+    let subject = subject(1);
+    let last = days_ago(1);
     world.by("intake-1", CommandBody::EraseSubject { shard, subject });
     world.by(
         "edge-1",

@@ -192,7 +192,8 @@ fn take(
     for turn in 0..commands {
         let outcome = match step {
             Step::Assess(_, says) => {
-                let (role, number) = (Role::ALL[usize::from(turn % 2)], 1 + turn / 2);
+                let role = Role::ALL[usize::from(turn % 2)];
+                let number = 1 + turn / 2;
                 let mut unsigned = world.assessment(*id, role, number, *says);
                 unsigned.notice.notified_with_order = order.is_notified;
                 let assessment = Assessment::sign(unsigned, &identity(role, slot(number)));
@@ -279,8 +280,10 @@ fn run_in_both(seed: u64, shards: &[World; 3]) -> Result<State, String> {
     let mut steps = Vec::new();
     let mut answers = (Vec::new(), Vec::new());
     loop {
-        let (with, without) = (full.view(full_id), empty.view(empty_id));
-        let (state, left) = (with.state, without.state);
+        let with = full.view(full_id);
+        let without = empty.view(empty_id);
+        let state = with.state;
+        let left = without.state;
         if is_cleared(&with) {
             let denial = match is_unsearchable {
                 true => (State::Refused, Some(RefusalCode::InsufficientInformation)),
@@ -296,7 +299,8 @@ fn run_in_both(seed: u64, shards: &[World; 3]) -> Result<State, String> {
             assert!(waits || (state, refusal) == denial, "seed {seed}: {state}");
             return Ok(state);
         }
-        let (with, without) = (without_selection(with), without_selection(without));
+        let with = without_selection(with);
+        let without = without_selection(without);
         if with != without || answers.0 != answers.1 {
             return Err(format!(
                 "seed {seed}, {order:?} after {steps:?}:\n{with:?}\n{without:?}\n{answers:?}"
@@ -464,7 +468,8 @@ fn only_the_reviewers_of_the_orders_certificate_decide_on_an_empty_request() {
 #[test]
 fn a_denial_counts_only_distinct_reviewers_whom_the_approvers_still_trust() {
     let (mut world, id) = passed_on_by_the_panel();
-    let (workflow, legal) = (Role::Workflow, Role::LegalReview);
+    let workflow = Role::Workflow;
+    let legal = Role::LegalReview;
     let mut grants = staff();
     for (role, number, who) in [
         (workflow, 1, "anna"),

@@ -227,7 +227,8 @@ fn a_partition_keeps_a_selected_number_that_was_replaced_after_the_order() {
     world.now = START.plus(DAY * 41);
     allow(&mut world, 10, 30);
     assert_eq!(sweep(&mut world.clone()), 1);
-    let (id, scope) = (Digest(request.id().0), request.scope.clone());
+    let id = Digest(request.id().0);
+    let scope = request.scope.clone();
     keep(&mut world, KeptScope { id, scope });
     assert_eq!((sweep(&mut world), kept(&world, 1)), (0, 2));
 

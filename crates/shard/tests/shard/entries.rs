@@ -117,7 +117,8 @@ fn only_a_desk_enters_for_a_clerk_with_a_card() {
         trust(&mut world, BTreeSet::from(clerks));
         let order = order(&world, person);
         if !is_accepted {
-            let (entered_by, sender) = (name(person), name(by));
+            let entered_by = name(person);
+            let sender = name(by);
             let other = RequestRejection::OtherPerson {
                 entered_by,
                 by: sender,

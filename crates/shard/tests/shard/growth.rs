@@ -234,7 +234,8 @@ fn a_new_partition_inherits_thefts_and_a_budget_for_deletions() {
     assert_eq!(query::thefts(&added.store).unwrap().len(), 1);
 
     keep_lists::allow(added, 1, 365);
-    let (shard, last) = (added.shard, added.now.minute());
+    let shard = added.shard;
+    let last = added.now.minute();
     let records: Vec<_> = (0_u128..)
         .map(|number| SubjectPseudonym(number.to_be_bytes()))
         .filter(|subject| layout.of_subject(subject).count() == 2)

@@ -114,7 +114,8 @@ fn a_policy_without_terms_lets_partitions_erase_once_there_are_keys() {
     let mut home = World::blank();
     home.genesis();
     home.by("system", CommandBody::SetPartitions { count: COUNT });
-    let (digest, version) = (Digest([5; 32]), 1);
+    let digest = Digest([5; 32]);
+    let version = 1;
     home.by("system", CommandBody::SetPolicy { digest, version });
     // An operator can still state the terms, and a partition would keep the first that it is told.
     assert_eq!(query::settled_policy(&home.store).unwrap(), None);
@@ -129,7 +130,8 @@ fn a_policy_without_terms_lets_partitions_erase_once_there_are_keys() {
         refused(&mut home, "liar", invented),
         Why::UnprovenPolicy.into()
     );
-    let (shard, leaves) = (home.shard, 1);
+    let shard = home.shard;
+    let leaves = 1;
     let allowed = CommandBody::AllowDeletion {
         shard,
         leaves,

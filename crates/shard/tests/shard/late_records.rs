@@ -160,7 +160,8 @@ enum Event {
 /// Sends the events in every order as an edge does, with a purge after each, and checks each result.
 fn in_every_order(world: &World, waiting: &[Event], check: &dyn Fn(&World)) {
     for index in 0..waiting.len() {
-        let (mut world, mut rest) = (world.clone(), waiting.to_vec());
+        let mut world = world.clone();
+        let mut rest = waiting.to_vec();
         match rest.remove(index) {
             Event::Confirm(number, days) => {
                 let at = time(days, 0);

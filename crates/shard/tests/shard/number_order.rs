@@ -180,10 +180,8 @@ fn expected(tenures: &[Tenure], from: Minute) -> Vec<Statement> {
         .map_or(from, |at| at.minute());
     let mut statements = Vec::new();
     for tenure in tenures {
-        let (first, last) = (
-            tenure.confirmed[0].minute(),
-            tenure.until.map(Timestamp::minute),
-        );
+        let first = tenure.confirmed[0].minute();
+        let last = tenure.until.map(Timestamp::minute);
         let selected = tenure.confirmed.iter().filter(|at| carried <= at.minute());
         statements.extend(selected.map(|at| (id(*at), first, last)));
     }
@@ -248,7 +246,8 @@ fn draw_events(rng: &mut StdRng) -> Vec<(Timestamp, Event)> {
 /// Sends the `waiting` events in every order, and calls `check` after each complete order.
 fn in_every_order(world: &World, waiting: &[(Timestamp, Event)], check: &dyn Fn(&World)) {
     for index in 0..waiting.len() {
-        let (mut world, mut rest) = (world.clone(), waiting.to_vec());
+        let mut world = world.clone();
+        let mut rest = waiting.to_vec();
         let (at, event) = rest.remove(index);
         match event {
             Event::Confirm(number) => store(&mut world, Some(number), at),
@@ -398,7 +397,8 @@ fn the_reply_to_an_ending_and_its_charge_reveal_no_number_and_no_hold() {
             )
             .outcome
         });
-        let (new, repeated) = (EndingOutcome::Ended, EndingOutcome::Repeated);
+        let new = EndingOutcome::Ended;
+        let repeated = EndingOutcome::Repeated;
         assert_eq!(replies, [new, repeated, new, repeated]);
         let others = (0..ENDINGS_A_DAY).map(|index| {
             let at = EventTime::new(Minute(index), Rank::NONE);
@@ -457,7 +457,8 @@ fn a_number_in_another_jurisdiction_ends_only_an_earlier_one() {
 
 #[test]
 fn an_ending_that_an_earlier_release_stored_is_a_duplicate() {
-    let (new, repeated) = (EndingOutcome::Ended, EndingOutcome::Repeated);
+    let new = EndingOutcome::Ended;
+    let repeated = EndingOutcome::Repeated;
     let mut world = ready();
     numbers::confirm(&mut world, &[(1, 30)]);
     assert_eq!(numbers::end(&mut world, &[ago(20)]), [new]);
@@ -568,7 +569,8 @@ fn an_ending_that_is_not_later_than_the_record_it_names_leaves_it_in_doubt() {
             world.adopt_version(version_before(Feature::EarlyEndings));
             store(&mut world, Some(number), confirmed);
             let open = [(ago(30), NumberEnd::Open)];
-            let (mut upgraded, kind) = (world.clone(), EndingKind::Record(id(confirmed)));
+            let mut upgraded = world.clone();
+            let kind = EndingKind::Record(id(confirmed));
             let reply = report(&mut world, kind, ended);
             assert_eq!(spans(&world, 2, 1), open);
             world.adopt();
@@ -696,7 +698,8 @@ fn a_deleted_record_ends_a_number_at_its_minute_until_all_vaults_are_upgraded() 
 
 #[test]
 fn an_earlier_custody_ends_only_the_numbers_from_the_time_when_it_kept_the_country() {
-    let (ended, doubted) = (NumberEnd::At(ago(10)), NumberEnd::NotBefore(ago(10)));
+    let ended = NumberEnd::At(ago(10));
+    let doubted = NumberEnd::NotBefore(ago(10));
     for (number, days, named, end) in [
         (CONCEALED, 40, None, ended),
         (CONCEALED, 30, None, doubted),

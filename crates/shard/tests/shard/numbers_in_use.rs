@@ -497,7 +497,8 @@ fn a_later_reviewer_decides_on_ordinary_periods_a_day_after_the_certificate() {
         if may_decide {
             assert!(matches!(outcome, Outcome::Decided { .. }), "{outcome:?}");
         } else {
-            let (role, slot) = (Role::Workflow, slot(1));
+            let role = Role::Workflow;
+            let slot = slot(1);
             let refused = DecisionRejection::NotReviewer { role, slot };
             assert_eq!(outcome, Outcome::Rejected(refused.into()));
         }

@@ -76,7 +76,8 @@ fn a_new_region_fewer_replicas_and_retirement_take_two_operators_and_a_day() {
 
 #[test]
 fn only_the_same_recent_change_is_confirmed_and_a_freeze_cancels_it() {
-    let (present, new) = (rules(&["eu"], 3), rules(&["us"], 3));
+    let present = rules(&["eu"], 3);
+    let new = rules(&["us"], 3);
     let mut proposed = at_home();
     send(&mut proposed, "olga", consent(&new));
 

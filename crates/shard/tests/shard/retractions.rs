@@ -198,15 +198,18 @@ fn compare(world: &World, rng: &mut StdRng, sent: &[Sent], taken: &[Taken], seed
 
 #[test]
 fn answers_are_those_of_a_world_without_the_retracted_events() {
-    let (ready, mut all_deleted) = (ready(), 0);
+    let ready = ready();
+    let mut all_deleted = 0;
     for seed in 0..40 {
         let mut rng = StdRng::seed_from_u64(seed);
         let mut world = ready.clone();
         let mut days: Vec<u32> = (5..30).map(|half| 2 * half).collect();
         days.shuffle(&mut rng);
-        let (mut sent, mut taken) = (Vec::new(), Vec::<Taken>::new());
+        let mut sent = Vec::new();
+        let mut taken = Vec::<Taken>::new();
         for day in days.into_iter().take(20) {
-            let (account, at) = (rng.random_range(1..=2), ago(day).start());
+            let account = rng.random_range(1..=2);
+            let at = ago(day).start();
             let mut event = Sent {
                 account,
                 day,
@@ -486,7 +489,8 @@ fn a_partition_checks_the_signatures_and_the_seven_days_itself() {
     };
     let retraction = retract(&mut home, START);
     let agreed = state(&home, &retraction);
-    let (mut half, mut wider) = (agreed.clone(), agreed.clone());
+    let mut half = agreed.clone();
+    let mut wider = agreed.clone();
     half.decisions.pop();
     wider.retraction.filter.stored_from = Timestamp(0);
     for (state, phase) in [

@@ -109,7 +109,8 @@ fn every_order(world: &World, events: &[(u32, Event)]) -> Vec<(World, String)> {
     }
     let mut results = Vec::new();
     for index in 0..events.len() {
-        let (mut world, mut rest) = (world.clone(), events.to_vec());
+        let mut world = world.clone();
+        let mut rest = events.to_vec();
         let first = rest.remove(index);
         send(&mut world, first.0, first.1);
         for (world, order) in every_order(&world, &rest) {
@@ -142,8 +143,10 @@ fn periods(world: &World, days: u32) -> Vec<(Minute, NumberEnd, bool)> {
 fn a_number_has_its_true_start_and_end_in_every_order_of_arrival() {
     let world = ready();
     let by_id = End(EndingKind::Record(id(time(30, 0))));
-    let (any, another) = (End(EndingKind::AnyNumber), End(EndingKind::Number(tag(2))));
-    let (same, other) = (Confirm(1), Confirm(2));
+    let any = End(EndingKind::AnyNumber);
+    let another = End(EndingKind::Number(tag(2)));
+    let same = Confirm(1);
+    let other = Confirm(2);
     let until = |days| NumberEnd::At(ago(days));
     for (events, day, start, end) in [
         (&[(20, same), (18, same)][..], 15, 30, NumberEnd::Open),
@@ -293,7 +296,8 @@ fn traces(world: &World) -> Vec<(u8, Minute, TraceKind)> {
 #[test]
 fn the_events_that_a_missing_note_would_hide_leave_a_trace() {
     let named = id(time(30, 0));
-    let (by_id, any) = (EndingKind::Record(named), EndingKind::AnyNumber);
+    let by_id = EndingKind::Record(named);
+    let any = EndingKind::AnyNumber;
     let handover = (1, ago(20), TraceKind::Handover);
     let unknown = |days| {
         (
@@ -434,7 +438,8 @@ fn a_theft_takes_back_the_copies_that_other_edges_made_while_it_lasted() {
             report_all(&mut world, vec![copy]);
         }
         world.wait(60);
-        let (thief, operators) = ((Sender::Edge, "edge-2"), ["olga", "omar"]);
+        let thief = (Sender::Edge, "edge-2");
+        let operators = ["olga", "omar"];
         let mut earlier = world.clone();
         declare(&mut earlier, &operators, thief, world.now);
         assert_eq!(periods(&earlier, 15), [], "{event:?} precedes the theft");

@@ -256,7 +256,8 @@ fn no_sequence_of_calls_removes_more_than_the_budgets_or_a_held_number() {
     for seed in 0..16_u64 {
         let mut rng = StdRng::seed_from_u64(seed);
         let mut world = start.clone();
-        let (mut deletes, mut ends) = (false, false);
+        let mut deletes = false;
+        let mut ends = false;
         let mut calls = Vec::new();
         let count = rng.random_range(2..5);
         for step in 1..=count {

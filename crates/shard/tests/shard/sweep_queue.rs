@@ -77,7 +77,8 @@ fn step(world: &mut World) -> (usize, usize) {
 
 /// Sweeps for as long as a leader would, and returns the sums of the steps' figures.
 fn lead(world: &mut World) -> (usize, usize) {
-    let (mut deleted, mut read) = (0, 0);
+    let mut deleted = 0;
+    let mut read = 0;
     world.catch_up();
     while query::retention(&world.store, world.now)
         .unwrap()
@@ -185,7 +186,8 @@ fn an_erasure_does_not_hide_an_old_record_from_the_sweep() {
     let mut world = with_queues();
     import(&mut world, 1, [0, 100_000, 100_000]);
     assert_eq!(lead(&mut world).0, 1);
-    let (shard, subject) = (world.shard, subject(2));
+    let shard = world.shard;
+    let subject = subject(2);
     world.by("intake-1", CommandBody::EraseSubject { shard, subject });
     import(&mut world, 2, [0]);
     assert_eq!(rows(&world, RECORDS).len(), 2);

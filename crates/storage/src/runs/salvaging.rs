@@ -43,7 +43,8 @@ impl LostPart {
         layout: &Layout,
     ) -> bool {
         let mut rows = rows.peekable();
-        let (mut encoder, mut index) = (Encoder::default(), Index::default());
+        let mut encoder = Encoder::default();
+        let mut index = Index::default();
         let mut offset = HEADER_BYTES as u32;
         while let Some(&(first_key, _)) = rows.peek() {
             let mut page = Vec::new();

@@ -236,7 +236,8 @@ fn a_table_is_mended_from_the_rows_of_its_lost_pages_alone() {
 #[test]
 fn a_salvaged_log_keeps_all_sound_records_and_knows_whether_it_may_have_lost_an_end() {
     const SEGMENT: &str = "wal/0000000000000001.wal";
-    let (idle, busy) = (GroupId(2), GroupId(1));
+    let idle = GroupId(2);
+    let busy = GroupId(1);
     let write = |disk: &SimulatedDisk| {
         let wal = common::open(disk, 800).expect("opens");
         let vote = |done| wal.group(busy).save_vote(common::vote(1), done);

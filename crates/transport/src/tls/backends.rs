@@ -114,7 +114,8 @@ mod tests {
     #[test]
     fn a_backend_is_named_from_30_days_ahead_until_all_its_machines_have_renewed() {
         let name: Name = "backend-1".parse().expect("a name");
-        let (first, second) = ((day(0), day(365)), (day(200), day(565)));
+        let first = (day(0), day(365));
+        let second = (day(200), day(565));
         let mut backends = ExpiringBackends::default();
         let mut call = |certificate, now| {
             backends.note(&name, certificate, day(now));

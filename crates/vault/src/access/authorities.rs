@@ -186,7 +186,8 @@ impl Vault {
         self.query(read.shard, move |store| {
             let info = query::shard_info(store)?;
             let (rows, more) = query::authorities(store, read.after.as_ref(), PAGE)?;
-            let (count, mut bytes) = (rows.len(), 0);
+            let count = rows.len();
+            let mut bytes = 0;
             let authorities: Vec<_> = rows
                 .into_iter()
                 .map(registered_authority)

@@ -110,7 +110,8 @@ mod tests {
             region: None,
             id: name("intake-1"),
         };
-        let (desk, clerk) = (peer(PeerRole::Intake), name("chloe"));
+        let desk = peer(PeerRole::Intake);
+        let clerk = name("chloe");
         assert!(is_forwarded(&desk, &clerk));
         assert!(!is_forwarded(&desk, &desk.id));
         assert!(!is_forwarded(&peer(PeerRole::Reviewer), &clerk));

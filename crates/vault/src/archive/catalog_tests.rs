@@ -23,10 +23,8 @@ fn regions(names: &[&str]) -> Vec<Region> {
 
 /// Returns the target of `region`, with the writer key of `key_region`.
 fn section(folder: &Path, region: &str, key_region: &str) -> BackupSection {
-    let (key, target) = (
-        folder.join(format!("{key_region}.writer")),
-        folder.join(region),
-    );
+    let key = folder.join(format!("{key_region}.writer"));
+    let target = folder.join(region);
     toml::from_str(&format!(
         "key = {key:?}\nfolder = {target:?}\nregion = '{region}'"
     ))
@@ -120,7 +118,8 @@ async fn another_region_can_neither_supply_a_group_nor_allow_itself_to() -> anyh
     assert!(catalog.fetch_increment(misnamed, &foreign).await?.is_none());
 
     let france = "FR".parse()?;
-    let (only_eu, both) = (BTreeSet::from([eu.clone()]), BTreeSet::from([eu, us]));
+    let only_eu = BTreeSet::from([eu.clone()]);
+    let both = BTreeSet::from([eu, us]);
     let widened = directory(&["eu", "us"], &[]);
     for view in [directory(&["eu"], &[]), directory(&["eu"], &["us"])] {
         assert_eq!(catalog.regions_of(&view, france, false).await?, only_eu);

@@ -19,7 +19,8 @@ const RETRY_SECONDS: u64 = 20;
 
 impl Vault {
     pub(super) async fn expire_backups(&self, uploader: &Uploader) {
-        let (mut last, mut pause) = (0, 0);
+        let mut last = 0;
+        let mut pause = 0;
         while uploader.section.folder.is_some() {
             let now = clock::now().seconds();
             if now.abs_diff(last) >= pause

@@ -93,7 +93,8 @@ impl Uploader {
         mut pieces: impl Iterator<Item = io::Result<Bytes>> + Send + 'static,
         stored: &mut Vec<String>,
     ) -> anyhow::Result<()> {
-        let (mut sizes, mut digests) = (Vec::new(), Vec::new());
+        let mut sizes = Vec::new();
+        let mut digests = Vec::new();
         loop {
             // A vault writes only one base at a time. Increments take turns part by part, so that a
             // long one does not hold up the others.
@@ -104,7 +105,9 @@ impl Uploader {
             };
             let _memory = self.increment_memory.acquire_many(reserved as u32).await?;
             self.target.check_room(bytes).await?;
-            let (key, name, number) = (self.key.clone(), object.to_owned(), sizes.len() as u32);
+            let key = self.key.clone();
+            let name = object.to_owned();
+            let number = sizes.len() as u32;
             let capacity =
                 FRAMING_BYTES + bytes.min((part_bytes + LAST_PIECE_BYTES) as u64) as usize;
             let sealing = tokio::task::spawn_blocking(move || {

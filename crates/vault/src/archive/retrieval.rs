@@ -291,7 +291,8 @@ impl<'a> Reader<'a> {
         view: &ClusterView,
         group: &GroupEntry,
     ) -> anyhow::Result<Copies> {
-        let (jurisdiction, shard) = (group.shard.jurisdiction, Some(group.shard));
+        let jurisdiction = group.shard.jurisdiction;
+        let shard = Some(group.shard);
         let regions = self
             .catalog
             .regions_of(view, jurisdiction, !self.has_foreign_directory)

@@ -70,7 +70,8 @@ impl Vault {
     /// Waits until the region's key can be read. A wrong key is reported, but does not stop the vault.
     async fn open_uploader(&self, section: &BackupSection) -> Uploader {
         loop {
-            let (region, section) = (self.backup_region(section), section.clone());
+            let region = self.backup_region(section);
+            let section = section.clone();
             let opened = tokio::task::spawn_blocking(move || Uploader::open(section)).await;
             let error = match opened
                 .map_err(anyhow::Error::from)
@@ -154,7 +155,8 @@ impl Vault {
                 }
                 self.backups
                     .update(id, |backup| backup.increments.last_time = now);
-                let (vault, uploader) = (self.clone(), uploader.clone());
+                let vault = self.clone();
+                let uploader = uploader.clone();
                 let task = tasks.spawn(async move {
                     let result = vault.write_increment(&uploader, &group).await;
                     vault.note_result(&group, |backup| &mut backup.increments, &result);
@@ -252,8 +254,10 @@ impl Vault {
     ) -> anyhow::Result<Option<Chain>> {
         let folder = folder_of(header.cluster, header.shard());
         let listed = uploader.target.list(&folder).await?;
-        let (key, id) = (uploader.key.clone(), group.id);
-        let (host, term) = (self.host.clone(), header.term);
+        let key = uploader.key.clone();
+        let id = group.id;
+        let host = self.host.clone();
+        let term = header.term;
         let members: Vec<NodeId> = group.members.iter().map(|member| member.node).collect();
         let finding = tokio::task::spawn_blocking(move || {
             let objects: Vec<_> = listed

@@ -607,7 +607,8 @@ fn split_voters<'a>(
     allowed: &[Region],
     whole: bool,
 ) -> Result<(Vec<NodeId>, Vec<&'a VaultNode>), RestoreError> {
-    let (mut voters, mut abroad) = (Vec::new(), Vec::new());
+    let mut voters = Vec::new();
+    let mut abroad = Vec::new();
     for node in nodes {
         if allowed.contains(&node.region) {
             voters.push(node.id);
@@ -705,7 +706,8 @@ mod tests {
     #[test]
     fn a_group_is_restored_only_with_voters_of_its_own_regions() -> anyhow::Result<()> {
         let germany: Jurisdiction = "DE".parse()?;
-        let (eu, us): (Region, Region) = ("eu".parse()?, "us".parse()?);
+        let eu: Region = "eu".parse()?;
+        let us: Region = "us".parse()?;
         let mut nodes = Vec::new();
         for (id, region) in [(1, &eu), (2, &us), (3, &eu)] {
             nodes.push(VaultNode {

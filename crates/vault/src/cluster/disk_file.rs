@@ -83,7 +83,8 @@ impl DiskFile {
             self.id()?;
             return Err(self.other_disk_error());
         }
-        let (path, text) = (self.path.display(), format!("{digits}\n").into_bytes());
+        let path = self.path.display();
+        let text = format!("{digits}\n").into_bytes();
         match files::replace(&self.path, &text) {
             Ok(()) => tracing::warn!(%path, "the file was damaged, and has been rewritten"),
             Err(error) => {

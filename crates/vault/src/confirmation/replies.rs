@@ -84,7 +84,8 @@ mod tests {
 
     #[tokio::test]
     async fn only_an_equal_result_confirms_and_an_old_voter_hides_no_contradiction() {
-        let (same, other) = (|| result(OWN), || result(Digest([2; 32])));
+        let same = || result(OWN);
+        let other = || result(Digest([2; 32]));
         let down = || Err(Refusal::Unavailable);
         let contradicted = || Verdict::Contradicted { applied: 7 };
         for (replies, verdict) in [

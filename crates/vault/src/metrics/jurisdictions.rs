@@ -133,7 +133,8 @@ impl Scrape {
     /// Counts the groups on this vault whose jurisdiction does not allow this vault's region.
     fn violations(&self, statuses: &[GroupStatus]) -> usize {
         let allowed = self.vault.allowed_regions.load();
-        let (region, roster) = (&self.vault.config.region, &self.vault.roster_regions);
+        let region = &self.vault.config.region;
+        let roster = &self.vault.roster_regions;
         statuses
             .iter()
             .filter(|status| match status.kind {

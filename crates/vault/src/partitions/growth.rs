@@ -168,7 +168,8 @@ impl Vault {
 }
 
 fn lost_growth(home: ShardId, lost: &Growth) -> Refusal {
-    let (code, count) = (home.jurisdiction, lost.count);
+    let code = home.jurisdiction;
+    let count = lost.count;
     Refusal::Rejected {
         code: RejectionCode::PartitionCount,
         message: format!(

@@ -99,7 +99,8 @@ mod tests {
 
     #[test]
     fn files_stay_while_a_replica_admits_their_region() -> anyhow::Result<()> {
-        let (eu, us): (Region, Region) = ("eu".parse()?, "us".parse()?);
+        let eu: Region = "eu".parse()?;
+        let us: Region = "us".parse()?;
         let replica = |region: &Region, leaving| {
             let row = Some(ResidencyRow {
                 rules: Residency::new(vec![region.clone()], 3, false),

@@ -56,7 +56,8 @@ fn check_possible(
     rules: &Residency,
 ) -> Result<(), Refusal> {
     let entry = entry_of(view, jurisdiction)?;
-    let (state, needed) = (entry.state, rules.replicas);
+    let state = entry.state;
+    let needed = rules.replicas;
     let eligible = view.eligible(&rules.regions);
     let moves = (&rules.regions, needed) != (&entry.allowed_regions, entry.replicas);
     let rejection = if state != JurisdictionState::Serving {

@@ -34,7 +34,8 @@ pub(crate) async fn serve(
     }
     let mut answers = FuturesUnordered::new();
     for (index, payload) in (0_u16..).zip(payloads) {
-        let (peer, payload) = (peer.clone(), header.slice_ref(payload));
+        let peer = peer.clone();
+        let payload = header.slice_ref(payload);
         // A vault ignores this deadline. Each proposal has its own.
         let answer = handler.call_procedure(peer, Procedure::AppendBlocks, payload, Instant::now());
         answers.push(answer.map(move |answer| (index, answer)));

@@ -31,7 +31,8 @@ impl Vault {
         let Some(mut applied) = self.host.watch_applied(group) else {
             return;
         };
-        let (mut forgotten, mut last): ((u64, u64, u64), Option<Instant>) = ((0, 0, 0), None);
+        let mut forgotten: (u64, u64, u64) = (0, 0, 0);
+        let mut last: Option<Instant> = None;
         let mut settled = false;
         loop {
             tokio::select! {

@@ -110,7 +110,8 @@ impl EarlierOwners<'_> {
         }
         let mut deletions = Vec::new();
         for (partition, subjects) in partitions {
-            let (shard, subjects) = (ShardId { partition, ..home }, Vec::from_iter(subjects));
+            let shard = ShardId { partition, ..home };
+            let subjects = Vec::from_iter(subjects);
             deletions.extend(if shard == home {
                 self.0
                     .query(shard, move |store| {

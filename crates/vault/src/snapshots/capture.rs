@@ -142,7 +142,8 @@ impl Vault {
         abandon: CancellationToken,
     ) -> Result<(SavedSnapshot, SnapshotHeader, Option<NoRoom>), Refusal> {
         let (view, header) = self.describe_group(&asked).await?;
-        let (group, data) = (header.group, self.config.data.clone());
+        let group = header.group;
+        let data = self.config.data.clone();
         let free = move || space::free_bytes(&data).unwrap_or(u64::MAX);
         let status = self.host.status_of(group);
         if !status.is_some_and(|status| space::is_ample(status.store_bytes, free())) {

@@ -27,7 +27,8 @@ impl Story<'_> {
         let [profile, accounts] =
             [cluster.layout.profile(INTAKE), accounts].map(|path| path.display().to_string());
         let now = bailiwick_client::now();
-        let (from, until) = (now.minus(Duration::from_secs(7200)), now);
+        let from = now.minus(Duration::from_secs(7200));
+        let until = now;
         let command = format!(
             "retraction enter --stored-from {from} --stored-until {until} --jurisdiction FR"
         );

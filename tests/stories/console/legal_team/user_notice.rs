@@ -45,7 +45,8 @@ impl Story<'_> {
         court: &Court<'_>,
         desk: &str,
     ) -> anyhow::Result<()> {
-        let (browser, layout) = (self.browser, &cluster.layout);
+        let browser = self.browser;
+        let layout = &cluster.layout;
         let profile = layout.profile(BACKEND);
         let tls = connect::identity(&Profile::load(&profile).map_err(failed)?).map_err(failed)?;
         let expected = ExpectedPeer::role(PeerRole::Intake);

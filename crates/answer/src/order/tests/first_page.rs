@@ -103,7 +103,8 @@ fn pages(name: &str, pdf: &[u8]) -> Vec<String> {
 }
 
 fn printed(name: &str, cover: &Cover, language: Language, records: &[AnswerRecord]) -> Printed {
-    let (request, salt) = ("25388b61".repeat(8), Digest([1; 32]));
+    let request = "25388b61".repeat(8);
+    let salt = Digest([1; 32]);
     let made = package(
         &heading(),
         cover,

@@ -87,10 +87,8 @@ impl Courts {
     pub(super) fn new(dice: &mut Dice) -> Self {
         let mut courts = Self::default();
         for _ in 0..2 + dice.below(2) {
-            let (court, turn) = (
-                if dice.one_in(4) { "south" } else { "north" },
-                dice.below(10),
-            );
+            let court = if dice.one_in(4) { "south" } else { "north" };
+            let turn = dice.below(10);
             let mut letter = Letter {
                 court,
                 is_from_officer: dice.one_in(5),
@@ -102,7 +100,8 @@ impl Courts {
             courts.send(dice, letter, turn);
         }
         for is_delay_report in [false, true] {
-            let (order, turn) = (dice.below(courts.orders.len()), dice.below(50));
+            let order = dice.below(courts.orders.len());
+            let turn = dice.below(50);
             let letter = Letter {
                 court: courts.orders[order].versions[0].court,
                 thread: (is_delay_report || dice.one_in(2)).then_some(order),
@@ -158,7 +157,8 @@ impl Courts {
                 .map(|paper| paper.account.clone())
                 .collect();
             if !is_withdrawal {
-                let (account, issued_at) = (format!("corrected-{order}"), time(turn));
+                let account = format!("corrected-{order}");
+                let issued_at = time(turn);
                 versions.push(Paper {
                     account,
                     issued_at,

@@ -63,7 +63,8 @@ impl Day {
 
     /// Goes on until all e-mails have arrived and To do is empty.
     pub(super) fn live(mut self) -> Result<Tally, Fault> {
-        let (mut todo, mut listed_for) = (Vec::new(), None);
+        let mut todo = Vec::new();
+        let mut listed_for = None;
         for turn in 0..TURNS {
             self.now = time(turn);
             self.survive(Self::receive_mail)?;
@@ -230,7 +231,8 @@ impl Day {
             .position(|letter| time(letter.arrives_in) <= self.now)
         {
             let letter = &self.courts.post[index];
-            let (id, case) = (letter.id, self.read(letter));
+            let id = letter.id;
+            let case = self.read(letter);
             let outcome = self.change(id, Change::Arrived(Box::new(case)));
             if self.cases.get(id).is_some() {
                 let letter = self.courts.post.remove(index);

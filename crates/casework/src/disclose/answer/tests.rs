@@ -321,7 +321,8 @@ fn an_account_that_used_another_port_is_in_no_file_and_stops_a_rebuild() {
     ] {
         assert!(made[2].contains(said), "{said}: {}", made[2]);
     }
-    let (file, text) = (Path::new("records.json"), made[1].as_str());
+    let file = Path::new("records.json");
+    let text = made[1].as_str();
     let refused = answer.make(&Kept { file, text }).err().unwrap();
     assert!(refused.remedy.contains("disclose open --out"), "{refused}");
 }
@@ -401,7 +402,8 @@ fn an_answer_without_an_unreadable_record_says_so_and_denies_nothing() {
 fn a_file_that_lacks_a_login_rules_nobody_out() {
     let mut answer = about_neighbour(&[Some(52002)], SHARED, &[Category::Ip]);
     answer.logins = 2;
-    let (file, text) = (Path::new("records"), &neighbours_records(&[Some(41001)]));
+    let file = Path::new("records");
+    let text = &neighbours_records(&[Some(41001)]);
     let refused = answer.make(&Kept { file, text }).err().unwrap();
     assert!(
         refused.why.contains("lacks some of the request's logins"),
@@ -426,7 +428,8 @@ fn an_order_for_the_number_gets_the_matched_login_and_no_other_address() {
 fn a_rebuild_without_the_cover_note_omits_an_account_without_records() {
     let folder = tempfile::tempdir().unwrap();
     let people = [1, 2].map(|byte| SubjectPseudonym([byte; 16]));
-    let (profile, view) = (profile(folder.path()), view_about(&people));
+    let profile = profile(folder.path());
+    let view = view_about(&people);
     let mut noted = CoverNote::default();
     noted.people.entry(people[0]).or_default();
     for (note, is_listed) in [(noted, true), (CoverNote::default(), false)] {
@@ -462,7 +465,8 @@ fn a_letter_that_names_one_user_does_not_attribute_the_address_to_the_other() {
 
 #[test]
 fn an_account_is_named_unless_its_opened_logins_rule_it_out() {
-    let (ordered, other) = (Some(52002), Some(41001));
+    let ordered = Some(52002);
+    let other = Some(41001);
     let both = [Category::Phone, Category::Ip];
     for (ports, logins, kinds, said) in [
         (

@@ -187,7 +187,8 @@ impl World<'_> {
     /// Plans and enters one order, and returns its facts after a step.
     fn enter(&self, round: usize, step: usize) -> Facts {
         let story = self.story;
-        let (authority, targets) = (name("amtsgericht-berlin"), ["ada".to_owned()]);
+        let authority = name("amtsgericht-berlin");
+        let targets = ["ada".to_owned()];
         let origin = Origin {
             forum: story.forum,
             authority: Some(&authority),
@@ -202,7 +203,8 @@ impl World<'_> {
         let demand = Demand::disclosure(story.forum, &targets);
         let plan = plan(&demand, &story.policies, &self.lookups(), options);
         let refusing = origin.refusing(&story.policies, false);
-        let (mut requests, mut notes) = (Vec::new(), notes());
+        let mut requests = Vec::new();
+        let mut notes = notes();
         for place in plan.places(Action::Request) {
             let (of_lead, of_places) = story.fates[round];
             let position = PLACES.iter().position(|it| code(it) == place).unwrap();
@@ -258,8 +260,10 @@ impl World<'_> {
 
     /// Asks the gate for every outlet about every request, and returns all that it writes.
     fn hear(&self, facts: &Facts, holds: &[HoldView], is_printed: bool) -> Heard {
-        let (language, now) = (self.story.language, Timestamp(0));
-        let (order, coverage) = (order("ada"), Coverage::default());
+        let language = self.story.language;
+        let now = Timestamp(0);
+        let order = order("ada");
+        let coverage = Coverage::default();
         let holds_in = |place: Jurisdiction| {
             let mut holds = holds.to_vec();
             holds.retain(|hold| hold.order.jurisdiction == place);
@@ -334,7 +338,8 @@ impl World<'_> {
         asks.push(Ask::Letters(all));
         let mut heard = Heard::new();
         for ask in asks {
-            let (outlet, is_outline) = (outlet(&ask), matches!(ask, Ask::Outline(_)));
+            let outlet = outlet(&ask);
+            let is_outline = matches!(ask, Ask::Outline(_));
             let Ok(statement) = say(facts, ask) else {
                 continue;
             };

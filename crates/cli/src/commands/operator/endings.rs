@@ -75,7 +75,8 @@ pub(super) fn run(options: &EndingsOptions, global: &GlobalOptions) -> Result<()
                 partition,
             };
             let summary = if let Some(until) = until {
-                let (call, action) = (calls::ACCEPT_ENDINGS, Action::AcceptEndings(until));
+                let call = calls::ACCEPT_ENDINGS;
+                let action = Action::AcceptEndings(until);
                 cluster
                     .send_signed(shard, call, (shard, until), action)
                     .await

@@ -63,7 +63,8 @@ async fn send_freeze(
     profile: &Profile,
     options: &FreezeOptions,
 ) -> Result<(), Failure> {
-    let (code, reason) = (options.code, &options.reason);
+    let code = options.code;
+    let reason = &options.reason;
     let what = format!("could not freeze {code}");
     let unconfirmed = |why: String| {
         let remedy = format!(

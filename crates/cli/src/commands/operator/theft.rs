@@ -95,7 +95,8 @@ impl Preview {
         if self.known_names.contains(&theft.name) || accepted == Some(TheftRisk::UnknownName) {
             return Ok(());
         }
-        let (kind, name) = (theft.sender.as_str(), &theft.name);
+        let kind = theft.sender.as_str();
+        let name = &theft.name;
         let known = listed(&self.known_names, "none");
         Err(Failure::refused(
             "nothing was declared",

@@ -360,7 +360,8 @@ mod tests {
                 .iter()
                 .map(|(name, plaintext)| (name.as_str(), plaintext))
         };
-        let (ids, tags) = (key.identify_each(named()), key.number_tags(named()));
+        let ids = key.identify_each(named());
+        let tags = key.number_tags(named());
         for (index, (name, plaintext)) in named().enumerate() {
             let identifier = match plaintext {
                 Plaintext::Phone(phone) => phone.digits.as_bytes().to_vec(),

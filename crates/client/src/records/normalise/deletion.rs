@@ -63,7 +63,8 @@ impl<'de> Visitor<'de> for BodyVisitor<'_> {
             *self.0 = Some(field_error(name, code, cause));
             A::Error::custom(cause)
         };
-        let (mut account, mut deleted_at) = (None, None);
+        let mut account = None;
+        let mut deleted_at = None;
         while let Some(name) = map.next_key::<String>()? {
             match name.as_str() {
                 "account" if account.is_none() => account = Some(map.next_value()?),

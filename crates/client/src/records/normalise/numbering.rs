@@ -28,7 +28,9 @@ pub fn numbering_plans() -> (&'static str, &'static str) {
 pub(super) fn dialling_rules(country: Jurisdiction) -> Option<(&'static str, &'static str)> {
     PLANS.lines().find_map(|line| {
         let mut cells = line.split('\t');
-        let (calling_code, region, trunk_prefix) = (cells.next()?, cells.next()?, cells.next()?);
+        let calling_code = cells.next()?;
+        let region = cells.next()?;
+        let trunk_prefix = cells.next()?;
         (region == country.as_str()).then_some((calling_code, trunk_prefix))
     })
 }

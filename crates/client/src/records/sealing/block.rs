@@ -73,7 +73,8 @@ pub(super) fn seal(
 /// Makes the search token of each address that was seen before the session's first minute depend on
 /// the hour in which it was seen.
 fn mark_late_addresses(records: &mut [BlockRecord<'_>], opened_at: Timestamp) {
-    let (mut places, mut inputs) = (Vec::new(), Vec::new());
+    let mut places = Vec::new();
+    let mut inputs = Vec::new();
     for record in records {
         let plaintext = &record.record.plaintext;
         let seen = plaintext.observed_at().minute();

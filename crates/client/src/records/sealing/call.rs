@@ -111,7 +111,8 @@ pub fn store_until<'a>(
             .map(|group| (group.shard(), group))
             .collect();
         let mut results = vec![Ok(Appended::from(Sealed::Unknown)); records.len()];
-        let (mut jobs, mut awaited) = (Vec::new(), Vec::new());
+        let mut jobs = Vec::new();
+        let mut awaited = Vec::new();
         for ((shard, kind, _), part) in split(&groups, records, &abandoned).await {
             match admit(groups.get(&shard).copied(), kind, part.records.len()) {
                 Ok((group, room)) => {

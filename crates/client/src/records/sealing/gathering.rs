@@ -206,7 +206,8 @@ mod tests {
     #[tokio::test]
     async fn a_lone_caller_never_waits() {
         let gatherer = Gatherer::start(FOR_EVER);
-        let (mut first, mut second) = (Group::new(), Group::new());
+        let mut first = Group::new();
+        let mut second = Group::new();
         for _ in 0..3 {
             gatherer.submit(vec![first.job(1), first.job(2), second.job(3)]);
             pause().await;
@@ -221,7 +222,8 @@ mod tests {
     #[tokio::test]
     async fn busy_callers_leave_together() {
         let gatherer = Gatherer::start(FOR_EVER);
-        let (mut first, mut second) = (Group::new(), Group::new());
+        let mut first = Group::new();
+        let mut second = Group::new();
         gatherer.submit(vec![first.job(1)]);
         pause().await;
         let in_flight = first.expect(&[1]);
@@ -244,7 +246,8 @@ mod tests {
     #[tokio::test]
     async fn neither_a_stuck_group_nor_a_caller_that_stays_away_holds_up_the_others() {
         let gatherer = Gatherer::default();
-        let (mut stuck, mut other) = (Group::new(), Group::new());
+        let mut stuck = Group::new();
+        let mut other = Group::new();
         gatherer.submit(vec![stuck.job(1)]);
         gatherer.submit(vec![stuck.job(2)]);
         pause().await;

@@ -177,7 +177,8 @@ impl Lane {
         mut answer: Answer,
         first_answered_at: Instant,
     ) -> Result<(Name, RecordsStored), AppendFailure> {
-        let (state, block) = (&self.state, &sent.bytes);
+        let state = &self.state;
+        let block = &sent.bytes;
         loop {
             let error = match answer {
                 Ok(stored) => {

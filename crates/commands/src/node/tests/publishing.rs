@@ -48,7 +48,8 @@ fn is_refused(state: &UploadState, reason: &str) -> bool {
 
 #[test]
 fn a_vault_stores_only_newer_bundles_of_the_two_organisations() {
-    let (folder, strangers) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let folder = tempfile::tempdir().unwrap();
+    let strangers = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
     set_up(strangers.path());

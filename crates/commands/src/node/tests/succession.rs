@@ -130,7 +130,8 @@ fn a_machine_that_cannot_read_its_accepted_bundle_takes_no_other() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
-    let (first, newest) = (root.join("first.bundle"), root.join("c/c.bundle"));
+    let first = root.join("first.bundle");
+    let newest = root.join("c/c.bundle");
     std::fs::copy(&newest, &first).unwrap();
     command(root, "org renew --dir @c").unwrap();
     let machine = RunningApprover::start(root, "c1");

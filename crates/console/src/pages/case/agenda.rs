@@ -71,7 +71,8 @@ fn rule_topic(rule: &RuleSheet) -> Topic {
 }
 
 fn findings(reply: &CaseReply) -> impl Iterator<Item = (Topic, Question)> {
-    let (mail, doubts) = (reply.mail, &reply.doubts);
+    let mail = reply.mail;
+    let doubts = &reply.doubts;
     let is_reused = reply.earlier_owner == Some(EarlierOwner::Yes);
     let has_doubt = !doubts.ends.is_empty() || doubts.has_replaced_number;
     let has_link_finding = reply.links.iter().any(|link| !link.findings().is_empty());

@@ -195,7 +195,8 @@ fn case_page(
     events: Vec<Event>,
 ) -> CasePage {
     let language = visit.language;
-    let (file, mail) = (&reply.file, reply.mail);
+    let file = &reply.file;
+    let mail = reply.mail;
     let obstacle = obstacle(visit, file);
     let own = file.own.as_ref();
     let has_decided = file.now.obstacle.as_deref() == Some("decided");

@@ -34,7 +34,8 @@ pub(super) fn bounds(
     let mut end = written(language, last.minute().start(), offsets.to);
     if last != to {
         let local = offsets.to.local(last);
-        let (day, text) = (moments::day(language, local), local.to_string());
+        let day = moments::day(language, local);
+        let text = local.to_string();
         let time = text.get(11..19).unwrap_or_default();
         end.text = format!("{day}, {time} UTC{}", moments::after_utc(offsets.to));
     }

@@ -58,6 +58,7 @@ pub(super) fn selectors(field: &str) -> Vec<String> {
 /// Returns a CSS selector for a form that shows one of these answers.
 pub(super) fn selector((key, words): &Answers) -> String {
     let values: Vec<String> = words.iter().map(|word| format!("[value={word}]")).collect();
-    let (key, values) = (key.replace('.', "\\."), values.join(","));
+    let key = key.replace('.', "\\.");
+    let values = values.join(",");
     format!(":has(:not([hidden])>#{key} :is({values}):checked)")
 }

@@ -145,7 +145,8 @@ async fn an_open_period_ends_at_the_issue() {
         ("America/New_York", "2025-11-02T00:00", "2025-11-03T05:00"),
         ("America/Santiago", "2025-09-06T00:00", "2025-09-07T04:00"),
     ] {
-        let (zone, issued) = (("zone", zone), ("issued_at", issued));
+        let zone = ("zone", zone);
+        let issued = ("issued_at", issued);
         let from = ("scope.from", "2025-09-01T00:00");
         clerk
             .types_history(&[zone, issued, ("scope.extent", "to-date"), from])
@@ -331,7 +332,8 @@ async fn the_clerk_chooses_between_both_readings_of_a_date() {
 #[tokio::test]
 async fn an_order_that_cannot_be_expressed_leads_to_the_last_address_or_a_question() {
     let clerk = Clerk::new().await;
-    let (other, last) = (("scope.extent", "other"), ("scope.last_address", "true"));
+    let other = ("scope.extent", "other");
+    let last = ("scope.last_address", "true");
     let page = clerk.types_history(&[other]).await;
     assert_says(
         &page,
@@ -365,8 +367,10 @@ fn hides(page: &Page, field: &str) -> bool {
 #[tokio::test]
 async fn a_needless_field_is_hidden_while_it_is_empty_and_its_value_is_never_dropped() {
     let clerk = Clerk::new().await;
-    let (last, period) = (("asked", "number-last"), ("asked", "number-period"));
-    let (from, to) = (("scope.from", "2025-09-01"), ("scope.to", "2025-09-02"));
+    let last = ("asked", "number-last");
+    let period = ("asked", "number-period");
+    let from = ("scope.from", "2025-09-01");
+    let to = ("scope.to", "2025-09-02");
     let extent = |word| ("scope.extent", word);
     let threat = [("threat.victim", "child"), ("threat.statement", "taken")];
     let fields = ["scope.extent", "scope.from", "scope.to", "threat.statement"];

@@ -33,7 +33,8 @@ pub(super) async fn notes(visit: &Visit, of: &OfRequest) -> CallNotes {
     let CallPlan { earlier, waiting } = read_plan(visit, of).await;
     let is_own = |call: &EarlierCall| call.confirmed && call.by == visit.person;
     let note = |call: &EarlierCall| {
-        let (language, person) = (visit.language, call.by.as_str());
+        let language = visit.language;
+        let person = call.by.as_str();
         let time = moments::at(language, call.at);
         match call.confirmed {
             false => ("problem", w::denied(language, &time, person)),
@@ -43,7 +44,8 @@ pub(super) async fn notes(visit: &Visit, of: &OfRequest) -> CallNotes {
     };
     let mut links = Vec::new();
     for call in waiting {
-        let (jurisdiction, request) = (call.jurisdiction, call.request);
+        let jurisdiction = call.jurisdiction;
+        let request = call.request;
         let kept = kept_order(
             visit,
             &OfRequest {

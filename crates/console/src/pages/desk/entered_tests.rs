@@ -82,10 +82,8 @@ async fn a_takeover_shows_its_requests_or_else_the_form() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();
     let id = Digest([1; 32]);
-    let (form, route) = (
-        format!("/orders/{id}/takeover"),
-        format!("/v1/arrivals/{id}/takeover"),
-    );
+    let form = format!("/orders/{id}/takeover");
+    let route = format!("/v1/arrivals/{id}/takeover");
     world.office.answer(&route, &json!({"requests": []}));
     let reply = world.post(&form, &[], &ada).await;
     assert_eq!(reply.location(), format!("/orders/{id}"));

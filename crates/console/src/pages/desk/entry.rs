@@ -134,7 +134,8 @@ pub(super) fn entry_form(
         let place = |jurisdiction: &Jurisdiction| {
             Choice::new(jurisdiction, jurisdiction, likely.contains(jurisdiction))
         };
-        let (label, hint) = (language.of(desk::PLACE), language.of(desk::PLACE_HINT));
+        let label = language.of(desk::PLACE);
+        let hint = language.of(desk::PLACE_HINT);
         let options = places.iter().map(place);
         fields.push(Field::chosen("place", label, hint, options, true));
     } else if let Some(of) = draft.voided() {

@@ -352,7 +352,8 @@ impl OrderForm<'_> {
     /// needs one only to note an authority that it does not have.
     fn search_field(&self, key: &str) -> Option<Field> {
         let (_, name) = SEARCHES.into_iter().find(|(field, _)| *field == key)?;
-        let (is_large, is_issuer) = (self.draft.lists.matches.is_some(), name == AUTHORITY_NAME);
+        let is_large = self.draft.lists.matches.is_some();
+        let is_issuer = name == AUTHORITY_NAME;
         if !(is_large || (is_issuer && self.stand.is_unregistered())) {
             return None;
         }

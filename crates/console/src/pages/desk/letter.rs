@@ -234,7 +234,8 @@ mod tests {
         let world = World::at(&Arc::default());
         let mila = world.cookie();
         let request = format!("/requests/DE/{}", "08".repeat(32));
-        let (write, send) = (format!("{request}/letter"), format!("{request}/mail"));
+        let write = format!("{request}/letter");
+        let send = format!("{request}/mail");
         let page = world.post(&write, &[("kind", "letter")], &mila).await;
         assert!(!page.text.contains(&send), "the desk has no mail service");
         let mail = CaseMail {

@@ -62,7 +62,8 @@ pub(super) fn merge(
             continue;
         }
         let before = seen.get(name.as_str()).copied();
-        let (theirs, ours) = (fingerprint(saved, name), fingerprint(submitted, name));
+        let theirs = fingerprint(saved, name);
+        let ours = fingerprint(submitted, name);
         if theirs.as_deref() == before {
             merged.typed.extend(pairs_named(submitted, name).cloned());
             continue;

@@ -101,7 +101,8 @@ pub(super) async fn disclosure(
     if !lookup.places().unknown.is_empty() {
         lines.push(visit.say(crate::words::arrival::LOOK_AGAIN).to_owned());
     }
-    let (with_records, places) = (lookup.places().found, plan.places(Action::Request));
+    let with_records = lookup.places().found;
+    let places = plan.places(Action::Request);
     if let Some(lead) = options.home.filter(|lead| places.contains(lead))
         && places.len() > 1
         && !with_records.contains(&lead)

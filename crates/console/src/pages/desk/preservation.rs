@@ -194,7 +194,8 @@ pub(crate) async fn enter(
         let summary: OrderSummary = visit.post("/v1/orders/check", &package).await?;
         searchable = summary.search;
         for place in people.iter().map(|results| results.jurisdiction) {
-            let (package, found) = (package.clone(), draft.found_in(place));
+            let package = package.clone();
+            let found = draft.found_in(place);
             searches.insert(place, AskedFound { package, found });
         }
     }

@@ -113,7 +113,8 @@ pub(super) async fn victim_warning(
     if !is_victim || !stand.is_emergency() || draft.is_preservation() {
         return None;
     }
-    let (own, chosen) = (draft.lists.policy.as_ref()?, stand.instrument());
+    let own = draft.lists.policy.as_ref()?;
+    let chosen = stand.instrument();
     let forum = own.jurisdiction();
     let allows = |name: &&Name| {
         chosen.as_ref().is_none_or(|chosen| chosen == *name)

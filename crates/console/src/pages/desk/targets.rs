@@ -170,7 +170,8 @@ impl TypedTarget {
     }
 
     fn describe_kind(&self, language: Language) -> Option<String> {
-        let (typed, subject) = (&self.typed, &self.subject());
+        let typed = &self.typed;
+        let subject = &self.subject();
         Some(match self.reading {
             Reading::Phone(_) => arrival::read_as_number(language, typed, subject),
             Reading::Address {

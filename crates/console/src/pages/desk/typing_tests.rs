@@ -106,7 +106,8 @@ async fn one_choice_sets_the_records_and_the_single_fields_still_do() {
     let world = World::at(&desk);
     let mila = world.cookie();
     let (order, _) = dropped(&world, &[b"%PDF-1.7"], &mila).await;
-    let (ip, history) = (("scope.kinds", "ip"), ("scope.purpose", "history"));
+    let ip = ("scope.kinds", "ip");
+    let history = ("scope.purpose", "history");
     let last = ("scope.last_address", "true");
     for (sent, saved, shown) in [
         (&[][..], "phone", Some("number")),
@@ -187,7 +188,8 @@ async fn offences_of_speech_come_first_and_listed_ones_are_folded_unless_chosen(
 #[tokio::test]
 async fn a_verified_sender_is_filled_in_and_can_be_changed() {
     let desk = desk("accepts_call_backs = true");
-    let (sender, forum) = (name("sta-kiel"), "DE".parse().expect("a state"));
+    let sender = name("sta-kiel");
+    let forum = "DE".parse().expect("a state");
     let card = AuthorityCard::new(sender.clone(), forum, "prosecutor".to_owned());
     *desk.inbox.others.lock().expect("unpoisoned") = vec![card];
     let world = World::at(&desk);

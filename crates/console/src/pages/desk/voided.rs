@@ -76,7 +76,8 @@ pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Respon
             .iter()
             .rfind(|other| other.purpose == Purpose::Search && other.state.is_disclosed());
         if let Some(searched) = searched {
-            let (jurisdiction, request) = (searched.jurisdiction, searched.id);
+            let jurisdiction = searched.jurisdiction;
+            let request = searched.id;
             let searched = OfRequest {
                 jurisdiction,
                 request,

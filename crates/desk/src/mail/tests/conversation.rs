@@ -201,7 +201,8 @@ fn compare_with(
     shown: &[Digest],
     changed: &[Digest],
 ) -> Result<(), String> {
-    let (shown, changed) = (shown.to_vec(), changed.to_vec());
+    let shown = shown.to_vec();
+    let changed = changed.to_vec();
     outcome(
         room.inbox
             .change(message, Change::Compared { shown, changed }, MONDAY),

@@ -280,7 +280,8 @@ fn reviewers_see_that_a_new_order_follows_an_earlier_one() {
 /// Attack: a request gives an account a second window, under its own id or under another spelling.
 #[test]
 fn all_spellings_of_an_account_share_one_minute() {
-    let (key, uuid) = (pseudonym_key(), "f81d4fae-7dec-11d0-a765-00a0c91e6bf6");
+    let key = pseudonym_key();
+    let uuid = "f81d4fae-7dec-11d0-a765-00a0c91e6bf6";
     for (other, from, is_accepted) in [
         (uuid.to_uppercase(), 55, true),
         (uuid.to_uppercase(), 60, false),

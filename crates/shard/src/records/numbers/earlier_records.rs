@@ -33,7 +33,8 @@ pub(super) fn note(
     if !has_numbers(machine.reader(), periods, subject)? {
         return Ok(None);
     }
-    let (at, noted) = (note.at, note.cause);
+    let at = note.at;
+    let noted = note.cause;
     let history = History::read(machine.reader(), periods, subject, LAST_MINUTE)?;
     let next = history.since(at.minute).first().map(Confirmation::time);
     let mut known = reports::read(machine.reader(), subject, LAST_MINUTE)?;

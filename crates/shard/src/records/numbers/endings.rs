@@ -45,7 +45,8 @@ pub(crate) fn note_deleted(
 ) -> Result<(), StoreError> {
     let retracted = Retracted::read(store)?;
     for (position, record) in gone {
-        let (kind, place) = (record.category, (period, *position));
+        let kind = record.category;
+        let place = (period, *position);
         if kind == Category::Phone
             && !retracted.has_record(store, &record.subject, kind, record.minute, place)?
         {

@@ -220,7 +220,8 @@ impl History {
             } else {
                 subjects(period.number)
             };
-            let (first, end) = (subject.0.to_vec(), Some(end.to_vec()));
+            let first = subject.0.to_vec();
+            let end = Some(end.to_vec());
             for row in rows_between(store, table, first, end, PAGE) {
                 let (key, value) = row?;
                 let (minute, category) = subject_key_parts(&key).ok_or_else(|| corrupt(table))?;
@@ -766,7 +767,8 @@ mod tests {
 
     #[test]
     fn a_move_does_not_blur_the_end_of_a_number_that_was_replaced_in_the_same_minute() {
-        let (bound, exact) = (NumberEnd::NotBefore(Minute(9)), NumberEnd::At(Minute(9)));
+        let bound = NumberEnd::NotBefore(Minute(9));
+        let exact = NumberEnd::At(Minute(9));
         for (next_minute, next_number, end) in [(9, 2, exact), (9, 1, bound), (10, 2, bound)] {
             let first = Confirmation {
                 reported: Some((bound, EndedBy::Elsewhere(Timestamp(0)))),

@@ -192,7 +192,9 @@ pub(crate) fn erase(
     {
         let key = subject_key(&record.subject, record.minute, Category::Phone, *position);
         if let Some(row) = read::<NumberRow>(machine.reader(), numbers(period), &key)? {
-            let (subject, minute, place) = (&record.subject, record.minute, (period, *position));
+            let subject = &record.subject;
+            let minute = record.minute;
+            let place = (period, *position);
             // The true record may have the same id, and another number.
             if !retracted.has_record(machine.reader(), subject, Category::Phone, minute, place)? {
                 reports::keep_tag(machine, subject, record.record, minute, row.tag)?;

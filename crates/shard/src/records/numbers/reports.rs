@@ -233,7 +233,8 @@ impl Thieves {
 
     /// Returns whether a stolen service may have sent this ending, or the event that it repeats.
     pub(super) fn may_have_sent(&self, report: &Report) -> bool {
-        let (edge, arrived) = (&report.edge, report.stored_at);
+        let edge = &report.edge;
+        let arrived = report.stored_at;
         let mut declared = self.declared.iter();
         if report.cause == Cause::DeletedRecord {
             // A session does not say which backend has sent a record.
@@ -414,7 +415,8 @@ pub(crate) fn keep(
     let periods = number_periods(machine.reader())?;
     let mut waiting = vec![None; endings.len()];
     for (index, ending) in endings.iter().enumerate() {
-        let (subject, at) = (&ending.subject, ending.at);
+        let subject = &ending.subject;
+        let at = ending.at;
         let history = History::read(machine.reader(), &periods, subject, at.minute)?;
         let is_erased = tombstones::covers(tombstones::read(machine.reader(), subject)?, at);
         let cause = match ending.kind {

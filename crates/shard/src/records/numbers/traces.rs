@@ -104,7 +104,8 @@ pub(super) fn mark_passed_over(
     if !confirmed.is_other_case || !machine.has(Feature::UnconfirmedEndings)? {
         return Ok(());
     }
-    let (subject, at) = (&confirmed.subject, confirmed.at);
+    let subject = &confirmed.subject;
+    let at = confirmed.at;
     let first = read_both_tables(machine.reader(), subject)?
         .into_iter()
         .filter(|ending| ending.is_backends_ending() && at.minute <= ending.at.minute)

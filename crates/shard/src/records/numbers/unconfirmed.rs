@@ -124,7 +124,8 @@ pub(super) fn remove(
     subject: &SubjectPseudonym,
     report: &Report,
 ) -> Result<(), StoreError> {
-    let (key, place) = (report.key(subject), queue_key(subject, report));
+    let key = report.key(subject);
+    let place = queue_key(subject, report);
     machine.store.delete(UNCONFIRMED_REPORTS, &key)?;
     machine.store.delete(UNCONFIRMED_QUEUE, &place)?;
     QueueRow::change(machine, |queue| queue.count = queue.count.saturating_sub(1))
@@ -133,7 +134,8 @@ pub(super) fn remove(
 /// Records and logs that an operator accepts the endings that had arrived by `until`. That takes effect
 /// if another operator has named the same time.
 pub(crate) fn accept(machine: &mut Machine<'_>, until: Timestamp) -> Result<Outcome, Stop> {
-    let (by, now) = (machine.by.clone(), machine.stamp);
+    let by = machine.by.clone();
+    let now = machine.stamp;
     // Nobody can have examined endings that have not arrived yet.
     if until > now {
         return Err(Rejection::Malformed.into());

@@ -271,11 +271,9 @@ impl Script {
             ),
         ];
         for (hours, action, roles, facts) in story.into_iter().take(steps as usize) {
-            let (at, retraction, roles) = (
-                entered_at.plus(HOUR * hours),
-                retraction.clone(),
-                roles.to_vec(),
-            );
+            let at = entered_at.plus(HOUR * hours);
+            let retraction = retraction.clone();
+            let roles = roles.to_vec();
             self.at(at, move |run| {
                 retractions::act(&mut run.world, &retraction, action, &roles)
             });
@@ -349,7 +347,8 @@ impl Script {
         order.scope[0].to = Minute(self.stored.0 + 1);
         order.placed_at = placed_at;
         order.expires_at = placed_at.plus(DAY * 60);
-        let (id, until) = (order.id(), order.expires_at);
+        let id = order.id();
+        let until = order.expires_at;
         let mut facts = vec![(placed_at, Fact::Event("preservation_received"))];
         self.at(placed_at, move |run| {
             drop(holds::place(&mut run.world, &order))
@@ -492,7 +491,8 @@ impl Script {
         self.requests += 1;
         case.request = self.requests;
         case.entered_at = case.now;
-        let (entered, stored) = (case.clone(), self.stored);
+        let entered = case.clone();
+        let stored = self.stored;
         self.at(case.now, move |run| submit(run, &entered, stored));
     }
 
@@ -573,7 +573,8 @@ impl Script {
         if self.one_in(8) {
             return None;
         }
-        let (number, at) = (case.request, case.now.plus(self.minutes(1440)));
+        let number = case.request;
+        let at = case.now.plus(self.minutes(1440));
         self.at(at, move |run| {
             run.requests.get_mut(&number).unwrap().1.replied_at = Some(at)
         });
@@ -730,7 +731,8 @@ impl Script {
         self.receive(case);
         self.assess(case, Says::Incomplete { rule: 9 });
         self.count(case, "returned_incomplete");
-        let (number, at) = (case.request, case.now);
+        let number = case.request;
+        let at = case.now;
         self.at(at, move |run| {
             run.requests.get_mut(&number).unwrap().1.written_at = Some(at)
         });

@@ -127,7 +127,8 @@ impl Bucket {
         skip: Skip,
     ) -> anyhow::Result<Vec<Entry>> {
         let mut entries: Vec<Entry> = Vec::new();
-        let (mut token, mut can_skip) = (None, true);
+        let mut token = None;
+        let mut can_skip = true;
         for _ in 0..MAX_PAGES {
             let page = retry(PAUSES_MS, || {
                 self.list_page(prefix, start.as_deref(), token.as_deref())
@@ -199,7 +200,8 @@ impl Bucket {
                  optionally session_token"
             ))
         })?;
-        let (id, secret) = (file.access_key_id, file.secret_access_key);
+        let id = file.access_key_id;
+        let secret = file.secret_access_key;
         Ok(match file.session_token {
             Some(token) => Credentials::new_with_token(id, secret, token),
             None => Credentials::new(id, secret),

@@ -120,7 +120,8 @@ impl Folder {
 
     /// Lists the files directly in `prefix` whose names sort after `start`.
     pub(super) async fn list_after(&self, prefix: &str, start: &str) -> anyhow::Result<Vec<Entry>> {
-        let (prefix, start) = (prefix.to_owned(), start.to_owned());
+        let prefix = prefix.to_owned();
+        let start = start.to_owned();
         self.run(move |root| {
             let mut entries = Vec::new();
             for file in files::optional(std::fs::read_dir(root.join(&prefix)))?

@@ -80,7 +80,8 @@ fn letter_lines(pdf: &[u8]) -> Vec<String> {
 
 /// Prints an answer, and joins the letter's lines into passages of Markdown.
 fn passages(answer: &Answer) -> Vec<String> {
-    let (outline, enclosures) = (&answer.outline, answer.enclosures());
+    let outline = &answer.outline;
+    let enclosures = answer.enclosures();
     let results = outcomes(outline, &enclosures).into_iter().flatten();
     let labels = Vec::from_iter(results.map(|result| result.label(Language::English)));
     let facts = crate::readable::order_facts(&outline.heading, &answer.cover, Language::English);

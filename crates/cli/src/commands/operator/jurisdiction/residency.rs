@@ -59,7 +59,8 @@ impl Admin<'_> {
         expected: Option<u64>,
         rules: Residency,
     ) -> Result<Option<(&'static str, String)>, Failure> {
-        let (jurisdiction, found) = (entry.jurisdiction, entry.version);
+        let jurisdiction = entry.jurisdiction;
+        let found = entry.version;
         if let Some(expected) = expected.filter(|expected| *expected != found) {
             let stale = DirectoryRejection::Version {
                 jurisdiction,

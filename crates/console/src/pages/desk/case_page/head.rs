@@ -140,7 +140,8 @@ impl CaseHead {
         request: &ShownRequest,
         whole: Option<&WholeCase>,
     ) -> Self {
-        let (detail, status) = (request.detail(), &request.status);
+        let detail = request.detail();
+        let status = &request.status;
         let several =
             whole.filter(|whole| whole.has_other_than(detail.id) || whole.lacks_request());
         let arrived = whole.map_or(detail.received_at.0, |whole| {

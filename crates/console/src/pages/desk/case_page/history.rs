@@ -145,7 +145,8 @@ async fn of_request(visit: &Visit, detail: &RequestDetail, part: Option<String>)
 
 /// Returns the entries that only the desk knows.
 fn desk_entries(visit: &Visit, messages: &Messages) -> Vec<Entry> {
-    let (language, conversation) = (visit.language, &messages.conversation);
+    let language = visit.language;
+    let conversation = &messages.conversation;
     let sent = conversation.sent.iter().map(|sent| {
         let by = sent.by.as_ref().map(|by| format!(" ({by})"));
         let what = w::sent(language, sent.kind, &sent.to) + &by.unwrap_or_default();

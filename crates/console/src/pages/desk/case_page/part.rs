@@ -138,7 +138,9 @@ impl PartView {
         request: ShownRequest,
         open: Option<&OpenInput>,
     ) -> Self {
-        let (of, file, detail) = (request.of, &request.file, request.detail());
+        let of = request.of;
+        let file = &request.file;
+        let detail = request.detail();
         let is_clerk = visit.is_clerk();
         let panel = panel_form(visit, detail, &request.signer, open);
         let context = StepContext {
@@ -157,7 +159,8 @@ impl PartView {
                     .any(|subject| number_or_address(subject).is_some())
             }),
         };
-        let (mut steps, mut waiting): (Vec<Step>, Vec<Step>) = (Vec::new(), Vec::new());
+        let mut steps: Vec<Step> = Vec::new();
+        let mut waiting: Vec<Step> = Vec::new();
         for next in &request.status.steps {
             if next.can_take {
                 steps.push(context.own_step(next).await);

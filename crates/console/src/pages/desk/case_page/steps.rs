@@ -138,7 +138,8 @@ impl StepContext<'_> {
 
     /// Builds a step that the visitor can take.
     pub(super) async fn own_step(&self, next: &NextStep) -> Step {
-        let (visit, detail) = (self.visit, self.detail);
+        let visit = self.visit;
+        let detail = self.detail;
         let language = visit.language;
         let mut step = Step::new(next);
         let how = |text| language.of(text).to_owned();
@@ -211,7 +212,8 @@ impl StepContext<'_> {
     /// Adds the instructions for a call, letter or notification. `awaited` is the request's step
     /// that asks for it.
     fn add_task(&self, step: &mut Step, kind: TaskKind, awaited: Option<&PendingStep>) {
-        let (visit, detail) = (self.visit, self.detail);
+        let visit = self.visit;
+        let detail = self.detail;
         let calls = matches!(
             kind,
             TaskKind::CallBack | TaskKind::Correction | TaskKind::Signature

@@ -254,7 +254,8 @@ async fn one_button_opens_and_sends_only_a_whole_answer() {
         );
 
         // The mock's outline still calls the part open afterwards, so the letter would lack the records.
-        let (id, part) = (Digest([3; 32]).to_string(), APPROVED.to_string());
+        let id = Digest([3; 32]).to_string();
+        let part = APPROVED.to_string();
         let form = [
             ("id", id.as_str()),
             ("to", "post@ag.example"),
@@ -424,10 +425,8 @@ async fn a_clerk_leaves_a_missing_part_out_on_purpose() {
     let ada = world.cookie();
     let add = |outline: &mut Outline| outline.add_missing("FR".parse().expect("a state"), false);
     let id = changed_parts(&world, &ada, Status::Refused(Vec::new()), add).await;
-    let (form, upstream) = (
-        format!("/orders/{id}/missing"),
-        format!("/v1/arrivals/{id}/missing"),
-    );
+    let form = format!("/orders/{id}/missing");
+    let upstream = format!("/v1/arrivals/{id}/missing");
     assert_says(
         &world.get(&path(APPROVED), &ada).await,
         &[&form, "Leave FR out of the answer"],

@@ -111,7 +111,8 @@ impl Subject<'_> {
     }
 
     fn buttons(&self) -> Vec<Button> {
-        let (mail, state) = (self.mail, self.message.state);
+        let mail = self.mail;
+        let state = self.message.state;
         let is_about_order = changes::is_order(self.case) && !self.message.is_bounce;
         let is_withdrawn = self.case.withdrawal.is_some();
         let is_unread = matches!(state, MessageState::Unread | MessageState::Suggested);
@@ -153,7 +154,8 @@ impl Subject<'_> {
     }
 
     pub(super) fn decisions(&self, visit: &Visit) -> Decisions {
-        let (id, reference) = (self.case.own.id, &self.case.reference);
+        let id = self.case.own.id;
+        let reference = &self.case.reference;
         let question = if !self.is_about_other_case() {
             visit.say(w::DECIDE).to_owned()
         } else if reference.is_empty() {

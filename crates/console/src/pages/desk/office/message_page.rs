@@ -55,8 +55,10 @@ struct CommentLine {
 
 impl MessagePage {
     fn new(visit: &Visit, subject: &Subject<'_>, from: Option<Digest>) -> Self {
-        let (mail, id) = (subject.mail, subject.mail.own.id);
-        let (is_asked, change) = (decisions::is_asked(mail), OpenChange::new(visit, mail));
+        let mail = subject.mail;
+        let id = subject.mail.own.id;
+        let is_asked = decisions::is_asked(mail);
+        let change = OpenChange::new(visit, mail);
         let is_shown = |case: &Digest| {
             is_asked
                 || subject.case_id() == Some(*case)

@@ -141,7 +141,8 @@ fn has_button(page: &str, id: &str) -> bool {
 async fn an_unread_e_mail_asks_one_question_in_the_place_of_its_form() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();
-    let (mail, form) = (format!("/mail/{MESSAGE}"), format!("/orders/{MESSAGE}"));
+    let mail = format!("/mail/{MESSAGE}");
+    let form = format!("/orders/{MESSAGE}");
     let answers = [
         ("new-order", Content::NewOrder, form.as_str()),
         ("change", Content::Change, mail.as_str()),

@@ -226,7 +226,8 @@ impl Lister<'_> {
     }
 
     fn row(&self, case: &CaseTasks, kept: &[PackageLine]) -> Option<Row> {
-        let (visit, language) = (self.visit, self.visit.language);
+        let visit = self.visit;
+        let language = self.visit.language;
         let steps = self.steps(case);
         let (task, step) = steps
             .iter()

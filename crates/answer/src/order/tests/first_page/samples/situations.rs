@@ -101,7 +101,8 @@ pub(super) fn add_denials(page: &mut Page, usual: &Usual) {
         usual,
         "A second jurisdiction has no records. The row's result is still \"Disclosed\".",
         |answer| {
-            let (kinds, period) = (Category::ALL.into(), november());
+            let kinds = Category::ALL.into();
+            let period = november();
             answer.add_french_part(Status::NoData { kinds, period });
         },
     );
