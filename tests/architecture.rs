@@ -691,8 +691,10 @@ fn only_apply_changes_a_case() {
         "`apply`, and the tests' `update`"
     );
     for (path, code) in production_code("case") {
-        let heads = code.split("pubfn").skip(1);
-        let mut heads = heads.map(|rest| rest.split('{').next().unwrap());
+        let mut heads = code
+            .split("pubfn")
+            .skip(1)
+            .map(|rest| rest.split('{').next().unwrap());
         let can_change = heads.any(|head| head.contains("&mutself") || head.contains("&mutCase"));
         // These change the index, a list of users and a part that is being read from an old list.
         let is_known = ["cases.rs", "findings.rs", "part.rs"].contains(&path.as_str());

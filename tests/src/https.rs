@@ -106,8 +106,8 @@ async fn answer(stream: &mut TlsStream<TcpStream>) -> anyhow::Result<(u16, Strin
         if let Some(end) = end {
             let head = std::str::from_utf8(&bytes[..end])?.to_lowercase();
             let field = |name: &str| {
-                let mut lines = head.lines();
-                lines.find_map(|line| line.strip_prefix(name).map(str::trim).map(str::to_owned))
+                head.lines()
+                    .find_map(|line| line.strip_prefix(name).map(str::trim).map(str::to_owned))
             };
             let length: usize = field("content-length:").context("a length")?.parse()?;
             ensure!(length <= ANSWER_BYTES, "an answer of {length} bytes");

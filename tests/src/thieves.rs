@@ -138,8 +138,9 @@ pub fn private_keys(
     of: Jurisdiction,
     master: Option<&MasterSource>,
 ) -> anyhow::Result<Vec<[u8; 32]>> {
-    let wrapping = master.map(|master| Wrapping::open(data, master, &mut rand::rng()));
-    let wrapping = wrapping.transpose()?;
+    let wrapping = master
+        .map(|master| Wrapping::open(data, master, &mut rand::rng()))
+        .transpose()?;
     let wrapped = KeyFolder::new(data, of);
     let mut found = Vec::new();
     for path in files(&data.join(of.as_str()))? {

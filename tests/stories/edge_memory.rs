@@ -93,8 +93,8 @@ fn session_keys(header: &SessionHeader, private: &[DecapsulationKey]) -> anyhow:
         });
         let opened = private
             .iter()
-            .find_map(|key| hpke::open(key, &info, &part.sealed).ok());
-        let opened = opened.context("an approver opens its part")?;
+            .find_map(|key| hpke::open(key, &info, &part.sealed).ok())
+            .context("an approver opens its part")?;
         let mut decoder = Decoder::new(&opened);
         while let Ok(holders) = decoder.u8("holders") {
             let key: Key = decoder.array("key")?;

@@ -134,10 +134,9 @@ fn may_refuse(world: &World, event: &Event, reason: &str) -> bool {
     match reason {
         "concealed" => world.conceals_numbers && event.body["number"].is_string(),
         "erased" => event.at <= account.erased_until.max(account.erased_today),
-        "past_retention" if event.body["ip"].is_object() => {
-            let mut places = ["DE", "FR"].into_iter();
-            places.any(|place| event.body["residence"] == place && is_too_old(place, event.at))
-        }
+        "past_retention" if event.body["ip"].is_object() => ["DE", "FR"]
+            .into_iter()
+            .any(|place| event.body["residence"] == place && is_too_old(place, event.at)),
         "past_retention" => account.holdings.iter().any(|holding| {
             let next = holding.confirmations.iter().find(|at| **at > event.at);
             holding.confirmations.contains(&event.at)

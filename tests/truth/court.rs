@@ -569,8 +569,7 @@ impl Order {
         let possible = self.possible(world, target);
         let has_holding = |test: &dyn Fn(&Account, &Holding) -> bool| {
             possible.iter().any(|(account, _)| {
-                let mut holdings = account.holdings.iter();
-                holdings.any(|holding| {
+                account.holdings.iter().any(|holding| {
                     (!target.needs_search() || holding.number == target.subject())
                         && (world.may_overlap(account, holding, self.window)
                             || holding.has_late_end)
@@ -578,8 +577,9 @@ impl Order {
                 })
             })
         };
-        let accounts = world.accounts.iter();
-        let links: Vec<Link> = accounts
+        let links: Vec<Link> = world
+            .accounts
+            .iter()
             .flat_map(|account| self.all_links(world, account, target))
             .collect();
         [

@@ -488,8 +488,10 @@ impl Generator<'_> {
         chosen.truncate(PRESERVED);
         for event in events.iter_mut() {
             let account = &world.accounts[event.account];
-            let mut holdings = account.holdings.iter();
-            let first = holdings.find(|holding| world.must_keep_holding(account, holding));
+            let first = account
+                .holdings
+                .iter()
+                .find(|holding| world.must_keep_holding(account, holding));
             let is_needed = first.is_some_and(|first| first.start() == event.at)
                 || event.route == Route::Deletions
                 || world.is_past_retention("DE", event.at, Stage::Orders);

@@ -147,8 +147,9 @@ impl<'b> Reader<'_, 'b> {
 
     /// Returns the enclosed records of the annex that is being read.
     fn in_annex(&self) -> impl Iterator<Item = &Record> {
-        let enclosed = self.enclosed.iter();
-        enclosed.filter(|record| Some(record.place) == self.place)
+        self.enclosed
+            .iter()
+            .filter(|record| Some(record.place) == self.place)
     }
 
     /// Returns the address whose section is being read.
@@ -550,8 +551,10 @@ impl<'b> Reader<'_, 'b> {
             self.check_extent(prose)?;
         }
         let has_data = order.targets.iter().any(|target| {
-            let mut places = order.places.iter();
-            places.any(|place| self.judge.has_data(target, place))
+            order
+                .places
+                .iter()
+                .any(|place| self.judge.has_data(target, place))
         });
         let has_number = self.enclosed.iter().any(|record| !record.fact.is_login());
         let has_default = self.in_annex().any(|record| {

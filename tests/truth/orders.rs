@@ -174,8 +174,8 @@ impl Order {
 
     /// Returns the target that a letter names in this way. It may write a UUID as it is stored.
     pub(crate) fn target(&self, subject: &str) -> Result<&Target> {
-        let mut targets = self.targets.iter();
-        targets
+        self.targets
+            .iter()
             .find(|target| target.subject().eq_ignore_ascii_case(subject))
             .with_context(|| format!("the order does not name {subject}"))
     }
@@ -190,8 +190,7 @@ impl Order {
 
     /// Returns whether the order names the account itself.
     pub(crate) fn names(&self, account: &Account) -> bool {
-        let mut targets = self.targets.iter();
-        targets.any(|target| matches!(target, Target::Account(name) if name.eq_ignore_ascii_case(&account.name)))
+        self.targets.iter().any(|target| matches!(target, Target::Account(name) if name.eq_ignore_ascii_case(&account.name)))
     }
 
     /// Returns whether the order has an address with neither a time nor a period.
@@ -270,8 +269,10 @@ impl Order {
 
     fn candidates<'a>(&self, world: &'a World) -> impl Iterator<Item = Candidate<'a>> {
         let places = self.places;
-        let accounts = world.accounts.iter();
-        accounts.flat_map(move |account| places.iter().map(move |place| (account, *place)))
+        world
+            .accounts
+            .iter()
+            .flat_map(move |account| places.iter().map(move |place| (account, *place)))
     }
 
     /// Returns how many accounts had a target in any of `places`, with any port and at any time of the
@@ -284,10 +285,9 @@ impl Order {
     ) -> RangeInclusive<usize> {
         let count = |is_certain: bool| {
             let has_link = |account: &&Account| {
-                let mut links = self
-                    .links(world, account, target, Use::default())
-                    .into_iter();
-                links.any(|link| places.contains(&link.place) && (link.is_certain || !is_certain))
+                self.links(world, account, target, Use::default())
+                    .into_iter()
+                    .any(|link| places.contains(&link.place) && (link.is_certain || !is_certain))
             };
             world.accounts.iter().filter(has_link).count()
         };
@@ -444,8 +444,10 @@ impl Order {
 
     /// Returns the records that lead to an account from a target, in any of its uses.
     pub(crate) fn all_links(&self, world: &World, account: &Account, target: &Target) -> Vec<Link> {
-        let uses = target.uses().iter();
-        uses.flat_map(|used| self.links(world, account, target, *used))
+        target
+            .uses()
+            .iter()
+            .flat_map(|used| self.links(world, account, target, *used))
             .collect()
     }
 
@@ -458,8 +460,8 @@ impl Order {
         is_certain: bool,
     ) -> Vec<Candidate<'a>> {
         let rank = |(account, place): Candidate<'_>, used: Use, is_certain: bool| {
-            let links = self.links(world, account, target, used).into_iter();
-            links
+            self.links(world, account, target, used)
+                .into_iter()
                 .filter(|link| link.place == place && (link.is_certain || !is_certain))
                 .map(|link| (self.doubts(world, link.stored), link.fit))
                 .min()
@@ -486,10 +488,13 @@ impl Order {
         let possible = self.possible(world, target);
         possible.len() == 1
             && certain.iter().any(|(account, _)| {
-                let mut links = self.all_links(world, account, target).into_iter();
-                links.any(|link| {
-                    link.is_certain && link.fit < Fit::Possible && !self.doubts(world, link.stored)
-                })
+                self.all_links(world, account, target)
+                    .into_iter()
+                    .any(|link| {
+                        link.is_certain
+                            && link.fit < Fit::Possible
+                            && !self.doubts(world, link.stored)
+                    })
             })
     }
 

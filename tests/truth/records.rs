@@ -25,8 +25,12 @@ pub(crate) struct Judge<'a> {
 
 impl Judge<'_> {
     fn report(&self, names: &[&str], text: &str) -> String {
-        let targets = self.order.targets.iter();
-        let mut windows: Vec<Window> = targets.map(|target| self.order.window_of(target)).collect();
+        let mut windows: Vec<Window> = self
+            .order
+            .targets
+            .iter()
+            .map(|target| self.order.window_of(target))
+            .collect();
         windows.push(self.order.login_window(self.world));
         let histories: String = names
             .iter()
@@ -122,13 +126,18 @@ impl Judge<'_> {
     pub(crate) fn check_link(&mut self, subject: &str, name: &str, place: Place) {
         let world = self.world;
         let order = self.order;
-        let mut targets = order.targets.iter();
-        let Some(target) = targets.find(|target| target.subject() == subject) else {
+        let Some(target) = order
+            .targets
+            .iter()
+            .find(|target| target.subject() == subject)
+        else {
             let text = format!("{name} was found by {subject}, which the order does not name");
             return self.check(false, Class::Person, &[name], &text);
         };
-        let mut possible = order.possible(world, target).into_iter();
-        let named = possible.find(|(account, at)| *at == place && self.is_same(name, account));
+        let named = order
+            .possible(world, target)
+            .into_iter()
+            .find(|(account, at)| *at == place && self.is_same(name, account));
         let is_true = named.is_some_and(|(account, _)| match target {
             Target::Number(number) => self.is_in_force(account, number, place, Limit::FormerHolder),
             _ => true,
@@ -212,13 +221,15 @@ impl Judge<'_> {
 
     /// Returns whether a jurisdiction must have something that the order asks about a target.
     pub(crate) fn has_data(&self, target: &Target, place: &str) -> bool {
-        let mut certain = self.order.certain(self.world, target).into_iter();
-        certain.any(|(account, at)| match target {
-            Target::Account(_) => {
-                self.must_have(account, place, false) || self.must_have(account, place, true)
-            }
-            _ => at == place,
-        })
+        self.order
+            .certain(self.world, target)
+            .into_iter()
+            .any(|(account, at)| match target {
+                Target::Account(_) => {
+                    self.must_have(account, place, false) || self.must_have(account, place, true)
+                }
+                _ => at == place,
+            })
     }
 
     /// Checks all records of an answer that covers these jurisdictions.
@@ -430,8 +441,10 @@ impl Judge<'_> {
         if let Some(back) = record.unbroken_from {
             let mut abroad = holdings.iter().filter(|other| other.place != record.place);
             let is_true = abroad.any(|other| {
-                let mut times = other.confirmations.iter();
-                times.any(|at| (*from..back).contains(at))
+                other
+                    .confirmations
+                    .iter()
+                    .any(|at| (*from..back).contains(at))
             });
             self.check(is_true, Class::Start, names, text);
             // The stated end is then that of the holding with which the account came back.
@@ -613,9 +626,10 @@ impl Judge<'_> {
 
 /// Returns why the stated end of a holding is not the time until which the account had the number.
 fn hard_case(account: &Account, holding: &Holding, stated: StatedEnd) -> Option<Case> {
-    let mut holdings = account.holdings.iter();
-    let is_kept =
-        holdings.any(|next| next.number == holding.number && next.start() == holding.until());
+    let is_kept = account
+        .holdings
+        .iter()
+        .any(|next| next.number == holding.number && next.start() == holding.until());
     match (holding.end, stated) {
         (End::Between(..), StatedEnd::At(_)) if is_kept => Some(Case::KeptAfterEnd),
         (

@@ -162,8 +162,10 @@ impl Results {
             return;
         }
         for target in &order.targets {
-            let labels = self.labels.get(&target.subject());
-            let labels = labels.map_or(&[][..], Vec::as_slice);
+            let labels = self
+                .labels
+                .get(&target.subject())
+                .map_or(&[][..], Vec::as_slice);
             // A refusal abroad is stated for every target, and does not replace the result at home.
             let is_at_home = labels.iter().any(|label| label != "Refused");
             let has_data = order
@@ -473,8 +475,11 @@ impl<'a, 'b> Row<'a, 'b> {
             // Each jurisdiction counts its own accounts.
             (Claim::Matches, [count]) | (Claim::FitCount, [_, count, _]) => {
                 let count = count.parse()?;
-                let mut places = self.results.places.iter();
-                let is_true = places.any(|place| order.fits(world, target, place).contains(&count));
+                let is_true = self
+                    .results
+                    .places
+                    .iter()
+                    .any(|place| order.fits(world, target, place).contains(&count));
                 (is_true && count > 0, Class::Summary)
             }
             (Claim::TwoPlaces, _) => (order.is_in_two_places(world, target), Class::Summary),
@@ -488,8 +493,10 @@ impl<'a, 'b> Row<'a, 'b> {
             (Claim::PeriodSearched, [period]) => {
                 let period = parse_period(period)?;
                 let ordered = order.window_of(target).widened();
-                let mut uses = target.uses().iter();
-                let has_times = uses.all(|used| used.at.is_some_and(|at| period.contains(at.from)));
+                let has_times = target
+                    .uses()
+                    .iter()
+                    .all(|used| used.at.is_some_and(|at| period.contains(at.from)));
                 let is_within = ordered.from <= period.from && period.to <= ordered.to;
                 (has_times && is_within, Class::Summary)
             }
@@ -572,8 +579,10 @@ impl<'a, 'b> Row<'a, 'b> {
                     .possible(world, target)
                     .into_iter()
                     .any(|(account, _)| {
-                        let holdings = account.holdings.iter();
-                        let forged = holdings.filter_map(|holding| holding.forged_end);
+                        let forged = account
+                            .holdings
+                            .iter()
+                            .filter_map(|holding| holding.forged_end);
                         let waiting = account.endings_over_budget.iter().copied();
                         forged
                             .chain(waiting)
@@ -583,9 +592,10 @@ impl<'a, 'b> Row<'a, 'b> {
                 (is_true, Class::End)
             }
             (claim @ (Claim::UnnamedLateLink | Claim::UnnamedForgedLink), _) => {
-                let accounts = order.possible(world, target).into_iter();
-                let mut links =
-                    accounts.flat_map(|(account, _)| order.all_links(world, account, target));
+                let mut links = order
+                    .possible(world, target)
+                    .into_iter()
+                    .flat_map(|(account, _)| order.all_links(world, account, target));
                 let is_true = links.any(|link| match claim {
                     Claim::UnnamedLateLink => world.during(link.stored).from > order.issued_at,
                     _ => link.stored == Stage::Theft,
@@ -630,8 +640,10 @@ impl<'a, 'b> Row<'a, 'b> {
             }
             (Claim::Rivals, [_, count]) => {
                 let rivals = world.accounts.iter().filter(|account| {
-                    let mut links = order.all_links(world, account, target).into_iter();
-                    links.any(|link| order.doubts(world, link.stored))
+                    order
+                        .all_links(world, account, target)
+                        .into_iter()
+                        .any(|link| order.doubts(world, link.stored))
                 });
                 (
                     (1..=rivals.count()).contains(&count.parse()?),
@@ -695,15 +707,16 @@ impl<'a, 'b> Row<'a, 'b> {
     fn has_account_without(&self, place: &str, kinds: &[bool]) -> bool {
         let Judge { world, order, .. } = *self.judge;
         let lacks = |account: &Account| {
-            let mut kinds = kinds.iter();
-            kinds.all(|logins| !self.judge.must_have(account, place, *logins))
+            kinds
+                .iter()
+                .all(|logins| !self.judge.must_have(account, place, *logins))
         };
         match self.target {
             Target::Account(name) => world.account(name).is_none_or(lacks),
-            target => {
-                let mut possible = order.possible(world, target).into_iter();
-                possible.any(|(account, at)| at == place && lacks(account))
-            }
+            target => order
+                .possible(world, target)
+                .into_iter()
+                .any(|(account, at)| at == place && lacks(account)),
         }
     }
 

@@ -114,8 +114,10 @@ pub(crate) fn add_later_country(cluster: &Cluster, story: &mut Story) -> Result<
     let mut endings = 0;
     let events = story.events.iter_mut();
     for event in events.filter(|event| event.body["residence"] == LATER_COUNTRY) {
-        let holdings = story.world.accounts[event.account].holdings.iter();
-        let mut confirmations = holdings.flat_map(|holding| &holding.confirmations);
+        let mut confirmations = story.world.accounts[event.account]
+            .holdings
+            .iter()
+            .flat_map(|holding| &holding.confirmations);
         if event.route == Route::Records || confirmations.any(|at| (until..event.at).contains(at)) {
             event.body["residence"] = "DE".into();
         } else {

@@ -183,9 +183,10 @@ impl Account {
 
     /// Returns the next thing that a holding's jurisdiction heard after a move of which it was not told.
     pub(crate) fn report_after(&self, holding: &Holding) -> Report<'_> {
-        let mut holdings = self.holdings.iter();
-        let next =
-            holdings.find(|next| next.place == holding.place && next.start() > holding.start());
+        let next = self
+            .holdings
+            .iter()
+            .find(|next| next.place == holding.place && next.start() > holding.start());
         let deletion = self.deletions.iter().find(|deletion| {
             holding.start() < deletion.to && next.is_none_or(|next| deletion.from < next.start())
         });
@@ -318,8 +319,10 @@ impl World {
         let End::Moved(at) = holding.end else {
             return None;
         };
-        let mut holdings = account.holdings.iter();
-        holdings.find(|next| self.kept_confirmations(account, next).contains(&at))
+        account
+            .holdings
+            .iter()
+            .find(|next| self.kept_confirmations(account, next).contains(&at))
     }
 
     /// Returns whether a holding's jurisdiction may count it as in force in a minute of the window.

@@ -56,16 +56,19 @@ fn wrong_rows(story: &Story) -> Vec<String> {
             && account.erased_until.max(account.erased_today) <= 0
             && account.holdings.iter().all(|holding| holding.place == "DE")
     };
-    let users = world.accounts.iter().filter(is_at_home);
-    let users: Vec<_> = users
+    let users: Vec<_> = world
+        .accounts
+        .iter()
+        .filter(is_at_home)
         .filter_map(|user| Some((user, user.current()?)))
         .collect();
     let mut rows = Vec::new();
     let neighbours = users.iter().cycle().skip(1);
     for ((user, own), (_, other)) in users.iter().zip(neighbours) {
         // An earlier date could make the true number old enough to be deleted at once.
-        let at = (*random.pick(&story.moments)).max(world.now - 150 * DAY);
-        let at = at.max(own.last_confirmation() + 2 * MINUTE);
+        let at = (*random.pick(&story.moments))
+            .max(world.now - 150 * DAY)
+            .max(own.last_confirmation() + 2 * MINUTE);
         if at < world.now {
             rows.push(format!(
                 "{},DE,{},{},,,\n",

@@ -43,8 +43,11 @@ impl LinkDoubts {
                 self.suspect_links = self.suspect_links.saturating_sub(record.is_suspect.into());
             }
         }
-        let mut ends = cover.links.ignored_ends.iter();
-        let has_late_end = ends.any(|end| (end.target.as_str(), end.account.as_str()) == link);
+        let has_late_end = cover
+            .links
+            .ignored_ends
+            .iter()
+            .any(|end| (end.target.as_str(), end.account.as_str()) == link);
         self.late_ends = self.late_ends.saturating_sub(has_late_end.into());
         self
     }

@@ -77,11 +77,12 @@ impl Comparison {
     /// Returns whether release 1.5.0 listed `mail` as one that may change the order of `case`.
     pub(crate) fn is_pending(&self, mail: &Case, order: &StandingOrder, case: &Case) -> bool {
         let id = order.id;
-        let authorities = order
+        let authorities: BTreeSet<Sender> = order
             .senders
             .iter()
-            .filter(|sender| matches!(sender, Sender::Authority(_)));
-        let authorities: BTreeSet<Sender> = authorities.cloned().collect();
+            .filter(|sender| matches!(sender, Sender::Authority(_)))
+            .cloned()
+            .collect();
         if mail.mail.sender.is_none()
             || !mail.mail.may_change_order()
             || mail.mail.fingerprint == order.fingerprint

@@ -191,8 +191,9 @@ impl Case {
 
     /// Returns the ids of the clerks' e-mails whose failure nobody has taken note of.
     pub fn open_failures(&self) -> impl Iterator<Item = &SentMail> {
-        let dispatches = self.mail.dispatches.iter();
-        dispatches
+        self.mail
+            .dispatches
+            .iter()
             .filter(|it| it.is_open_failure())
             .map(|it| &it.mail)
     }

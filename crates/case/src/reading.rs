@@ -203,8 +203,11 @@ impl Case {
 impl Cases {
     /// Returns the authority of a case's order, and the verified addresses from which its versions came.
     pub(crate) fn senders_of(&self, case: &Case) -> BTreeSet<Sender> {
-        let corrections = case.mail.versions.corrections.iter();
-        let addresses = corrections
+        let addresses = case
+            .mail
+            .versions
+            .corrections
+            .iter()
             .filter_map(|correction| self.get(correction.change.message))
             .chain([case])
             .filter_map(Case::verified_address);
@@ -349,12 +352,14 @@ impl Cases {
     /// includes those which came after it, because closing it would release them too.
     pub(crate) fn untyped(&self, id: Digest, mail: &Case) -> Vec<(Digest, &Case)> {
         let senders = mail.verified_senders();
-        let changed = mail
+        let changed: BTreeSet<Digest> = mail
             .mail
             .reading
             .iter()
-            .flat_map(|reading| &reading.changed);
-        let changed: BTreeSet<Digest> = changed.copied().chain([id]).collect();
+            .flat_map(|reading| &reading.changed)
+            .copied()
+            .chain([id])
+            .collect();
         let is_in_question = |(other, case): &(Digest, &Case)| {
             if changed.contains(other) || case.mail.fingerprint == mail.mail.fingerprint {
                 return false;

@@ -46,8 +46,11 @@ impl Case {
     /// an earlier one.
     pub fn generation_of(&self, entered: &Entered) -> u32 {
         let shares_subject = |order: Order| {
-            let mut subjects = order.scope.subjects.iter();
-            subjects.any(|subject| entered.document.accounts.contains(subject))
+            order
+                .scope
+                .subjects
+                .iter()
+                .any(|subject| entered.document.accounts.contains(subject))
         };
         let earlier = self.entries.iter().filter(|entry| {
             entry.jurisdiction == entered.request.jurisdiction

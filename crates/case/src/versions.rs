@@ -124,8 +124,9 @@ impl Versions {
 
     /// Returns the file of an earlier version whose wrapped form has this SHA-256.
     pub fn original_of(&self, wrapped: &Digest) -> Option<Digest> {
-        let mut files = self.superseded.iter();
-        files.find_map(|(original, own)| (own == wrapped).then_some(*original))
+        self.superseded
+            .iter()
+            .find_map(|(original, own)| (own == wrapped).then_some(*original))
     }
 
     /// Records files that a correction supersedes, each with the SHA-256 of its wrapped form.
@@ -251,8 +252,11 @@ impl Case {
     /// wrapped files of earlier ones.
     pub fn files_to_enter(&self) -> Vec<Digest> {
         let present = self.order_files();
-        let superseded = self.mail.versions.superseded.iter();
-        let wrapped = superseded
+        let wrapped = self
+            .mail
+            .versions
+            .superseded
+            .iter()
             .filter(|(original, _)| !present.contains(original))
             .map(|(_, wrapped)| wrapped);
         present

@@ -41,8 +41,7 @@ impl EnteredBefore {
     ) -> BoxFuture<'a, Result<Self, CallFailure>> {
         Box::pin(async move {
             let jurisdiction = request.jurisdiction;
-            let scope = request.scope.iter();
-            let subjects = scope.map(|line| line.subject).collect();
+            let subjects = request.scope.iter().map(|line| line.subject).collect();
             let found = find_requests(cluster, jurisdiction, subjects, None).await?;
             let mut before = Self::default();
             for summary in found
@@ -135,8 +134,9 @@ fn asks_for_all(request: &DisclosureRequest, other: &DisclosureRequest) -> bool 
             && (wide.from..wide.to).contains(&line.from)
     };
     let has = |line: &ScopeLine| {
-        let mut lines = scope.iter();
-        lines.any(|wide| contains(wide, line) || is_same_number(wide, line))
+        scope
+            .iter()
+            .any(|wide| contains(wide, line) || is_same_number(wide, line))
     };
     other.scope.iter().all(has)
 }

@@ -177,8 +177,13 @@ impl Entered {
     /// Returns the first minute after the cut-off, if the request is to ask for the last address.
     pub fn last_address_end(&self) -> Option<Minute> {
         self.ordered_last_address()?;
-        let mut lines = self.request.scope.iter();
-        Some(lines.find(|line| line.categories == [Category::Ip])?.to)
+        Some(
+            self.request
+                .scope
+                .iter()
+                .find(|line| line.categories == [Category::Ip])?
+                .to,
+        )
     }
 
     /// Returns the cut-off of the request's order, unless the request is a search.

@@ -167,8 +167,10 @@ fn covers(lines: &[ScopeLine], entered: Minute, order: &Order, key: &PseudonymKe
         window.is_some_and(|(from, to)| line.from <= from && line.to >= to.min(entered))
             || uses.iter().all(|used| used.at.is_some_and(is_within))
     };
-    let subjects = order.scope.subjects.iter();
-    subjects
+    order
+        .scope
+        .subjects
+        .iter()
         .filter_map(|subject| Identifier::parse(subject))
         .all(is_searched)
 }

@@ -78,8 +78,11 @@ pub fn is_same_search(earlier: &Order, later: &Order) -> bool {
             Identifier::Ip(address) => (identifier, order.scope.address_minutes(address)),
             Identifier::Phone(_) => (identifier, None),
         };
-        let subjects = order.scope.subjects.iter();
-        let identifiers = subjects.filter_map(|subject| Identifier::parse(subject));
+        let identifiers = order
+            .scope
+            .subjects
+            .iter()
+            .filter_map(|subject| Identifier::parse(subject));
         identifiers.map(with_window).collect()
     };
     (&earlier.authority, &earlier.reference) == (&later.authority, &later.reference)

@@ -298,8 +298,9 @@ fn unrelated(
         )
     };
     let has_later = |view: &RequestView| {
-        let mut others = requests.iter();
-        others.any(|other| kind(other) == kind(view) && other.logged_at > view.logged_at)
+        requests
+            .iter()
+            .any(|other| kind(other) == kind(view) && other.logged_at > view.logged_at)
     };
     requests
         .iter()
@@ -346,9 +347,10 @@ async fn lacks_some(
         return Ok(false);
     };
     if order.accounts.is_empty() {
-        let mut lines = request.scope.iter();
-        let has_kinds =
-            lines.any(|other| other.categories.len() > 1 || other.categories != line.categories);
+        let has_kinds = request
+            .scope
+            .iter()
+            .any(|other| other.categories.len() > 1 || other.categories != line.categories);
         return Ok(has_kinds || request.subject_count().max(order.targets.len()) > 1);
     }
     let mut lines = Vec::new();

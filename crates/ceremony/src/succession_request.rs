@@ -129,8 +129,11 @@ impl Bundle {
             self.own.organisation
         );
         // A request that could claim any version would hide the old key's objection.
-        let last = request.last_roster.as_deref().map(Roster::verify);
-        let last = last.transpose()?;
+        let last = request
+            .last_roster
+            .as_deref()
+            .map(Roster::verify)
+            .transpose()?;
         let version = request.terms.version;
         require!(
             request.terms.from != self.own.key

@@ -116,8 +116,9 @@ pub fn create<'a>(
 /// Returns a [`Failure`] (refused) that says why the receipt is invalid.
 pub fn verify(file: &Path, trust: &TrustFile, output: Output) -> Result<(), Failure> {
     let text = std::fs::read_to_string(file).for_file(file)?;
-    let proven = Receipt::parse(&text).and_then(|receipt| receipt.verify(trust));
-    let proven = proven.map_err(|error| invalid_file("could not verify the receipt", &error))?;
+    let proven = Receipt::parse(&text)
+        .and_then(|receipt| receipt.verify(trust))
+        .map_err(|error| invalid_file("could not verify the receipt", &error))?;
     output.fields(&fields(&proven));
     Ok(())
 }

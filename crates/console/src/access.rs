@@ -121,8 +121,10 @@ mod tests {
                 .into_iter()
                 .chain(["POST /development/assertion".to_owned()])
                 .partition(|action| {
-                    let mut rules = table::SHARED_PAGES.rules.iter();
-                    rules.any(|rule| rule.action == action.as_str())
+                    table::SHARED_PAGES
+                        .rules
+                        .iter()
+                        .any(|rule| rule.action == action.as_str())
                 });
             let mut differences = table::SHARED_PAGES.differences(shared);
             differences.extend(world.console.own_pages().differences(own));

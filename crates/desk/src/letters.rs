@@ -77,8 +77,9 @@ pub(super) async fn statement(
     let mut requests = Vec::new();
     let parts = outline.mentioned().parts;
     for part in &parts {
-        let mut others = parts.iter();
-        let has_request = others.any(|it| !it.is_search && it.jurisdiction == part.jurisdiction);
+        let has_request = parts
+            .iter()
+            .any(|it| !it.is_search && it.jurisdiction == part.jurisdiction);
         match part.status {
             Status::Open => return Err(conflict("part_open", "the order is unfinished")),
             Status::Opened => {
@@ -188,9 +189,10 @@ async fn read_facts(
     }
     let notes = match &case {
         Some((id, case, _)) => {
-            let mut searches = case.searches.iter();
-            let has_found =
-                searches.any(|search| search.request == view.id && search.fits_somebody());
+            let has_found = case
+                .searches
+                .iter()
+                .any(|search| search.request == view.id && search.fits_somebody());
             Notes {
                 contradiction: has_found.then_some(Obstacle::FoundSomebody),
                 ..desk.notes(*id, case, &letter.facts.requests)
@@ -211,8 +213,9 @@ fn notes_without_case(desk: &Desk, sources: &Sources<'_>, letter: &LetterFacts) 
     let is_search = view.request.purpose == Purpose::Search;
     let entered = PartStanding::of_others(&facts.requests, &facts.targets, facts.now);
     let missing = part.needs.into_iter().filter(|place| {
-        let mut others = entered.iter();
-        others.all(|other| (other.jurisdiction, other.is_search) != (*place, is_search))
+        entered
+            .iter()
+            .all(|other| (other.jurisdiction, other.is_search) != (*place, is_search))
     });
     // The desk has made look-ups only for a request whose order it has seen.
     let is_looked_up = part.facts.is_some_and(|facts| facts.case_type.is_some());

@@ -83,8 +83,9 @@ impl Desk {
                 } else {
                     arrival.order_files()
                 };
-                let files = files.iter();
-                let files = files.filter_map(|digest| inbox.file(id, digest).ok());
+                let files = files
+                    .iter()
+                    .filter_map(|digest| inbox.file(id, digest).ok());
                 // The mail service has extracted the attachments, so the desk need not parse e-mails.
                 let files = files.filter(|file| !(is_mailed && is_mail(file)));
                 Ok(OrderSaid::of_kept(&entry.order, files))

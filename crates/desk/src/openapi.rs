@@ -137,8 +137,11 @@ mod tests {
             schema["additionalProperties"] = false.into();
         }
         let examples = examples();
-        let calls = examples.as_object().expect("calls").values();
-        let parts = calls.flat_map(|call| call.as_object().expect("parts"));
+        let parts = examples
+            .as_object()
+            .expect("calls")
+            .values()
+            .flat_map(|call| call.as_object().expect("parts"));
         let written = parts.map(|(name, part)| match name.as_str() {
             "parameters" => part.as_object().expect("parameters").len(),
             _ => 1,

@@ -34,8 +34,10 @@ pub(super) fn no_case() -> Problem {
 
 /// Returns whether a clerk works in every jurisdiction in which an arrival's order was entered.
 pub(super) fn covers(reach: &Reach, arrival: &Case) -> bool {
-    let mut entries = arrival.entries.iter();
-    entries.all(|entry| reach.covers(entry.jurisdiction))
+    arrival
+        .entries
+        .iter()
+        .all(|entry| reach.covers(entry.jurisdiction))
 }
 
 impl Desk {
@@ -116,8 +118,10 @@ pub(super) async fn note_search(
     texts.push(sent.found);
     let files = desk.compared_files(&order, &texts)?;
     let is_own = |file: &FoundFile| {
-        let mut entries = arrival.entries.iter();
-        entries.any(|entry| entry.request == file.request && reach.covers(entry.jurisdiction))
+        arrival
+            .entries
+            .iter()
+            .any(|entry| entry.request == file.request && reach.covers(entry.jurisdiction))
     };
     if !files.iter().all(is_own) {
         let reason = "it is not the result of one of your searches for this order";

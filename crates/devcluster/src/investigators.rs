@@ -20,8 +20,11 @@ pub(super) async fn register(layout: &Layout) -> Result<(), Failure> {
         return Ok(());
     }
     let register = files::parse(&register, Register::parse)?;
-    let entries = [POLICE, PROSECUTOR].map(|authority| register.authority(&name(authority)));
-    let mut entries: Vec<_> = entries.into_iter().flatten().collect();
+    let mut entries: Vec<_> = [POLICE, PROSECUTOR]
+        .map(|authority| register.authority(&name(authority)))
+        .into_iter()
+        .flatten()
+        .collect();
     let Some(jurisdiction) = entries.first().map(|entry| entry.forum) else {
         return Ok(());
     };

@@ -279,8 +279,8 @@ impl Edge {
         body: &[u8],
     ) -> Result<Vec<Admission>, FieldError> {
         let now = clock::now();
-        let texts = RecordText::parse_batch(body)?.into_iter();
-        Ok(texts
+        Ok(RecordText::parse_batch(body)?
+            .into_iter()
             .map(|text| self.validate(backend, &text?, now))
             .collect())
     }

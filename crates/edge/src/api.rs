@@ -401,8 +401,8 @@ async fn check_batch(
     let mut reply = CheckReply::default();
     reply.results = admitted.records.into_iter().map(dry_run_result).collect();
     let unsearchable = |kind: Category| {
-        let custodies = edge.custodies.iter();
-        custodies
+        edge.custodies
+            .iter()
             .filter_map(|(place, custody)| (!custody.search.contains(&kind)).then_some(*place))
             .collect::<Vec<_>>()
     };

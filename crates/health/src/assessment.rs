@@ -120,8 +120,10 @@ impl Assessment {
         let first = self.members.len();
         let judge = |name| Member::judge(observed, kind, name, None);
         self.members.extend(names.iter().map(judge));
-        let added = self.members[first..].iter();
-        added.filter(|member| member.is_ready).count()
+        self.members[first..]
+            .iter()
+            .filter(|member| member.is_ready)
+            .count()
     }
 
     fn add_committee(&mut self, observed: &Observation, role: Role, now: Timestamp) -> Headcount {
@@ -181,8 +183,11 @@ impl Assessment {
             .map(|service| service.name.clone())
             .collect();
         let ready = self.add_members(observed, MemberKind::of(role), &names);
-        let mut thresholds = observed.needs.thresholds.iter();
-        let threshold = thresholds.find_map(|(of, threshold)| (*of == role).then_some(threshold));
+        let threshold = observed
+            .needs
+            .thresholds
+            .iter()
+            .find_map(|(of, threshold)| (*of == role).then_some(threshold));
         let all = threshold.map_or(ready, |threshold| threshold.members().into());
         if ready < all {
             self.problems.push(format!(

@@ -183,8 +183,11 @@ impl Member {
             return;
         };
         // The leader's clock may be the wrong one, so each clock is compared with the median.
-        let sightings = observation.sightings.iter();
-        let mut offsets: Vec<i64> = sightings.filter_map(|seen| seen.clock_offset_ms).collect();
+        let mut offsets: Vec<i64> = observation
+            .sightings
+            .iter()
+            .filter_map(|seen| seen.clock_offset_ms)
+            .collect();
         offsets.sort_unstable();
         let offset = own.saturating_sub(offsets[offsets.len() / 2]);
         self.clock_offset_ms = Some(offset);

@@ -194,8 +194,9 @@ impl Twins {
         for file in files {
             let mut file = file.into_inner()?;
             file.rewind()?;
-            let lines = BufReader::new(file).lines();
-            let rows = lines.map(|line| Ok(serde_json::from_str(&line?)?));
+            let rows = BufReader::new(file)
+                .lines()
+                .map(|line| Ok(serde_json::from_str(&line?)?));
             self.parts.push((Box::new(rows), bits + BITS_PER_DIVISION));
         }
         Ok(())

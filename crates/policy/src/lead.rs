@@ -57,8 +57,11 @@ impl<'a> Leads<'a> {
 
     /// Returns the lead of the searches for an order's phone numbers and IP addresses.
     pub fn of_search(&self, order: &Order) -> Option<Jurisdiction> {
-        let subjects = order.scope.subjects.iter();
-        let kinds = subjects.filter_map(|subject| Some(number_or_address(subject)?.0));
+        let kinds = order
+            .scope
+            .subjects
+            .iter()
+            .filter_map(|subject| Some(number_or_address(subject)?.0));
         self.of(Origin::of_order(order), &Vec::from_iter(kinds))
     }
 

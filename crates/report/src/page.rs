@@ -157,8 +157,9 @@ impl PageDesign {
 
 /// Returns a provider's name as the page shows it.
 pub(crate) fn provider_html(name: Option<&str>) -> String {
-    let name = name.map(str::trim).filter(|name| !name.is_empty());
     let name: String = name
+        .map(str::trim)
+        .filter(|name| !name.is_empty())
         .unwrap_or(UNNAMED)
         .chars()
         .take(PROVIDER_CHARS)

@@ -149,8 +149,10 @@ fn decide(machine: &mut Machine<'_>, decision: SignedHoldDecision) -> Result<(),
     machine.check_home()?;
     let id = Digest(decision.statement.hold.0);
     let mut state = load(machine.reader(), id)?.ok_or(RetractionRejection::Unknown(id))?;
-    let action = state.retraction.action_of(&decision);
-    let action = action.ok_or(RetractionRejection::Signature)?;
+    let action = state
+        .retraction
+        .action_of(&decision)
+        .ok_or(RetractionRejection::Signature)?;
     if state.decisions.iter().any(|(known, _)| *known == decision) {
         return Ok(());
     }

@@ -196,8 +196,11 @@ fn validate<'a>(
     const MALFORMED: DistrustReason = DistrustReason::Path("is malformed");
     check_anchor(path, anchor, at)?;
     let constrained = path.iter().copied().chain([anchor]).filter(|certificate| {
-        let mut extensions = certificate.read.extensions().iter();
-        extensions.any(|extension| extension.oid.as_bytes() == NAME_CONSTRAINTS)
+        certificate
+            .read
+            .extensions()
+            .iter()
+            .any(|extension| extension.oid.as_bytes() == NAME_CONSTRAINTS)
     });
     if constrained.count() > CONSTRAINED {
         return Err(DistrustReason::Path(

@@ -102,8 +102,9 @@ impl<'a> RevocationList<'a> {
                 .next_if_tagged(SEQUENCE)
                 .map_or(&[][..], |all| all.value),
         );
-        let extensions = parts.next_if_tagged(CONTEXT_0);
-        let extensions = extensions.and_then(|all| all.children().next_if_tagged(SEQUENCE));
+        let extensions = parts
+            .next_if_tagged(CONTEXT_0)
+            .and_then(|all| all.children().next_if_tagged(SEQUENCE));
         // A damaged entry would hide all those after it.
         let mut rest = entries.clone();
         let is_whole = rest.all(|element| Entry::read(element).is_some()) && rest.0.is_empty();
@@ -154,8 +155,11 @@ fn is_in_scope(signer: &Certificate<'_>, scope: &[u8]) -> bool {
     let Some(scope) = Elements(scope).next_if_tagged(SEQUENCE) else {
         return false;
     };
-    let mut extensions = signer.read.extensions().iter();
-    let points = extensions.find(|extension| extension.oid.as_bytes() == DISTRIBUTION_POINTS);
+    let points = signer
+        .read
+        .extensions()
+        .iter()
+        .find(|extension| extension.oid.as_bytes() == DISTRIBUTION_POINTS);
     let is_own = |name: Element<'_>| {
         points.is_none_or(|points| {
             let mut windows = points.value.windows(name.encoding.len());

@@ -418,13 +418,15 @@ fn is_identified(signer: &Signer<'_>, certificate: &X509Certificate<'_>) -> bool
         let own_serial = without_zeros(certificate.raw_serial());
         return serial.is_some_and(|serial| without_zeros(serial.value) == own_serial);
     }
-    let mut extensions = certificate.extensions().iter();
-    extensions.all(|extension| match extension.parsed_extension() {
-        ParsedExtension::SubjectKeyIdentifier(identifier) => {
-            identifier.0 == signer.certificate_id.value
-        }
-        _ => true,
-    })
+    certificate
+        .extensions()
+        .iter()
+        .all(|extension| match extension.parsed_extension() {
+            ParsedExtension::SubjectKeyIdentifier(identifier) => {
+                identifier.0 == signer.certificate_id.value
+            }
+            _ => true,
+        })
 }
 
 /// Returns whether the signer's `ESSCertIDv2` attribute (RFC 5035) matches this certificate.

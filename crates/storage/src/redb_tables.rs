@@ -83,8 +83,10 @@ impl RedbSnapshot {
         let mut open = Vec::new();
         for number in &pieces.numbers {
             let name = pieces::name(table, *number);
-            let piece = self.transaction.open_table(table_definition(&name));
-            let piece = piece.map_err(store_error)?;
+            let piece = self
+                .transaction
+                .open_table(table_definition(&name))
+                .map_err(store_error)?;
             if !piece.is_empty().map_err(store_error)? {
                 open.push(piece);
             }

@@ -105,8 +105,7 @@ pub async fn connect_tls(address: &str, tls: &TlsConnector) -> io::Result<TlsStr
 /// # Errors
 /// When the body breaks off, or is longer than `limit` bytes.
 pub async fn read_body(body: Incoming, limit: usize) -> io::Result<Bytes> {
-    let body = Limited::new(body, limit).collect().await;
-    let body = body.map_err(|error| {
+    let body = Limited::new(body, limit).collect().await.map_err(|error| {
         if error.is::<http_body_util::LengthLimitError>() {
             io::Error::new(io::ErrorKind::FileTooLarge, error)
         } else {

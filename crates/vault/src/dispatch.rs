@@ -459,8 +459,10 @@ impl Handler for Vault {
                 let node = self.raft_node(&peer)?;
                 return self.host.handle_call(node, operation, payload).await;
             }
-            let answered = self.dispatch(&peer, procedure, &payload).await;
-            let answered = answered.map_err(|refusal| self.retry_if_damaged(refusal));
+            let answered = self
+                .dispatch(&peer, procedure, &payload)
+                .await
+                .map_err(|refusal| self.retry_if_damaged(refusal));
             self.metrics.answered(procedure, answered.is_ok());
             answered.map_err(|refusal| {
                 tracing::debug!(operation = %procedure, peer = %peer, %refusal, "refused");

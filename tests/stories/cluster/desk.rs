@@ -197,8 +197,9 @@ pub(crate) fn new_note_keys(running: &mut Running, desk: &mut Desk) -> anyhow::R
         std::fs::create_dir_all(&data)?;
         desk.set("DATA", data.display());
         let said = desk.run("note-key")?;
-        let mut lines = said.done()?.lines();
-        let public = lines
+        let public = said
+            .done()?
+            .lines()
             .find_map(|line| line.strip_prefix("public"))
             .context("a public half")?
             .trim()

@@ -223,8 +223,11 @@ async fn germany_enters_a_region(cluster: &Running, program: &str) -> anyhow::Re
     let explain = ["operator", "placement", "explain", "--jurisdiction", "DE"];
     eventually("five voters", RETURN * 2, || async {
         let replicas = operated(cluster, binary(), &explain).await?;
-        let replicas = replicas.as_array().context("a list")?.iter();
-        let voters = replicas.filter(|it| it["role"] == "voter" || it["role"] == "leader");
+        let voters = replicas
+            .as_array()
+            .context("a list")?
+            .iter()
+            .filter(|it| it["role"] == "voter" || it["role"] == "leader");
         Ok((voters.count() == 5).then_some(()))
     })
     .await?;

@@ -114,8 +114,8 @@ impl Story<'_> {
             let printed = std::fs::read_to_string(&printed)?;
             let mut words = printed.split_whitespace().map(str::to_owned);
             Ok(words.find(|word| word.starts_with("http://")))
-        });
-        let page = page.await?;
+        })
+        .await?;
         let id = short_id(case)?;
 
         self.is_shown(&page, id, "You approve the disclosure")

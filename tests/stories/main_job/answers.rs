@@ -77,8 +77,9 @@ impl Desk<'_> {
         let text = std::fs::read_to_string(self.folder.join(package).join("records.json"))?;
         let records: Vec<Value> = serde_json::from_str(&text)?;
         let text = |value: &Value| value.as_str().map(str::to_owned).context("a text");
-        let each = records.iter();
-        each.map(|record| Ok((text(&record["account"])?, text(&record["value"])?)))
+        records
+            .iter()
+            .map(|record| Ok((text(&record["account"])?, text(&record["value"])?)))
             .collect()
     }
 }
@@ -272,11 +273,13 @@ async fn both_logged(cluster: &Running, request: RequestId, hash: &str) -> anyho
     eventually("two answers in the log", PATIENCE, || async {
         let log = read_log(&reach, &trust, home(), 0).await?;
         let contents = log.leaves.iter().map(|(_, leaf)| &leaf.content);
-        let looks = contents.clone().filter_map(|content| match content {
-            LeafContent::Lookup { by, case } if case == hash => Some(by.as_str()),
-            _ => None,
-        });
-        let looks: Vec<_> = looks.collect();
+        let looks: Vec<_> = contents
+            .clone()
+            .filter_map(|content| match content {
+                LeafContent::Lookup { by, case } if case == hash => Some(by.as_str()),
+                _ => None,
+            })
+            .collect();
         ensure!(looks == [INTAKE, "workflow-1"], "looked up by {looks:?}");
         let answers = contents
             .filter(|content| content.kind() == LeafKind::Answer)

@@ -171,8 +171,9 @@ fn named_by_status(health: &Assessment) -> BTreeSet<String> {
 fn rule_test(title: &str, health: &Assessment) -> Value {
     let mut series = vec![json!({"series": r#"up{job="bailiwick-vault"}"#, "values": "1x8"})];
     for sample in health.samples() {
-        let labels = sample.labels.iter();
-        let labels: Vec<_> = labels
+        let labels: Vec<_> = sample
+            .labels
+            .iter()
             .map(|(name, text)| format!("{name}={text:?}"))
             .collect();
         series.push(json!({
@@ -193,8 +194,11 @@ fn rule_test(title: &str, health: &Assessment) -> Value {
         ("BailiwickRecordsNotStored", health.stores_records),
         ("BailiwickCommitteeShort", health.answers_orders),
     ];
-    let pages = pages.iter().filter(|(_, works)| !works);
-    let pages = pages.map(|(name, _)| (*name).to_owned()).collect();
+    let pages = pages
+        .iter()
+        .filter(|(_, works)| !works)
+        .map(|(name, _)| (*name).to_owned())
+        .collect();
     let members = named_by_status(health).into_iter().collect();
     let mut checks = vec![
         expect("member", r#"member!="""#, members),

@@ -50,8 +50,11 @@ pub(super) async fn status_shows_a_healthy_system(cluster: &Running) -> anyhow::
 /// Checks that SIGHUP reloads the certificates and the log filter, and stops no service.
 pub(super) async fn sighup_reloads(cluster: &Running) -> anyhow::Result<()> {
     for name in ["vault-1", "legal-1", "edge-1"] {
-        let mut services = cluster.stage.layout.services().into_iter();
-        let service = services
+        let service = cluster
+            .stage
+            .layout
+            .services()
+            .into_iter()
             .find(|node| node.name.as_str() == name)
             .context("the service")?;
         rewrite(&service.config, |config| {

@@ -41,9 +41,10 @@ impl TrustedKeys<'_> {
 }
 
 async fn run_client(command: &mut Command) -> anyhow::Result<(bool, String)> {
-    let output = command.output().await;
-    let output =
-        output.context("a client of other logs does not run; install it: bash .ci/tools")?;
+    let output = command
+        .output()
+        .await
+        .context("a client of other logs does not run; install it: bash .ci/tools")?;
     let said = [output.stdout, output.stderr].concat();
     Ok((output.status.success(), String::from_utf8(said)?))
 }

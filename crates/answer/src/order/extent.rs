@@ -48,8 +48,8 @@ impl OrderLetter<'_> {
     /// last address stands only below the table, unless it must tell two searches of one place apart.
     pub(super) fn name_search(&self, part: usize) -> String {
         let is_dated_below = self.cutoff(part).is_some() && {
-            let searches = self.last_address_searches().into_iter();
-            searches
+            self.last_address_searches()
+                .into_iter()
                 .filter(|(place, ..)| *place == self.place(part))
                 .count()
                 == 1
@@ -64,9 +64,11 @@ impl OrderLetter<'_> {
             return self.outline.parts[part].last_address;
         };
         enclosure.cover.last_address.as_ref()?;
-        let mut lookups = enclosure.cover.asked.iter();
         Some(
-            lookups
+            enclosure
+                .cover
+                .asked
+                .iter()
                 .find(|lookup| lookup.kind == Category::Ip)?
                 .period
                 .to,
@@ -82,10 +84,11 @@ impl OrderLetter<'_> {
     /// Returns whether a part has looked up the phone numbers of accounts.
     pub(super) fn asks_for_numbers(&self, part: usize) -> bool {
         match (self.enclosure(part), &self.outline.parts[part].status) {
-            (Some(enclosure), _) => {
-                let mut lookups = enclosure.cover.asked.iter();
-                lookups.any(|lookup| lookup.kind == Category::Phone)
-            }
+            (Some(enclosure), _) => enclosure
+                .cover
+                .asked
+                .iter()
+                .any(|lookup| lookup.kind == Category::Phone),
             (None, Status::NoData { kinds, .. }) => kinds.contains(&Category::Phone),
             (None, _) => false,
         }

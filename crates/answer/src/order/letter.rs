@@ -138,8 +138,11 @@ impl<'a> OrderLetter<'a> {
         enclosure: &'a Enclosure,
     ) -> Option<&'a AddressSearch> {
         let target = &self.outline.targets[position];
-        let mut searches = enclosure.cover.addresses.iter();
-        searches.find(|search| target.kind.is_some() && search.address.to_string() == target.name)
+        enclosure
+            .cover
+            .addresses
+            .iter()
+            .find(|search| target.kind.is_some() && search.address.to_string() == target.name)
     }
 
     fn add_letter(&self, document: &mut Document) {
@@ -585,8 +588,10 @@ impl<'a> OrderLetter<'a> {
         if !self.has(|outcome| *outcome == Outcome::Refused) {
             return Vec::new();
         }
-        let parts = self.outline.parts.iter();
-        let refusals: BTreeSet<&Vec<String>> = parts
+        let refusals: BTreeSet<&Vec<String>> = self
+            .outline
+            .parts
+            .iter()
             .filter_map(|part| match &part.status {
                 Status::Refused(reasons) => Some(reasons),
                 _ => None,

@@ -349,8 +349,10 @@ impl OrderLetter<'_> {
                 Some(enclosure) => enclosure.cover.asked.iter().any(|asked| asked.kind == kind),
                 None => !part.is_search,
             };
-            let kinds = self.limits(*number).map(|limit| limit.kind);
-            let kinds = kinds.filter(|kind| Some(*kind) == searched || is_asked(*kind));
+            let kinds = self
+                .limits(*number)
+                .map(|limit| limit.kind)
+                .filter(|kind| Some(*kind) == searched || is_asked(*kind));
             affected.extend(kinds.map(|kind| (part.jurisdiction, kind)));
         }
         if affected.is_empty() {

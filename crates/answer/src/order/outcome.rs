@@ -519,8 +519,12 @@ fn merge(mut all: BTreeSet<Outcome>, further: Vec<Outcome>) -> BTreeSet<Outcome>
 /// Returns whether each use of `address` that the order names has a login with its port and second, and each account that
 /// the enclosure names for it has such a login.
 fn is_exact_match(enclosure: &Enclosure, address: &str) -> bool {
-    let mut searches = enclosure.cover.addresses.iter();
-    let Some(search) = searches.find(|search| search.address.to_string() == address) else {
+    let Some(search) = enclosure
+        .cover
+        .addresses
+        .iter()
+        .find(|search| search.address.to_string() == address)
+    else {
         return false;
     };
     let has_login = |account: &String, used: &AddressUse| {

@@ -51,8 +51,10 @@ impl Summary<'_> {
         let cover = self.cover;
         let language = self.language;
         let is_asked = |kind: Category| {
-            let mut lookups = cover.asked.iter();
-            lookups.any(|lookup| lookup.account == account && lookup.kind == kind)
+            cover
+                .asked
+                .iter()
+                .any(|lookup| lookup.account == account && lookup.kind == kind)
         };
         let uses = Uses {
             closest: cover

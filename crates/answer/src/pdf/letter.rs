@@ -86,8 +86,8 @@ fn closing_lines(lines: &[&str]) -> Range<usize> {
     let start = (0..signature)
         .rev()
         .filter(|at| !lines[*at].is_empty())
-        .nth(1);
-    let start = start.unwrap_or(0);
+        .nth(1)
+        .unwrap_or(0);
     let before = lines[..start]
         .iter()
         .rev()

@@ -52,8 +52,10 @@ struct Column {
 
 impl Column {
     fn height(&self) -> f32 {
-        let heights = self.lines.iter();
-        heights.map(|line| line.gap + line.style.leading()).sum()
+        self.lines
+            .iter()
+            .map(|line| line.gap + line.style.leading())
+            .sum()
     }
 }
 

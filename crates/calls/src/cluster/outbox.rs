@@ -126,8 +126,9 @@ impl Outbox {
         match timeout_at(until, answer).await {
             Ok(Ok(result)) => result,
             Ok(Err(_)) => {
-                let left = until.saturating_duration_since(Instant::now());
-                let left = left.max(Duration::from_millis(1));
+                let left = until
+                    .saturating_duration_since(Instant::now())
+                    .max(Duration::from_millis(1));
                 connection
                     .call(Procedure::AppendBlocks, payload, left)
                     .await

@@ -191,17 +191,26 @@ impl<'a> ConfirmationLookup<'a> {
     /// trust file counts too, because one vault could leave a jurisdiction out.
     pub(crate) async fn others(self, here: Jurisdiction) -> Option<BTreeSet<Jurisdiction>> {
         let described = self.cluster.describe().await.ok()?.jurisdictions();
-        let trusted = self.trust.jurisdictions.iter();
-        let all = trusted.map(|trust| trust.jurisdiction).chain(described);
+        let all = self
+            .trust
+            .jurisdictions
+            .iter()
+            .map(|trust| trust.jurisdiction)
+            .chain(described);
         Some(all.filter(|other| *other != here).collect())
     }
 
     /// Returns all jurisdictions that the cluster, the trust file or the keys know of.
     pub(crate) async fn jurisdictions(self) -> BTreeSet<Jurisdiction> {
-        let described = self.cluster.describe().await;
-        let described = described.map(|cluster| cluster.jurisdictions());
-        let trusted = self.trust.jurisdictions.iter();
-        let known = trusted
+        let described = self
+            .cluster
+            .describe()
+            .await
+            .map(|cluster| cluster.jurisdictions());
+        let known = self
+            .trust
+            .jurisdictions
+            .iter()
             .map(|trust| trust.jurisdiction)
             .chain(self.keys.keys().copied());
         known.chain(described.unwrap_or_default()).collect()
@@ -356,8 +365,10 @@ impl<'a> ConfirmationLookup<'a> {
             }
         }
         let intake = Intake::new(self.cluster.clone());
-        let found = intake.accounts_with_records_under((here, key), &lines, self.case);
-        let found = found.await.ok()?;
+        let found = intake
+            .accounts_with_records_under((here, key), &lines, self.case)
+            .await
+            .ok()?;
         Some(
             found
                 .iter()

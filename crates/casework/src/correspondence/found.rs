@@ -97,8 +97,11 @@ pub fn not_entered(path: &Path, error: FoundError) -> Failure {
 fn candidates(searched: &Searched) -> String {
     let fitting = match searched.people.as_slice() {
         own if searched.comparison.is_shared => {
-            let people = own.iter().chain(&searched.comparison.people);
-            let people: Vec<String> = people.map(person).collect();
+            let people: Vec<String> = own
+                .iter()
+                .chain(&searched.comparison.people)
+                .map(person)
+                .collect();
             let people = people.join("; ");
             format!(
                 "several jurisdictions have records, and no account fits alone; these may: {people}"

@@ -109,8 +109,10 @@ impl CheckedAccount<'_> {
 
     /// Returns the first confirmation elsewhere that may be later than one in this minute.
     fn next_after(&self, confirmed: Minute) -> Option<&Confirmation> {
-        let mut elsewhere = self.confirmations.elsewhere.iter();
-        elsewhere.find(|other| confirmed <= other.minute)
+        self.confirmations
+            .elsewhere
+            .iter()
+            .find(|other| confirmed <= other.minute)
     }
 
     /// Notes the next confirmation elsewhere, and whether only one from after the order would rule the account out.
@@ -141,8 +143,11 @@ impl CheckedAccount<'_> {
             span.from = resumed.fold(confirmed, Minute::min).to_string();
             record.elsewhere.may_start_earlier = true;
         }
-        let end = span.until.as_deref().or(span.at_least_until.as_deref());
-        let end = end.and_then(minute);
+        let end = span
+            .until
+            .as_deref()
+            .or(span.at_least_until.as_deref())
+            .and_then(minute);
         if let Some(ending) = later
             .first()
             .filter(|ending| end.is_none_or(|end| ending.minute < end))
@@ -181,8 +186,11 @@ impl CheckedAccount<'_> {
         }
         let unbroken_from = absences.next_back().map(return_after);
         record.elsewhere.unbroken_from = unbroken_from.filter(|back| *back != span.from);
-        let end = span.until.as_deref().or(span.at_least_until.as_deref());
-        let end = end.and_then(minute);
+        let end = span
+            .until
+            .as_deref()
+            .or(span.at_least_until.as_deref())
+            .and_then(minute);
         if let Some(next) = next.filter(|next| end.is_none_or(|end| next.minute < end)) {
             self.state(&mut record.elsewhere, confirmed, next);
             let despite_doubt = record.doubt.as_ref().and_then(|end| end.ended_by.clone());

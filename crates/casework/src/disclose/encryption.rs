@@ -437,8 +437,9 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let folder = folder.path();
         certificate(folder, "rsa:2048", "keyEncipherment");
-        let read = AuthorityCertificate::load(&folder.join("certificate"), bailiwick_client::now());
-        let read = read.unwrap().in_form(EncryptionForm::Pkcs1);
+        let read = AuthorityCertificate::load(&folder.join("certificate"), bailiwick_client::now())
+            .unwrap()
+            .in_form(EncryptionForm::Pkcs1);
         let sealed = read.encrypt(b"an answer").unwrap();
         std::fs::write(folder.join("sealed"), sealed).unwrap();
         let script = "trap 'gpgconf --homedir . --kill gpg-agent' EXIT

@@ -174,27 +174,29 @@ fn runs(
         let last = &run[run.len() - 1];
         let before = runs[..at].last().and_then(|before| before.last());
         let next = runs.get(at + 1).map(|next| &next[0]);
-        let span = spans.of(&first.label).zip(spans.of(&last.0.label));
-        let span = span.map(|(start, end)| {
-            let overlaps = before.is_some_and(|(before, _)| start.from <= before.label.minute);
-            let next_number = next.filter(|next| {
-                last.1.confirmed_at < next.1.confirmed_at && !ends_before(last, next)
-            });
-            InForce::new(
-                if overlaps {
-                    first.label.minute
-                } else {
-                    start.from
-                },
-                next_number.map_or(end.end, |(next, _)| {
-                    if suspects.contains(&next.index) {
-                        NumberEnd::NotBefore(next.label.minute)
+        let span = spans
+            .of(&first.label)
+            .zip(spans.of(&last.0.label))
+            .map(|(start, end)| {
+                let overlaps = before.is_some_and(|(before, _)| start.from <= before.label.minute);
+                let next_number = next.filter(|next| {
+                    last.1.confirmed_at < next.1.confirmed_at && !ends_before(last, next)
+                });
+                InForce::new(
+                    if overlaps {
+                        first.label.minute
                     } else {
-                        NumberEnd::At(next.label.minute)
-                    }
-                }),
-            )
-        });
+                        start.from
+                    },
+                    next_number.map_or(end.end, |(next, _)| {
+                        if suspects.contains(&next.index) {
+                            NumberEnd::NotBefore(next.label.minute)
+                        } else {
+                            NumberEnd::At(next.label.minute)
+                        }
+                    }),
+                )
+            });
         found.extend(run.iter().map(|(record, _)| (record.index, span.clone())));
     }
     found

@@ -224,8 +224,10 @@ mod tests {
             std::fs::write(note, "FR")?;
         }
         let listed = || -> Vec<RequestId> {
-            let packages = packages(folder.path(), DAY).into_iter();
-            packages.map(|(_, line)| line.request).collect()
+            packages(folder.path(), DAY)
+                .into_iter()
+                .map(|(_, line)| line.request)
+                .collect()
         };
         assert_eq!(listed(), [whole]);
         let others = folder.path().join("notes");

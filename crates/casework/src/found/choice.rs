@@ -84,8 +84,9 @@ impl Searched {
         if is_open && !has_chosen && !others.any(is_chosen) {
             return Err(FoundError::Choice(Box::new(self)));
         }
-        let people = self.people.into_iter();
-        Ok(people
+        Ok(self
+            .people
+            .into_iter()
             .filter(|person| is_chosen(person) || !(is_open || has_chosen))
             .chain(self.rivals.into_iter().filter(is_chosen))
             .collect())

@@ -63,8 +63,10 @@ pub fn compare(
 impl FoundFile {
     /// Returns the order's numbers and addresses that the search looked for.
     pub(crate) fn targets<'a>(&self, order: &'a Order, key: &PseudonymKey) -> Vec<&'a String> {
-        let subjects = order.scope.subjects.iter();
-        subjects
+        order
+            .scope
+            .subjects
+            .iter()
             .filter(|subject| self.searched_for(subject, key).is_some())
             .collect()
     }

@@ -131,8 +131,10 @@ impl FoundFile {
     pub fn brief(mut self, order: &Order) -> Self {
         let (_, end) = order.scope.minutes();
         let logins = address_span(&order.scope);
-        let connections = order.scope.connections.iter();
-        let ports: BTreeSet<u16> = connections
+        let ports: BTreeSet<u16> = order
+            .scope
+            .connections
+            .iter()
             .filter_map(|connection| connection.port)
             .collect();
         for searched in &mut self.searched {

@@ -128,8 +128,9 @@ impl FoundPerson {
 
     fn is_suspect(&self, record: &FoundRecord) -> bool {
         let stored_at = record.manifest.edge_time.seconds();
-        let mut confirmations = self.confirmations.iter();
-        confirmations.any(|known| known.stored.suspect && known.stored.at == stored_at)
+        self.confirmations
+            .iter()
+            .any(|known| known.stored.suspect && known.stored.at == stored_at)
     }
 
     pub(super) fn read(&self, proof: &str) -> Result<FoundRecord, String> {

@@ -160,8 +160,9 @@ pub fn submit<'a>(
         let confirmations = lookup.for_request(&entered).await;
         let mut thefts = Vec::new();
         if let Some(found) = &entered.found {
-            let retractions = Retractions::read(cluster, jurisdiction).await;
-            let retractions = retractions.map_err(SubmissionError::Lookup)?;
+            let retractions = Retractions::read(cluster, jurisdiction)
+                .await
+                .map_err(SubmissionError::Lookup)?;
             if found
                 .records
                 .iter()

@@ -68,8 +68,9 @@ impl WholeOrder<'_> {
             .iter()
             .flat_map(|person| search.key.all_pseudonyms(*person));
         let has_ended = |subject| {
-            let mut requests = self.requests.iter();
-            requests.any(|request| request.events.ended.contains(&subject))
+            self.requests
+                .iter()
+                .any(|request| request.events.ended.contains(&subject))
         };
         LinkDoubts {
             late_links: origins()

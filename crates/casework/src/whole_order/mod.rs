@@ -363,8 +363,11 @@ impl WholeOrder<'_> {
             Status::Searched(report) => report.matches.values().any(|found| found.accounts == 0),
             _ => false,
         };
-        let last_address = view.request.last_address_lines().next();
-        let last_address = last_address.filter(|_| matches!(status, Status::NoData { .. }));
+        let last_address = view
+            .request
+            .last_address_lines()
+            .next()
+            .filter(|_| matches!(status, Status::NoData { .. }));
         // Opened records stay in the letter even if the search that led to them is not at hand. If the
         // order needs no search, they are those of a mistyped account.
         let may_be_found = targets.iter().any(|target| target.kind.is_some());
@@ -427,7 +430,7 @@ impl WholeOrder<'_> {
         summary: Option<&SearchSummary>,
         targets: &[Target],
     ) -> Status {
-        let matches = targets
+        let matches: BTreeMap<usize, Matches> = targets
             .iter()
             .enumerate()
             .filter(|(_, target)| target.kind.is_some())
@@ -442,8 +445,8 @@ impl WholeOrder<'_> {
                         ..*matches
                     },
                 ))
-            });
-        let matches: BTreeMap<usize, Matches> = matches.collect();
+            })
+            .collect();
         Status::Searched(SearchReport {
             scopes: search_scope::of_targets(request, self.order, targets, &matches),
             matches,
@@ -534,8 +537,9 @@ fn target(subject: &str, order: &OrderSaid) -> Target {
         Some((kind, name)) => (Some(kind), name),
         None => (None, one_spelling(subject)),
     };
-    let connections = order.connections.iter();
-    let ports: BTreeSet<u16> = connections
+    let ports: BTreeSet<u16> = order
+        .connections
+        .iter()
         .filter(|connection| kind.is_some() && connection.address.to_string() == name)
         .filter_map(|connection| connection.port)
         .collect();

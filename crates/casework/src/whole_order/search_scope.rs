@@ -28,8 +28,12 @@ pub(super) fn of_targets(
     let describe = |(position, target): (usize, &Target)| {
         target.kind?;
         let subjects = pseudonyms(search.key, &target.name);
-        let mut lines = search.view.request.scope.iter();
-        let line = lines.find(|line| subjects.contains(&line.subject))?;
+        let line = search
+            .view
+            .request
+            .scope
+            .iter()
+            .find(|line| subjects.contains(&line.subject))?;
         let scope = of_target(line, order.scope.as_ref()?, target);
         // The package about an account that the search has singled out has the order's times.
         let has_package = matches

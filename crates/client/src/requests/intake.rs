@@ -324,8 +324,7 @@ impl Intake {
                 return Ok(());
             }
             let jurisdiction = later.jurisdiction;
-            let scope = later.scope.iter();
-            let subjects = scope.map(|line| line.subject).collect();
+            let subjects = later.scope.iter().map(|line| line.subject).collect();
             let found = find_requests(&self.cluster, jurisdiction, subjects, None).await?;
             let releasing = |summary: &&RequestSummary| summary.state == RequestState::Releasing;
             for summary in found.requests.iter().filter(releasing) {

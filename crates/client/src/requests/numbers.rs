@@ -106,8 +106,11 @@ impl Recipient {
                 }
             }
             if request.purpose != Purpose::Search && request.pseudonym_keys() > 1 {
-                let lines = request.scope.iter();
-                let partitions = lines.map(|line| layout.of_numbers(&line.subject)).collect();
+                let partitions = request
+                    .scope
+                    .iter()
+                    .map(|line| layout.of_numbers(&line.subject))
+                    .collect();
                 self.find_earlier_starts(request, &partitions, &mut spans)
                     .await?;
             }

@@ -665,7 +665,7 @@ async fn answer_order(
         let reason = "the answer has more than 16 MiB: download each package instead";
         return Err(Problem::input("forms", "too_large", reason));
     }
-    let files = blocking(move || {
+    let mut files: Vec<AnswerFile> = blocking(move || {
         let mut letter = OrderLetter::new(&outline);
         for package in &packages {
             letter.enclose_kept(package)?;
@@ -674,12 +674,11 @@ async fn answer_order(
             letter.files(&Handout::new(&state.profile, authority.as_ref())?, &beside)?;
         files.extend(beside);
         Ok(files)
-    });
-    let mut files: Vec<AnswerFile> = files
-        .await?
-        .into_iter()
-        .map(|(name, bytes)| AnswerFile::new(name, BASE64_STANDARD.encode(bytes)))
-        .collect();
+    })
+    .await?
+    .into_iter()
+    .map(|(name, bytes)| AnswerFile::new(name, BASE64_STANDARD.encode(bytes)))
+    .collect();
     let mut answer = OrderAnswer::default();
     answer.is_encrypted = files[0].name != LETTER;
     match asked.forms {

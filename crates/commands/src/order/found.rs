@@ -224,8 +224,9 @@ pub(super) fn found_accounts(
     options: &EnterOptions,
 ) -> Result<(FoundAccounts, SearchTotals, Vec<FoundFile>), Failure> {
     let mut order = read_order(&options.file)?;
-    let findings = options.findings.as_deref();
-    let findings = findings
+    let findings = options
+        .findings
+        .as_deref()
         .map(|file| files::parse(file, IntakeFindings::parse))
         .transpose()?;
     let attachments = options

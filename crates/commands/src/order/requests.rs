@@ -24,8 +24,10 @@ pub(crate) async fn requests_of(
         if skipped.contains(&jurisdiction) {
             continue;
         }
-        let list = others_of_case(&caller.cluster, jurisdiction, view).await;
-        let list = list.map_err(CallFailure::from).or_fail(NOT_FOUND)?;
+        let list = others_of_case(&caller.cluster, jurisdiction, view)
+            .await
+            .map_err(CallFailure::from)
+            .or_fail(NOT_FOUND)?;
         if list.more {
             let why =
                 format!("{jurisdiction} has more requests with this file number than it lists");

@@ -56,8 +56,8 @@ pub fn run(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
     let list = FileList::parse(&document);
     let folder = file
         .parent()
-        .filter(|folder| !folder.as_os_str().is_empty());
-    let folder = folder.unwrap_or(Path::new("."));
+        .filter(|folder| !folder.as_os_str().is_empty())
+        .unwrap_or(Path::new("."));
     let detached = match &options.signature {
         Some(file) => Some(std::fs::read(file).for_file(file)?),
         None if list.is_some() => {

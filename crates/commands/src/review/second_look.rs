@@ -567,8 +567,9 @@ mod tests {
             Ok(view(Vec::new(), 2))
         });
         let reading = Box::pin(read_views(reads, Duration::from_millis(20)));
-        let views = tokio::time::timeout(Duration::from_secs(10), reading).await;
-        let views = views.expect("it ends");
+        let views = tokio::time::timeout(Duration::from_secs(10), reading)
+            .await
+            .expect("it ends");
         let is_read: Vec<bool> = views.iter().map(Result::is_ok).collect();
         assert_eq!(is_read, [false, true, false]);
     }

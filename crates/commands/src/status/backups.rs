@@ -48,8 +48,9 @@ impl BackupRow {
             .map(|status| {
                 let checks = all_checks
                     .iter()
-                    .find(|checks| checks.shard == status.shard);
-                let checks = checks.cloned().unwrap_or_default();
+                    .find(|checks| checks.shard == status.shard)
+                    .cloned()
+                    .unwrap_or_default();
                 Self {
                     group: group_name(status.shard),
                     region: node.region.to_string(),

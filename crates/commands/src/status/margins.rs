@@ -49,8 +49,9 @@ pub(super) fn spare_vaults(
     faulty: &[FaultyReplica],
 ) -> BTreeMap<String, usize> {
     let led_groups = nodes.iter().flat_map(|node| {
-        let groups = node.groups.iter();
-        groups.filter(move |group| group.leader == Some(node.node))
+        node.groups
+            .iter()
+            .filter(move |group| group.leader == Some(node.node))
     });
     led_groups
         .map(|group| {

@@ -171,8 +171,12 @@ impl OlderRecords {
         for role in Role::ALL {
             let margins = || margins.iter().filter(|margin| margin.role == role);
             let lacks_ready = |margin: &&Margin<'_>| {
-                let approvers = margin.approvers.iter();
-                approvers.filter(|(name, _)| ready.contains(*name)).count() < margin.needed
+                margin
+                    .approvers
+                    .iter()
+                    .filter(|(name, _)| ready.contains(*name))
+                    .count()
+                    < margin.needed
             };
             // The worst margin is the one whose quorum returns last, or never.
             let worst = margins()

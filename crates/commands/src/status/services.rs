@@ -95,8 +95,9 @@ impl Overview {
             .iter()
             .filter(|needs| is_shown(needs.jurisdiction))
         {
-            let mut observed = observations.iter();
-            let observed = observed.find(|seen| seen.needs.jurisdiction == needs.jurisdiction);
+            let observed = observations
+                .iter()
+                .find(|seen| seen.needs.jurisdiction == needs.jurisdiction);
             let observation = crate::health::complete(observed, needs, services, trust);
             overview.add_jurisdiction(assess(&observation, now), &services.connected);
             overview.compare_configurations(needs, &services.connected);

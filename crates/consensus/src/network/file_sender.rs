@@ -79,8 +79,9 @@ async fn send_file(
             pinned
                 .read(&entry, offset, SNAPSHOT_CHUNK)
                 .map_err(io::Error::other)
-        });
-        let chunk = chunk.await.map_err(LinkError::Malformed)?;
+        })
+        .await
+        .map_err(LinkError::Malformed)?;
         send_chunk(sender, Bytes::from(chunk)).await?;
     }
     Ok(())

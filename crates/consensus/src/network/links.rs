@@ -244,11 +244,13 @@ impl Links {
                     && peer.region == *region
             })?
             .id;
-        let is_same = read(&self.certified).get(&node).map(|it| it == region);
-        let is_same = is_same.unwrap_or_else(|| {
-            let mut certified = write(&self.certified);
-            certified.entry(node).or_insert_with(|| region.clone()) == region
-        });
+        let is_same = read(&self.certified)
+            .get(&node)
+            .map(|it| it == region)
+            .unwrap_or_else(|| {
+                let mut certified = write(&self.certified);
+                certified.entry(node).or_insert_with(|| region.clone()) == region
+            });
         is_same.then_some(node)
     }
 

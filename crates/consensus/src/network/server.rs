@@ -244,8 +244,12 @@ impl Host {
         if !group.inquiry.admits_leaders() {
             return Err(inquiring());
         }
-        let ids = request.entries.iter().map(|entry| entry.log_id);
-        let ids = ids.chain(request.prev_log_id).collect();
+        let ids = request
+            .entries
+            .iter()
+            .map(|entry| entry.log_id)
+            .chain(request.prev_log_id)
+            .collect();
         self.check_leader_log(group, request.vote, ids).await?;
         if !self.has_space_for_entries(group, request) {
             return Err(refuse(refusal::SPACE, "the disk is nearly full"));

@@ -144,8 +144,10 @@ impl Host {
         }
         let options = self.options().clone();
         let own_spec = spec.clone();
-        let stored = run_blocking(move || Ok(stored_position(&options, &own_spec))).await;
-        let stored = stored.map_err(HostError::storage)?.unwrap_or_default();
+        let stored = run_blocking(move || Ok(stored_position(&options, &own_spec)))
+            .await
+            .map_err(HostError::storage)?
+            .unwrap_or_default();
         if log.state().vote.is_none() {
             self.restore_member_id(spec, &log, &stored).await?;
         }

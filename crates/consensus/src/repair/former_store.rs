@@ -309,8 +309,10 @@ impl HostedGroup {
         }
         let machine = self.machine.clone();
         run_blocking(move || {
-            let history = machine.state_machine().history();
-            let history = history.ok_or(io::ErrorKind::Unsupported)?;
+            let history = machine
+                .state_machine()
+                .history()
+                .ok_or(io::ErrorKind::Unsupported)?;
             let fit = history.compare(&machine.view(), &head);
             fit.map_err(io::Error::other)
         })

@@ -142,8 +142,8 @@ impl GroupMachine {
         let mut missing = MissingState::NotReached;
         let replay = |rows: &mut dyn WriteStore| {
             while applied.next_index() <= at.index {
-                let entries = read_entries(log, applied.next_index(), at.index.saturating_add(1));
-                let entries = entries.map_err(|error| StoreError(error.to_string()))?;
+                let entries = read_entries(log, applied.next_index(), at.index.saturating_add(1))
+                    .map_err(|error| StoreError(error.to_string()))?;
                 if entries.is_empty() {
                     missing = MissingState::Forgotten;
                     break;

@@ -263,8 +263,10 @@ pub(super) fn is_unanimous(versions: &[Version]) -> bool {
     let mut complete = versions.iter().filter(|version| version.is_complete);
     complete.any(|best| {
         let offers_same = |other: &&Version| {
-            let rows = other.corrections.iter();
-            let offered = rows.filter(|(_, value)| value.is_some());
+            let offered = other
+                .corrections
+                .iter()
+                .filter(|(_, value)| value.is_some());
             offered.eq(&best.corrections)
         };
         versions.iter().filter(offers_same).count() >= 2
@@ -441,8 +443,8 @@ mod tests {
         assert!(rows(&damaged).is_err());
 
         let salvage = damaged.read().salvage(TABLE).expect("salvaged");
-        let question = RangeQuestion::new(&salvage.view, TABLE, salvage.gaps[0].clone());
-        let question = question.expect("summarised");
+        let question =
+            RangeQuestion::new(&salvage.view, TABLE, salvage.gaps[0].clone()).expect("summarised");
         assert!(question.sums.len() * BUCKET_ROWS > 30_000);
         let answer = question.answer(&sound.read().salvage(TABLE).expect("sound"), None);
         let Ok(RangeAnswer::Rows(answer)) = answer else {

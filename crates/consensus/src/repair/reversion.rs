@@ -142,13 +142,16 @@ impl Host {
         entry: LogId,
     ) -> io::Result<bool> {
         // A later leader may have truncated what an earlier one was told.
-        let is_lost = group.raft.with_raft_state(move |state| {
-            let vote = state.vote_ref().leader_id;
-            vote.term == term
-                && MemberId(vote.voted_for).node() == from
-                && state.log_ids.last().copied() < Some(entry)
-        });
-        let is_lost = is_lost.await.map_err(io::Error::other)?;
+        let is_lost = group
+            .raft
+            .with_raft_state(move |state| {
+                let vote = state.vote_ref().leader_id;
+                vote.term == term
+                    && MemberId(vote.voted_for).node() == from
+                    && state.log_ids.last().copied() < Some(entry)
+            })
+            .await
+            .map_err(io::Error::other)?;
         if is_lost && !group.inquiry.has_loss() {
             let reports = self.loss_reports();
             reports.add(from, group.kind, &group.inquiry).await?;

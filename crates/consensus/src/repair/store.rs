@@ -21,8 +21,11 @@ impl LogEnds {
     /// Reads the ends of a log. Blocks the thread.
     pub(crate) fn read(log: &GroupLog) -> io::Result<Self> {
         let purged = log.state().purged.map(|(_, marker)| decode(&marker));
-        let last = log.last_record().map_err(io::Error::other)?;
-        let last = last.map(|record| entry(&record.payload)).transpose()?;
+        let last = log
+            .last_record()
+            .map_err(io::Error::other)?
+            .map(|record| entry(&record.payload))
+            .transpose()?;
         Ok(Self {
             purged: purged.transpose()?,
             last: last.map(|entry| entry.log_id),

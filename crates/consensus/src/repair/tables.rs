@@ -169,8 +169,12 @@ impl Host {
 /// Returns the last entry that a store has, and the readable parts of its damaged tables.
 fn salvage_tables(machine: &GroupMachine) -> io::Result<(Option<LogId>, Vec<Salvage>)> {
     let view = machine.view_between_entries();
-    let tables = machine.store().damaged_tables().into_iter();
-    let salvages: Result<Vec<_>, _> = tables.map(|table| view.salvage(table)).collect();
+    let salvages: Result<Vec<_>, _> = machine
+        .store()
+        .damaged_tables()
+        .into_iter()
+        .map(|table| view.salvage(table))
+        .collect();
     Ok((
         AppliedState::load(&view)?.last,
         salvages.map_err(io::Error::other)?,

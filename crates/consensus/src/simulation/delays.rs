@@ -90,8 +90,13 @@ fn an_idle_group_reports_its_leader_all_the_time() {
         let end = Instant::now() + timings().patience() * 2;
         while Instant::now() < end {
             for node in &voters {
-                let mut statuses = node.host().unwrap().group_status().into_iter();
-                let status = statuses.find(|status| status.id == group).unwrap();
+                let status = node
+                    .host()
+                    .unwrap()
+                    .group_status()
+                    .into_iter()
+                    .find(|status| status.id == group)
+                    .unwrap();
                 assert_eq!(status.leader, Some(scenario.leader.id));
             }
             sleep(Duration::from_millis(20)).await;

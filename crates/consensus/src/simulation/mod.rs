@@ -561,8 +561,10 @@ async fn start_beside_others(cluster: &Arc<Cluster>, node: &Arc<Node>) {
     const SLOW_START: Duration = Duration::from_secs(10);
     let mut start = Box::pin(faults::start(cluster, node));
     if tokio::time::timeout(SLOW_START, &mut start).await.is_err() {
-        let others = cluster.nodes.values();
-        let starts = others.map(|other| faults::start(cluster, other));
+        let starts = cluster
+            .nodes
+            .values()
+            .map(|other| faults::start(cluster, other));
         futures::future::join(start, futures::future::join_all(starts)).await;
     }
 }

@@ -188,8 +188,7 @@ fn damage_rows(cluster: &Cluster, node: &Node, stored: &StoredRows) {
 
 /// Returns the rows that can be read from a copy of a disk.
 fn readable_on(disk: &SimulatedDisk) -> Option<BTreeSet<RowName>> {
-    let store = RecordStore::open(&disk.shared(), STORE, &RecordStoreOptions::default());
-    let store = store.ok()?;
+    let store = RecordStore::open(&disk.shared(), STORE, &RecordStoreOptions::default()).ok()?;
     let mut scrub = Scrub::new(&store);
     while !matches!(scrub.step(&store), Ok(None)) {}
     readable_rows(&store)
@@ -263,8 +262,11 @@ fn describe_gaps(cluster: &Cluster, store: &RecordStore, readable: &[BTreeSet<Ro
 /// cannot record a loss without them.
 pub(super) async fn repeat_first_commands(cluster: Arc<Cluster>) {
     let shard = cluster.history.wait_for_loss().await;
-    let group = cluster.groups.iter().find(|group| group.shard == shard);
-    let group = group.expect("the history names only the cluster's groups");
+    let group = cluster
+        .groups
+        .iter()
+        .find(|group| group.shard == shard)
+        .expect("the history names only the cluster's groups");
     let hosts = cluster.nodes.values().filter_map(|node| node.host());
     let has_lost_them = hosts
         .filter_map(|host| host.read_local(group.id).ok())

@@ -177,8 +177,8 @@ async fn a_snapshot_without_a_file_has_the_bytes_of_one_with_a_file() {
     let view = Arc::new(second);
     let is_wanted = Arc::new(AtomicBool::new(true));
     let asked = is_wanted.clone();
-    let open = SavedSnapshot::without_file(view.clone(), move || asked.load(Ordering::SeqCst));
-    let open = open.unwrap();
+    let open =
+        SavedSnapshot::without_file(view.clone(), move || asked.load(Ordering::SeqCst)).unwrap();
     cluster.propose(b"later").await;
 
     assert_eq!(open.position(), file.position());

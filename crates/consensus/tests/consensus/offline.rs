@@ -67,8 +67,9 @@ async fn a_restored_group_goes_on_on_other_nodes_with_what_the_snapshot_had() {
     for id in 4..=6 {
         let node = OfflineNode::open(NodeId(id), cluster.data(id)).unwrap();
         assert!(node.has_opened(GROUP).unwrap() && !node.holds(GROUP).unwrap());
-        let restored = node.restore(GROUP, &reader(&path), &voters, &[], |_| Ok(()));
-        let restored = restored.unwrap();
+        let restored = node
+            .restore(GROUP, &reader(&path), &voters, &[], |_| Ok(()))
+            .unwrap();
         assert_eq!(restored.voters, voters);
         position = (restored.term, restored.index);
         // A restore never overwrites existing data.

@@ -25,8 +25,11 @@ fn flip_bit_at(cluster: &Cluster, node: u64, offset: u64) {
         .filter(|file| file.file_name().to_string_lossy().ends_with(".rows"))
         .max_by_key(|file| file.metadata().map_or(0, |metadata| metadata.len()));
     let mut options = std::fs::OpenOptions::new();
-    let file = options.read(true).write(true).open(largest.unwrap().path());
-    let file = file.unwrap();
+    let file = options
+        .read(true)
+        .write(true)
+        .open(largest.unwrap().path())
+        .unwrap();
     let mut byte = [0];
     file.read_exact_at(&mut byte, offset).unwrap();
     file.write_all_at(&[byte[0] ^ 1], offset).unwrap();

@@ -226,8 +226,12 @@ fn search_link(visit: &Visit, asked: &SearchQuery, state: &str, cursor: (&str, &
 /// number of orders on earlier pages, and any other cursor leads to the first page.
 fn unanswered_page(visit: &Visit, asked: &SearchQuery, list: &TodoList) -> CasesPage {
     let found = Unanswered::search(visit, list, &asked.q);
-    let offset = asked.after.parse().ok().filter(|at| *at < found.len());
-    let offset = offset.unwrap_or(0);
+    let offset = asked
+        .after
+        .parse()
+        .ok()
+        .filter(|at| *at < found.len())
+        .unwrap_or(0);
     let end = found.len().min(offset + ORDERS_PER_PAGE);
     let link = |at: usize| search_link(visit, asked, &asked.state, ("after", &at.to_string()));
     let shown = &found[offset..end];
@@ -250,8 +254,10 @@ fn unanswered_page(visit: &Visit, asked: &SearchQuery, list: &TodoList) -> Cases
 fn filters(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> [Vec<Filter>; 2] {
     let language = visit.language;
     let count = |filter: &str| {
-        let totals = list.totals.iter();
-        let included = totals.filter(|total| includes(filter, total.state));
+        let included = list
+            .totals
+            .iter()
+            .filter(|total| includes(filter, total.state));
         (!is_desk(visit)).then(|| included.map(|total| total.count).sum::<u32>())
     };
     let filter = |value: &'static str, name: &'static str| Filter {

@@ -371,8 +371,9 @@ mod tests {
             .expect("a request");
         let answer = router.oneshot(request).await.expect("an answer");
         assert_eq!(answer.status(), 410);
-        let body = axum::body::to_bytes(answer.into_body(), usize::MAX).await;
-        let body = body.expect("a page");
+        let body = axum::body::to_bytes(answer.into_body(), usize::MAX)
+            .await
+            .expect("a page");
         let text = String::from_utf8_lossy(&body);
         assert!(text.contains("Close this tab"), "{text}");
     }

@@ -326,8 +326,13 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<NoticeCas
         case.authority = title(&desk.register.get(), &order.authority);
         case.reference.clone_from(&order.reference);
         if case.can_confirm {
-            let kinds = users.named.values().chain(users.unnamed.values());
-            let kinds: BTreeSet<Category> = kinds.flatten().copied().collect();
+            let kinds: BTreeSet<Category> = users
+                .named
+                .values()
+                .chain(users.unnamed.values())
+                .flatten()
+                .copied()
+                .collect();
             case.texts = desk.notice_texts(order, &Vec::from_iter(kinds));
             case.unnamed = count(users.unnamed.len());
             case.accounts = users.named.into_keys().collect();

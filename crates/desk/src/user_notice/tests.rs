@@ -250,8 +250,11 @@ fn confirm(arrival: &mut Case, users: Users, clerk: &str, now: Timestamp) -> Res
 
 /// Returns the users whom the backend may see.
 fn offered(arrival: &Case, now: Timestamp) -> Vec<Addressee> {
-    let confirmations = alone(arrival).offered(now).into_iter();
-    confirmations.flat_map(|it| it.waiting).collect()
+    alone(arrival)
+        .offered(now)
+        .into_iter()
+        .flat_map(|it| it.waiting)
+        .collect()
 }
 
 fn has_expired(arrival: &Case, kept: Duration, now: Timestamp) -> bool {
@@ -555,8 +558,9 @@ fn an_extension_stops_the_notices_of_the_cases_other_arrivals() -> std::io::Resu
         ("b", "Gs 7/26"),
     ] {
         let order = json!({"authority": authority, "reference": reference}).to_string();
-        let id = inbox.add(String::new(), time(0), &[order.clone().into_bytes()])?;
-        let id = id.expect("room");
+        let id = inbox
+            .add(String::new(), time(0), &[order.clone().into_bytes()])?
+            .expect("room");
         let key = key();
         let findings = Findings::new(&[answered()], time(1));
         let users = Users::new(&[answered()], |_| Some(&key));

@@ -121,8 +121,11 @@ fn refusal_leaf(
     let history = follower.facts().request(request)?;
     let refusal = history.refusal().map(|(_, place)| place);
     let end = refusal.or(history.recall())?.index;
-    let votes = follower.order_history().case(request)?.panel().iter();
-    let against: Vec<u64> = votes
+    let against: Vec<u64> = follower
+        .order_history()
+        .case(request)?
+        .panel()
+        .iter()
         .filter(|(vote, _)| is_against(vote))
         .map(|(_, place)| place.index)
         .collect();

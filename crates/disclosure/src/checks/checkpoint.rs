@@ -184,8 +184,9 @@ impl CommitteesCheckpoint {
         now: Timestamp,
     ) -> bool {
         Role::ALL.into_iter().any(|role| {
-            let cosigners = trust.cosigners().iter();
-            let dates = cosigners
+            let dates = trust
+                .cosigners()
+                .iter()
                 .filter(|cosigner| cosigner.seat.role == role)
                 .filter_map(|cosigner| claimed_time(signed.signature_of(&cosigner.verifier).ok()?))
                 .map(Timestamp::from_seconds);

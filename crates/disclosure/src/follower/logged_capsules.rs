@@ -79,8 +79,9 @@ impl LoggedCapsules {
         kid: KeyId,
         held: HeldInPeriod,
     ) -> impl Iterator<Item = &CapsuleStatement> {
-        let statements = self.statements_for_period(kid).iter();
-        statements.filter(move |existing| is_about(existing, &held))
+        self.statements_for_period(kid)
+            .iter()
+            .filter(move |existing| is_about(existing, &held))
     }
 
     /// Returns whether the member keeps capsules for a hold's records in a period.

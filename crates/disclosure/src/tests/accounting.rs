@@ -197,8 +197,12 @@ fn unsigned_release_leaf_is_not_counted() {
         "{accounts:?}"
     );
     let logged = |accounts: &Accounts, seat: Seat| {
-        let mut members = accounts.members.iter();
-        members.find(|member| member.seat == seat).unwrap().logged
+        accounts
+            .members
+            .iter()
+            .find(|member| member.seat == seat)
+            .unwrap()
+            .logged
     };
     assert_eq!(
         (logged(&accounts, signed), logged(&accounts, forged)),

@@ -163,8 +163,12 @@ fn forgotten_answered_request_is_still_a_duplicate() {
     let follower = &world.follower;
     let id = answered.request.id();
     assert!([id, unanswered].iter().all(|id| follower.ended().has(*id)));
-    let place = follower.facts().request(again.id()).unwrap().logged();
-    let place = place.unwrap();
+    let place = follower
+        .facts()
+        .request(again.id())
+        .unwrap()
+        .logged()
+        .unwrap();
 
     let mut earlier = EarlierRequests::default();
     assert_eq!(earlier.unread(follower, place), [id]);

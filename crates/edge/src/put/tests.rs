@@ -281,9 +281,11 @@ fn different_values_of_a_call_never_share_a_derived_id() -> anyhow::Result<()> {
         for (usual, places) in alone {
             assert_eq!(ids.contains(&usual), places.len() == 1);
             // Neither repetitions nor the call's other records change an id.
-            let twice = places.repeat(2).into_iter();
-            let (again, expected): (Vec<_>, Vec<_>) =
-                twice.map(|place| (records[place], ids[place])).unzip();
+            let (again, expected): (Vec<_>, Vec<_>) = places
+                .repeat(2)
+                .into_iter()
+                .map(|place| (records[place], ids[place]))
+                .unzip();
             assert_eq!(ids_of(&edge, key, &again)?, expected);
         }
     }

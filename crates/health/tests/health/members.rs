@@ -13,8 +13,9 @@ fn judge(change: impl FnOnce(&mut Observation)) -> Assessment {
 }
 
 fn seen<'a>(observation: &'a mut Observation, name: &str) -> &'a mut Sighting {
-    let mut sightings = observation.sightings.iter_mut();
-    sightings
+    observation
+        .sightings
+        .iter_mut()
         .find(|seen| seen.service.name.as_str() == name)
         .unwrap()
 }
@@ -25,8 +26,9 @@ fn hold(observation: &mut Observation, name: &str, holding: Holding) {
 }
 
 fn unready(health: &Assessment) -> Vec<(&str, MemberState)> {
-    let members = health.members.iter();
-    members
+    health
+        .members
+        .iter()
         .filter(|member| member.state != MemberState::Ready)
         .map(|member| (member.name.as_str(), member.state))
         .collect()

@@ -26,8 +26,11 @@ pub(super) fn both(message: &Node) -> Result<Received, ReadError> {
 pub(super) fn order(message: &Node) -> Received {
     let received = both(message).unwrap();
     assert_eq!(received.unread, [], "all of it is understood");
-    let kept = received.said.iter().map(|said| said.value.clone());
-    let mut kept = kept.collect::<Vec<_>>();
+    let mut kept = received
+        .said
+        .iter()
+        .map(|said| said.value.clone())
+        .collect::<Vec<_>>();
     let mut written = values(message);
     kept.sort();
     written.sort();

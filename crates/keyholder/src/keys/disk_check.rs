@@ -84,8 +84,12 @@ impl DiskCheck {
         let is_recent = state
             .next_check
             .is_some_and(|due| due.elapsed() < OVERDUE_LIMIT);
-        let found = state.found.get(&jurisdiction).filter(|_| is_recent);
-        let found = found.cloned().unwrap_or_default();
+        let found = state
+            .found
+            .get(&jurisdiction)
+            .filter(|_| is_recent)
+            .cloned()
+            .unwrap_or_default();
         KeyCheck::new(jurisdiction, clock::now(), state.is_locked, found)
     }
 }
@@ -116,30 +120,32 @@ impl Approver {
         let expected = state.expected.clone();
         let collected = state.collected.clone();
         drop(state);
-        let found = expected.into_iter().map(|(jurisdiction, (places, log))| {
-            let disk = Disk {
-                keystore: &self.keystore,
-                jurisdiction,
-                is_locked,
-                collected: &collected,
-                partitions: log.partitions().count(),
-                lifecycle: log.key_lifecycle(),
-                log_time: log.log_time(),
-            };
-            let check = |&(id, periods, place): &(CertificateId, u16, Place)| {
-                let keys = disk.check_certificate(id, periods, place);
-                let was_collected = |index| {
-                    let home = ShardId::home(jurisdiction);
-                    keys.period(index) == Holding::NotReceived
-                        && self.keystore.has_parts(home, kid(&id, index), 0)
+        let found = expected
+            .into_iter()
+            .map(|(jurisdiction, (places, log))| {
+                let disk = Disk {
+                    keystore: &self.keystore,
+                    jurisdiction,
+                    is_locked,
+                    collected: &collected,
+                    partitions: log.partitions().count(),
+                    lifecycle: log.key_lifecycle(),
+                    log_time: log.log_time(),
                 };
-                let is_unknown =
-                    is_starting && place == Place::Successor && (0..periods).any(was_collected);
-                (!is_unknown).then_some(keys)
-            };
-            (jurisdiction, places.iter().filter_map(check).collect())
-        });
-        let found = found.collect();
+                let check = |&(id, periods, place): &(CertificateId, u16, Place)| {
+                    let keys = disk.check_certificate(id, periods, place);
+                    let was_collected = |index| {
+                        let home = ShardId::home(jurisdiction);
+                        keys.period(index) == Holding::NotReceived
+                            && self.keystore.has_parts(home, kid(&id, index), 0)
+                    };
+                    let is_unknown =
+                        is_starting && place == Place::Successor && (0..periods).any(was_collected);
+                    (!is_unknown).then_some(keys)
+                };
+                (jurisdiction, places.iter().filter_map(check).collect())
+            })
+            .collect();
         let mut state = self.disk_check.lock();
         (state.found, state.is_locked) = (found, is_locked);
         state.next_check = Some(Instant::now() + CHECK_PERIOD.max(begun.elapsed() * PAUSE_FACTOR));
@@ -219,8 +225,11 @@ impl Disk<'_> {
                 partition,
             };
             // Nobody is asked for the parts of a due period again, so its file must speak for itself.
-            let last = self.collected.get(&(shard, kid)).copied();
-            let last = last.or(self.lifecycle.closing(kid).map(|_| 0));
+            let last = self
+                .collected
+                .get(&(shard, kid))
+                .copied()
+                .or(self.lifecycle.closing(kid).map(|_| 0));
             last.is_some_and(|last| self.keystore.has_parts(shard, kid, last))
         };
         if has_key {

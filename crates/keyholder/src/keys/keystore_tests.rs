@@ -537,8 +537,10 @@ fn reserved_keys_leave_no_copy_and_a_twin_gets_only_those_that_still_exist() {
 
         let adopt = |name| {
             let certificate = with_reserved_keys(name, &keys);
-            let seeds = store.reserved_seeds(&certificate.body, keys.documents_key());
-            let seeds = seeds.expect("read").expect("there");
+            let seeds = store
+                .reserved_seeds(&certificate.body, keys.documents_key())
+                .expect("read")
+                .expect("there");
             store.keep_seeds(&certificate, &seeds).expect("kept");
             (certificate.body, seeds)
         };

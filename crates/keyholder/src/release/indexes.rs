@@ -36,8 +36,8 @@ impl Releases {
     ) -> Result<IndexedSelection, StepError> {
         let log = (checkpoint, connection.log());
         let own_sources = (&self.member.trust, &self.member.policies);
-        let verifier = IndexVerifier::new(log, request, labels, own_sources, clock::now());
-        let mut verifier = verifier.map_err(refusal_error)?;
+        let mut verifier = IndexVerifier::new(log, request, labels, own_sources, clock::now())
+            .map_err(refusal_error)?;
         let request = request.id();
         loop {
             let subjects = verifier.next_subjects();

@@ -138,8 +138,11 @@ impl Approver {
         let request = RescueRequest::read(&path, ROOT).filter(|new| Some(new.id) != answered)?;
         let data = &self.config.data;
         let outcome = self.configured_source().and_then(|configured| {
-            let running = self.keystore.wrapping.as_ref();
-            let running = running.context("the approver was started without `wrapping`")?;
+            let running = self
+                .keystore
+                .wrapping
+                .as_ref()
+                .context("the approver was started without `wrapping`")?;
             request.execute(data, running, &configured)?;
             self.disk_check.repeat();
             self.reopen_wrapping()

@@ -65,8 +65,10 @@ fn keys_move_between_tokens_and_no_use_leaves_anything_open() {
         std::fs::write(&config, setting).expect("written");
         std::fs::write(folder.path().join("pin"), "4321\n").expect("written");
         let run = |command: &mut Command| {
-            let output = command.env("SOFTHSM2_CONF", &config).output();
-            let output = output.expect("`bash .ci/tools` unpacks SoftHSM");
+            let output = command
+                .env("SOFTHSM2_CONF", &config)
+                .output()
+                .expect("`bash .ci/tools` unpacks SoftHSM");
             assert!(output.status.success(), "{output:?}");
             String::from_utf8_lossy(&output.stdout).into_owned()
         };

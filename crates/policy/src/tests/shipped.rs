@@ -45,8 +45,11 @@ fn the_samples_admit_the_longest_history_and_fifty_accounts() {
         let policy = shipped(name);
         let limits = policy.limits();
         assert_eq!(limits.max_records, SELECTION_RECORDS, "{name}");
-        let instruments = policy.law().unwrap().instruments.values();
-        let accounts = instruments
+        let accounts = policy
+            .law()
+            .unwrap()
+            .instruments
+            .values()
             .filter_map(|instrument| instrument.terms(DataCategory::Identification))
             .map(|terms| terms.max_subjects.min(limits.max_subjects))
             .max();

@@ -142,8 +142,9 @@ impl Problem {
             Refusal::Rejected { code, message } => {
                 let field = field_for_rejection(code);
                 // Many messages begin with the field's name, which need not be shown twice.
-                let reason = message.strip_prefix(&format!("{field}: "));
-                let reason = reason.unwrap_or(message);
+                let reason = message
+                    .strip_prefix(&format!("{field}: "))
+                    .unwrap_or(message);
                 let mut conflict = Self::new(StatusCode::CONFLICT, field, code.as_str(), reason);
                 if let VaultRefusal::OverCap { found, .. } = refusal.into() {
                     conflict.error.matched = Some(found);

@@ -253,7 +253,10 @@ pub fn prove_block(
         return Ok(proven.map(|proven| BlockProof::new(index, Some(proven.leaf), proven.proof)));
     }
     let nodes = TreeNodes(store, BLOCK_NODES);
-    let path = tlog::prove_inclusion(&nodes, index, size).map_err(store_error)?;
-    let path = path.into_iter().map(Digest).collect();
+    let path = tlog::prove_inclusion(&nodes, index, size)
+        .map_err(store_error)?
+        .into_iter()
+        .map(Digest)
+        .collect();
     Ok(Some(BlockProof::new(index, None, path)))
 }

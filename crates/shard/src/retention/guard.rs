@@ -91,8 +91,9 @@ impl<'a> Guard<'a> {
         let store = self.store;
         let mut lines = Vec::new();
         for place in self.index_entries(subject)? {
-            let scope = self.active_scope(place)?.iter();
-            let about: Vec<_> = scope
+            let about: Vec<_> = self
+                .active_scope(place)?
+                .iter()
                 .filter(|line| line.subject == *subject)
                 .cloned()
                 .collect();

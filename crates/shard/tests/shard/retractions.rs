@@ -186,8 +186,12 @@ fn compare(world: &World, rng: &mut StdRng, sent: &[Sent], taken: &[Taken], seed
         .iter()
         .rfind(|it| it.day > from && it.kind == Category::Phone);
     let inside = events.iter().filter(|it| (to..from).contains(&it.day));
-    let expected = carried.into_iter().chain(inside).filter(|it| !it.is_ending);
-    let expected: Vec<_> = expected.map(|it| ago(it.day)).collect();
+    let expected: Vec<_> = carried
+        .into_iter()
+        .chain(inside)
+        .filter(|it| !it.is_ending)
+        .map(|it| ago(it.day))
+        .collect();
 
     let mut scope = window(from, to);
     scope[0].subject = subject(account);
@@ -254,8 +258,9 @@ fn answers_are_those_of_a_world_without_the_retracted_events() {
         assert_eq!(delete_after(&mut world, 6), 0, "seed {seed}");
         // The policy keeps every record for 30 days.
         let is_due = |it: &&Sent| !it.is_ending && it.day + 7 > 30;
-        let due = sent.iter().filter(is_due);
-        let due = due
+        let due = sent
+            .iter()
+            .filter(is_due)
             .filter(|it| taken.iter().any(|taken| taken.covers(it)))
             .count();
         assert_eq!(delete_after(&mut world, 1) as usize, due, "seed {seed}");

@@ -808,8 +808,9 @@ fn a_search_lists_every_login_with_details_in_pages() {
     let tokens = [(0, SearchToken([8; TOKEN_BYTES]))];
     let mut indices = Vec::new();
     for more in [true, false] {
-        let page = query::page_of_tokens(&world.store, id, &tokens, indices.len());
-        let page = page.unwrap().unwrap();
+        let page = query::page_of_tokens(&world.store, id, &tokens, indices.len())
+            .unwrap()
+            .unwrap();
         assert_eq!(page.more, more);
         indices.extend(page.records.iter().map(|record| record.label.index));
     }

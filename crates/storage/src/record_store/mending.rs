@@ -68,8 +68,9 @@ impl Salvage {
     }
 
     fn matches(&self, part: &LostPart, corrections: &Corrections) -> bool {
-        let rows = corrections.range(part.keys.clone());
-        let rows = rows.map(|(key, value)| (&key[..], value.as_deref()));
+        let rows = corrections
+            .range(part.keys.clone())
+            .map(|(key, value)| (&key[..], value.as_deref()));
         let layout = self.view.base.catalogue.layout.as_ref();
         layout.is_some_and(|layout| part.consists_of(rows, layout))
     }

@@ -44,8 +44,11 @@ impl Inner {
 
     /// Creates an empty redb file that is to become the store's.
     pub(super) fn create_unfinished(&self, damage: FirstDamage) -> Result<RedbFile, StoreFault> {
-        let file = self.folder.disk.create(&self.unfinished_path());
-        let file = file.map_err(store_error)?;
+        let file = self
+            .folder
+            .disk
+            .create(&self.unfinished_path())
+            .map_err(store_error)?;
         RedbFile::open(
             file,
             &self.folder.store_path,

@@ -184,12 +184,15 @@ impl RecordStore {
         if files.layout.is_none() && !files.files.is_empty() {
             return Err(StoreError("a list of segment files has no layout".to_owned()).into());
         }
-        let received = files.files.iter().map(|file| {
-            let segment =
-                Segment::adopt_received_file(&inner.folder, &file.description, &path_of(file))?;
-            Ok((file.table, file.run, Arc::new(segment)))
-        });
-        let received: Result<Vec<_>, StoreFault> = received.collect();
+        let received: Result<Vec<_>, StoreFault> = files
+            .files
+            .iter()
+            .map(|file| {
+                let segment =
+                    Segment::adopt_received_file(&inner.folder, &file.description, &path_of(file))?;
+                Ok((file.table, file.run, Arc::new(segment)))
+            })
+            .collect();
         let _committing = lock_ignoring_poison(&inner.committing);
         let _writing = lock_ignoring_poison(&inner.writing);
         let change =

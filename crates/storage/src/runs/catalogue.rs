@@ -113,8 +113,8 @@ impl Catalogue {
             for (run, segments) in new.iter().enumerate().skip(same) {
                 for (index, segment) in segments.iter().enumerate() {
                     has_patches |= segment.description.patched.is_some();
-                    let value = encode_entry(&segment.current_description());
-                    let value = value.map_err(store_error)?;
+                    let value =
+                        encode_entry(&segment.current_description()).map_err(store_error)?;
                     rows.apply((&key(table, run, index), Some(&value[..])))?;
                 }
             }

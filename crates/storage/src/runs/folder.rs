@@ -142,8 +142,9 @@ impl Folder {
     /// Returns the numbers of the files that have no claim. They will never have one again.
     pub(crate) fn unclaimed_numbers(&self) -> Vec<u64> {
         let names = lock_ignoring_poison(&self.names);
-        let claims = names.claims.iter();
-        claims
+        names
+            .claims
+            .iter()
             .filter(|(_, claim)| claim.strong_count() == 0)
             .map(|(number, _)| *number)
             .collect()

@@ -322,8 +322,11 @@ impl Segment {
 
     fn verify_file(&self, layout: &Layout) -> Result<(), StoreFault> {
         let path = self.path();
-        let file = self.folder.disk.open(&path);
-        let file = file.map_err(read_error("opening", &path))?;
+        let file = self
+            .folder
+            .disk
+            .open(&path)
+            .map_err(read_error("opening", &path))?;
         file.drop_cached_pages();
         let mut header = [0; HEADER_BYTES];
         file.read_at(0, &mut header)
@@ -430,8 +433,9 @@ impl OpenSegment {
 
     /// Verifies the parts that opening the file has not verified.
     fn verify(&self, description: &Description) -> Result<(), StoreFault> {
-        let mut used = self.pages_and_filter(description).into_iter();
-        used.try_for_each(|extent| read(&*self.file, &self.path, extent).map(drop))
+        self.pages_and_filter(description)
+            .into_iter()
+            .try_for_each(|extent| read(&*self.file, &self.path, extent).map(drop))
     }
 
     fn pages_and_filter(&self, description: &Description) -> Vec<Extent> {

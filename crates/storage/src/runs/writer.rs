@@ -78,8 +78,11 @@ impl SegmentWriter {
     fn create(target: Target<'_>) -> Result<Self, StoreFault> {
         let claim = target.folder.claim_new();
         let path = target.folder.path(claim.0);
-        let file = target.folder.disk.create(&path);
-        let file = file.map_err(io_error("creating", &path))?;
+        let file = target
+            .folder
+            .disk
+            .create(&path)
+            .map_err(io_error("creating", &path))?;
         let has_filter = target.layout.access(target.table) == Some(Access::Lookups);
         let mut buffer = Vec::with_capacity(2 * target.layout.page_bytes());
         buffer.extend(file_header(target.layout.owner));
@@ -95,8 +98,11 @@ impl SegmentWriter {
         let path = segment.path();
         let written = segment.description.length();
         segment.must_trim.store(true, Ordering::Release);
-        let file = target.folder.disk.open(&path);
-        let file = file.map_err(read_error("opening", &path))?;
+        let file = target
+            .folder
+            .disk
+            .open(&path)
+            .map_err(read_error("opening", &path))?;
         file.set_length(written)
             .map_err(io_error("truncating", &path))?;
         Ok(Self {
@@ -198,8 +204,9 @@ impl SegmentWriter {
         let filter = self
             .hashes
             .take()
-            .map(|keys| Filter::from_hashes(&keys).to_bytes());
-        let filter = filter.map(|bytes| self.add(&bytes)).transpose()?;
+            .map(|keys| Filter::from_hashes(&keys).to_bytes())
+            .map(|bytes| self.add(&bytes))
+            .transpose()?;
         let (index, patched) = self.add_index()?;
         self.write()?;
         self.sync()?;

@@ -98,8 +98,9 @@ fn sound_record_bytes(bytes: &[u8]) -> usize {
 /// Fails if the log's directory cannot be listed.
 pub fn set_aside_files(disk: &dyn Disk, options: &WalOptions) -> io::Result<Vec<String>> {
     let directory = &options.directory;
-    let names = disk.list(directory)?.into_iter();
-    Ok(names
+    Ok(disk
+        .list(directory)?
+        .into_iter()
         .filter(|name| name.ends_with(SET_ASIDE))
         .map(|name| format!("{directory}/{name}"))
         .collect())

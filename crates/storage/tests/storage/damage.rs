@@ -142,8 +142,8 @@ fn a_damaged_store_keeps_its_files_until_it_is_replaced() {
         drop(filled(&disk));
         disk.overwrite(PATH, 0, &[0; 4096]);
         let damage = open(&disk).expect_err("damaged").0;
-        let store = RecordStore::open_damaged(&disk.shared(), PATH, &UNCACHED, &damage);
-        let store = store.expect("a stand-in");
+        let store = RecordStore::open_damaged(&disk.shared(), PATH, &UNCACHED, &damage)
+            .expect("a stand-in");
         let paths = disk.paths();
         assert!(store.maintain().is_err() && store.rewrite().is_err());
         assert_eq!((store.damage(), disk.paths()), (Some(damage), paths));
@@ -198,8 +198,10 @@ fn a_table_is_mended_from_the_rows_of_its_lost_pages_alone() {
                 assert!(!store.needs_replacement() && !store.clear_damage());
                 assert_eq!(store.damaged_tables(), [LARGE]);
                 let salvage = store.read().salvage(LARGE).expect("salvaged");
-                let left = salvage.view.scan(LARGE, ALL_KEYS, usize::MAX);
-                let left = left.expect("readable");
+                let left = salvage
+                    .view
+                    .scan(LARGE, ALL_KEYS, usize::MAX)
+                    .expect("readable");
                 let lost = expected.iter().filter(|row| !left.contains(row));
                 let revived = left.iter().filter(|row| !expected.contains(row));
                 let corrections: Corrections = lost
@@ -264,8 +266,9 @@ fn a_salvaged_log_keeps_all_sound_records_and_knows_whether_it_may_have_lost_an_
         disk.fail_power_after(offset % 40);
         drop(salvage());
         disk.crash_torn();
-        let wal = common::open(&disk, 800).or_else(|_| salvage());
-        let wal = wal.expect("salvaged");
+        let wal = common::open(&disk, 800)
+            .or_else(|_| salvage())
+            .expect("salvaged");
         let log = wal.group(busy);
         let has_ends = log.state().vote.is_some() && wal.group(idle).state().last.is_some();
         assert_eq!(wal.log_end() == LogEnd::Lost, !has_ends, "{offset}");

@@ -32,8 +32,8 @@ fn has_format_4(disk: &SimulatedDisk) -> bool {
 
 fn try_all_rows(store: &RecordStore) -> Result<Vec<Vec<Row>>, StoreError> {
     let view = store.read();
-    let tables = view.tables()?.into_iter();
-    tables
+    view.tables()?
+        .into_iter()
         .map(|table| view.scan(table, ALL_KEYS, usize::MAX))
         .collect()
 }
@@ -61,8 +61,9 @@ fn an_erasure_writes_about_one_page_to_each_file() {
             store.allow_patches();
         }
         let segment_bytes = || {
-            let lengths = segment_paths(&disk).into_iter();
-            let lengths = lengths.map(|path| disk.open(&path)?.length());
+            let lengths = segment_paths(&disk)
+                .into_iter()
+                .map(|path| disk.open(&path)?.length());
             lengths.sum::<std::io::Result<u64>>().expect("lengths")
         };
         let before = (segment_bytes(), disk.written_bytes());

@@ -66,8 +66,9 @@ pub(crate) fn add(store: &RecordStore, records: std::ops::Range<u64>) {
 
 pub(crate) fn erase(store: &RecordStore, record: u64) {
     let deleted = store.write_durably(|rows| {
-        let mut all = record_rows(record).into_iter();
-        all.try_for_each(|(table, key, _)| rows.delete(table, &key))
+        record_rows(record)
+            .into_iter()
+            .try_for_each(|(table, key, _)| rows.delete(table, &key))
     });
     deleted.expect("deleted");
     store.rewrite().expect("rewritten");
@@ -356,8 +357,9 @@ fn dropping_tables_removes_their_files() {
     add(&store, 0..500);
     assert!(segment_paths(&disk).len() > 10);
     let dropped = store.write_durably(|rows| {
-        let mut tables = [RECORDS, SUBJECTS, IDS].into_iter();
-        tables.try_for_each(|table| rows.drop_table(table))
+        [RECORDS, SUBJECTS, IDS]
+            .into_iter()
+            .try_for_each(|table| rows.drop_table(table))
     });
     dropped.expect("dropped");
     finish_maintenance(&store);
@@ -432,8 +434,8 @@ fn every_damaged_byte_of_a_segment_is_an_error_and_never_a_wrong_row() {
         .map(|record| record_rows(record)[2].clone())
         .collect();
     let written = store.write_durably(|store| {
-        let mut rows = rows.iter();
-        rows.try_for_each(|(table, key, value)| store.put(*table, key, value))
+        rows.iter()
+            .try_for_each(|(table, key, value)| store.put(*table, key, value))
     });
     written.expect("written");
     let entry = store.pin().expect("pinned").files().files[0].clone();

@@ -92,8 +92,12 @@ impl ServiceBoard {
                 desks.insert(name.clone());
             }
         }
-        let entries = received.report.jurisdictions.iter();
-        let own: Vec<_> = entries.map(|own| (own.jurisdiction, own.trust)).collect();
+        let own: Vec<_> = received
+            .report
+            .jurisdictions
+            .iter()
+            .map(|own| (own.jurisdiction, own.trust))
+            .collect();
         let from = (role, name);
         let mut reports = lock(&self.reports);
         reports.retain(|_, received| received.at.elapsed() < REPORT_LIFETIME);

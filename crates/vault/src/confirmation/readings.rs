@@ -169,8 +169,10 @@ impl Reading for LastAddresses {
     type Output = Vec<Option<Minute>>;
 
     fn read(&self, store: &dyn ReadStore) -> Result<Self::Output, StoreError> {
-        let lines = self.0.iter();
-        lines.map(|line| query::last_address(store, line)).collect()
+        self.0
+            .iter()
+            .map(|line| query::last_address(store, line))
+            .collect()
     }
 }
 

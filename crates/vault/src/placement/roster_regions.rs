@@ -72,9 +72,11 @@ impl RosterRegions {
 
     fn read(&self) -> anyhow::Result<Option<RegionTable>> {
         if let Some(bundle) = self.bundle.borrow().as_ref() {
-            let served = bundle.own.jurisdictions.iter();
             return Ok(Some(
-                served
+                bundle
+                    .own
+                    .jurisdictions
+                    .iter()
                     .map(|entry| (entry.code, entry.regions.clone()))
                     .collect(),
             ));

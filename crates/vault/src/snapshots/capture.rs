@@ -107,8 +107,8 @@ impl Vault {
         let reading = view.clone();
         let shard = asked.shard;
         let (facts, position) = read_blocking(move || {
-            let position = SnapshotPosition::of(&reading);
-            let position = position.map_err(|error| StoreError(error.to_string()))?;
+            let position =
+                SnapshotPosition::of(&reading).map_err(|error| StoreError(error.to_string()))?;
             Ok((read_facts(&reading, shard, size)?, position))
         })
         .await?;
@@ -182,8 +182,9 @@ impl Vault {
     ) -> Result<SnapshotHeader, Refusal> {
         let jurisdiction = asked.shard.map(|shard| shard.jurisdiction);
         let cluster = self.local_directory().ok_or(Refusal::Unavailable)?;
-        let listed = jurisdiction.and_then(|of| cluster.jurisdiction(of));
-        let listed = listed.map_or(Vec::new(), |rules| rules.allowed_regions.clone());
+        let listed = jurisdiction
+            .and_then(|of| cluster.jurisdiction(of))
+            .map_or(Vec::new(), |rules| rules.allowed_regions.clone());
         Ok(SnapshotHeader {
             program: env!("CARGO_PKG_VERSION").to_owned(),
             cluster: facts.cluster.ok_or(Refusal::Unavailable)?,

@@ -459,8 +459,10 @@ mod tests {
         let cut = |name: String, length: Option<u64>| {
             let part = at.join(&name).with_extension(UNFINISHED);
             std::fs::rename(at.join(name), &part).expect("renamed");
-            let file = std::fs::File::options().write(true).open(&part);
-            let file = file.expect("opened");
+            let file = std::fs::File::options()
+                .write(true)
+                .open(&part)
+                .expect("opened");
             let before = file.metadata().expect("read");
             // Without a given length, the file ends before its digest.
             let length = length.unwrap_or(before.len() - 32);

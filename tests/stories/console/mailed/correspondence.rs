@@ -49,8 +49,7 @@ fn photographed(order: &MailedOrder, headers: &str, text: &str) -> String {
 }
 
 fn header<'a>(mail: &'a str, name: &str) -> anyhow::Result<&'a str> {
-    let mut lines = mail.lines();
-    lines
+    mail.lines()
         .find_map(|line| line.strip_prefix(name)?.strip_prefix(": "))
         .context(name.to_owned())
 }

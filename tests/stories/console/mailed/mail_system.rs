@@ -318,8 +318,10 @@ impl MailSystem {
     pub(super) async fn sent(&self, texts: &[&str]) -> anyhow::Result<String> {
         eventually(&format!("an e-mail with {texts:?}"), PATIENCE, || async {
             tokio::time::sleep(PAUSE).await;
-            let mut mails = self.sent_so_far("")?.into_iter();
-            Ok(mails.find(|mail| texts.iter().all(|text| mail.contains(text))))
+            Ok(self
+                .sent_so_far("")?
+                .into_iter()
+                .find(|mail| texts.iter().all(|text| mail.contains(text))))
         })
         .await
     }

@@ -451,8 +451,9 @@ fn every_page_says_whose_records_it_has_and_none_has_only_a_signature() {
                 let above = page.split_once(time).map(|(above, _)| above);
                 let headings = [" IP address Time", " (continued) IP address Time"];
                 let has_heading = |above: &str| {
-                    let mut headings = headings.iter();
-                    headings.any(|rest| above.contains(&format!("{account}{rest}")))
+                    headings
+                        .iter()
+                        .any(|rest| above.contains(&format!("{account}{rest}")))
                 };
                 assert!(above.is_none_or(has_heading), "{count}: {page}");
             }

@@ -207,9 +207,10 @@ impl Day {
         if is_about && !is_applied {
             return self.make_change(mail, case, clerk);
         }
-        let mut messages = page.messages.iter();
-        let is_suggested =
-            messages.any(|message| message.id == mail && message.state == MessageState::Suggested);
+        let is_suggested = page
+            .messages
+            .iter()
+            .any(|message| message.id == mail && message.state == MessageState::Suggested);
         let action = if is_suggested && !is_applied {
             FilingAction::Dismiss
         } else {
@@ -243,9 +244,9 @@ impl Day {
     /// Types the order, or enters it wherever the page shows no request. She may fall ill right afterwards.
     fn enter(&mut self, page: &Conversation, clerk: Name) -> Result<(), Halt> {
         let id = page.own.id;
-        let version = self.shown_order(page);
-        let version =
-            version.ok_or_else(|| Fault::Other("the form has opened for no order".to_owned()))?;
+        let version = self
+            .shown_order(page)
+            .ok_or_else(|| Fault::Other("the form has opened for no order".to_owned()))?;
         let paper = self.courts.paper(version);
         if !page.subjects.contains(&paper.account) {
             return self.change(id, Change::Typed(paper.form()));

@@ -203,9 +203,11 @@ impl Day {
 
     /// Sends a step's call to the vaults, and records the request.
     pub(super) fn submit(&mut self, id: Digest, step: &Step) -> Result<(), Halt> {
-        let version = self.calls.get(&(id, planned_call(step.call))).copied();
-        let version =
-            version.ok_or_else(|| Fault::Other("a planned call was deleted".to_owned()))?;
+        let version = self
+            .calls
+            .get(&(id, planned_call(step.call)))
+            .copied()
+            .ok_or_else(|| Fault::Other("a planned call was deleted".to_owned()))?;
         let paper = self.courts.paper(version).clone();
         let order = Order::parse(&paper.json()).expect("an order");
         let counts = self
@@ -258,8 +260,9 @@ impl Day {
             self.count("withdrawal of released records");
         }
         let is_waited_for = |(id, _): (Digest, &Case)| {
-            let later = self.cases.later_mail(id, usize::MAX).into_iter();
-            later
+            self.cases
+                .later_mail(id, usize::MAX)
+                .into_iter()
                 .chain(self.cases.unread_messages(id))
                 .any(|(mail, _)| mail == letter.id)
         };

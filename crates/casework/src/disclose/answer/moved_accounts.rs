@@ -62,8 +62,11 @@ impl Answer {
         self.renew_traces(profile, cluster, view, &outdated, &mut results)
             .await;
         let ordered = self.cover.ordered.map(|period| (period.from, period.to));
-        let lines = view.request.scope.iter();
-        let for_numbers = lines.filter(|line| line.categories.contains(&Category::Phone));
+        let for_numbers = view
+            .request
+            .scope
+            .iter()
+            .filter(|line| line.categories.contains(&Category::Phone));
         let start = for_numbers.map(|line| line.from).min();
         for name in &concerned {
             let mut confirmations = results.remove(name).unwrap_or_default();

@@ -137,8 +137,9 @@ pub async fn current_package(
     view: &RequestView,
     kept: &Path,
 ) -> Result<PathBuf, Failure> {
-    let findings = optional(std::fs::read(kept.join(FINDINGS))).for_file(kept)?;
-    let findings = findings.and_then(|bytes| serde_json::from_slice::<Findings>(&bytes).ok());
+    let findings = optional(std::fs::read(kept.join(FINDINGS)))
+        .for_file(kept)?
+        .and_then(|bytes| serde_json::from_slice::<Findings>(&bytes).ok());
     let follows_search = findings.is_some_and(|found| !found.cover.links.records.is_empty());
     Retractions::for_answer(cluster, view, follows_search).await?;
     let declared = read_declared(cluster, view).await?;

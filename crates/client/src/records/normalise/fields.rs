@@ -292,8 +292,8 @@ impl Faults {
         let digits = text.as_deref().map_or(value.get(), plain);
         let whole = serde_json::from_str(digits)
             .ok()
-            .map(|Whole(number)| number);
-        let whole = whole.or_else(|| digits.parse().ok());
+            .map(|Whole(number)| number)
+            .or_else(|| digits.parse().ok());
         if whole.is_none() {
             let code = if is_number(value) {
                 Code::OutOfRange

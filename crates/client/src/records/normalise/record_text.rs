@@ -88,8 +88,10 @@ impl<'a> RecordText<'a> {
         if let Some(records) = Self::read_usual_batch(body) {
             return Ok(records);
         }
-        let records = parse_backend_batch(body)?.into_iter();
-        Ok(records.map(|record| record.map(Self::from)).collect())
+        Ok(parse_backend_batch(body)?
+            .into_iter()
+            .map(|record| record.map(Self::from))
+            .collect())
     }
 
     /// Reads a body in which every record is usual.

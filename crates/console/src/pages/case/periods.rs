@@ -62,16 +62,19 @@ pub(super) fn of_request(
         let kinds = line
             .categories
             .iter()
-            .map(|kind| tables::kind(language, *kind));
-        let kinds = kinds.collect::<Vec<_>>().join(", ");
+            .map(|kind| tables::kind(language, *kind))
+            .collect::<Vec<_>>()
+            .join(", ");
         match line.from.0 {
             0 => case::kinds_until(language, &kinds, &to.text).into(),
             _ => case::kinds_from_to(language, &kinds, &from.text, &to.text).into(),
         }
     };
     let mut seen = BTreeSet::new();
-    let lines = request.scope.iter();
-    let distinct = lines.filter(|line| seen.insert((line.from, line.to, line.categories.clone())));
+    let distinct = request
+        .scope
+        .iter()
+        .filter(|line| seen.insert((line.from, line.to, line.categories.clone())));
     Fact {
         name: language.of(case::REQUEST_PERIOD),
         values: distinct.map(describe).collect(),

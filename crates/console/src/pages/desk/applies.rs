@@ -51,8 +51,10 @@ pub(super) fn selectors(field: &str) -> Vec<String> {
         EXTENT => format!(":not({})", selector(&OTHER_EXTENT)),
         _ => String::new(),
     };
-    let answers = needless_after(field).iter();
-    answers.map(|it| selector(it) + &exception).collect()
+    needless_after(field)
+        .iter()
+        .map(|it| selector(it) + &exception)
+        .collect()
 }
 
 /// Returns a CSS selector for a form that shows one of these answers.

@@ -87,8 +87,12 @@ pub(crate) async fn read(
     if files.is_empty() {
         return unreadable(errors::no_order(visit.language, !found.is_empty()));
     }
-    let received_at = sent.fields.get("received_at").filter(|at| !at.is_empty());
-    let received_at = received_at.map(|at| typed_instant(at)).transpose()?;
+    let received_at = sent
+        .fields
+        .get("received_at")
+        .filter(|at| !at.is_empty())
+        .map(|at| typed_instant(at))
+        .transpose()?;
     let id = match arrival::add(&visit, files, sent.name.unwrap_or_default(), received_at).await? {
         Ok(id) => id,
         Err(ReadError::Withdrawal { is_whole, .. }) => {

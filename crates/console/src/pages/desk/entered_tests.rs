@@ -47,8 +47,9 @@ async fn one_plan_has_all_jurisdictions_and_the_number_of_periods() {
     enter(&desk, &[("divide", "DE"), ("periods", "3")]).await;
     let plans = desk.plans.lock().expect("unpoisoned");
     assert_eq!(plans.len(), 1);
-    let requests = plans[0].requests.iter();
-    let mut periods: Vec<_> = requests
+    let mut periods: Vec<_> = plans[0]
+        .requests
+        .iter()
         .map(|it| (it.jurisdiction.as_str(), it.periods))
         .collect();
     periods.sort_unstable();

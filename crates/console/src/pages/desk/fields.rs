@@ -537,8 +537,10 @@ impl OrderForm<'_> {
             }
             ("law", ..) => {
                 let other = self.language.of(typing::OTHER_LAW).to_owned();
-                let laws = lists.laws().into_iter();
-                laws.map(|law| (law.clone(), law.clone()))
+                lists
+                    .laws()
+                    .into_iter()
+                    .map(|law| (law.clone(), law.clone()))
                     .chain([(OTHER_LAW.to_owned(), other)])
                     .collect()
             }
@@ -629,8 +631,10 @@ impl OrderForm<'_> {
             }
             Input::Instant => {
                 field.kind = "datetime-local";
-                let start = self.stand.filled.value(until::PERIOD_START);
-                let start = start
+                let start = self
+                    .stand
+                    .filled
+                    .value(until::PERIOD_START)
                     .filter(|_| key == until::PERIOD_END)
                     .and_then(until::parse_start);
                 field.value = match Timestamp::parse_rfc3339(&value) {

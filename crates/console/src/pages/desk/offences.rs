@@ -19,8 +19,9 @@ const OTHER: &str = "other";
 /// A listed offence is exempt from some rules, so it must not replace the wider kind that it resembles.
 pub(super) fn groups(language: Language, law: &Law) -> Vec<OptionGroup> {
     let safeguards = &law.safeguards;
-    let refused = safeguards.refused_offences.keys();
-    let mut protected: Vec<&str> = refused
+    let mut protected: Vec<&str> = safeguards
+        .refused_offences
+        .keys()
         .chain(&safeguards.speech_offences)
         .map(Name::as_str)
         .collect();

@@ -130,8 +130,11 @@ pub(super) fn describe(language: Language, warning: &Warning) -> Option<String> 
 }
 
 pub(super) fn kinds(order: &Draft) -> Result<Vec<Category>, PageError> {
-    let kinds = order.texts("scope.kinds").iter();
-    kinds.map(|kind| parse_field(kind)).collect()
+    order
+        .texts("scope.kinds")
+        .iter()
+        .map(|kind| parse_field(kind))
+        .collect()
 }
 
 /// Returns an account's id without the mark with which an order says that it is one.

@@ -123,8 +123,11 @@ mod tests {
         let words = BTreeSet::from(Fact::ALL.map(Fact::word));
         assert_eq!(words, Stated::KNOWN_WORDS.iter().copied().collect());
         let values = BTreeSet::from(Fact::ALL.map(Fact::value));
-        let texts = Fact::ALL.map(|fact| Language::ALL.map(|language| fact.text(language)));
-        let texts: BTreeSet<&str> = texts.into_iter().flatten().collect();
+        let texts: BTreeSet<&str> = Fact::ALL
+            .map(|fact| Language::ALL.map(|language| fact.text(language)))
+            .into_iter()
+            .flatten()
+            .collect();
         let count = Fact::ALL.len();
         assert_eq!((values.len(), texts.len()), (count, 3 * count));
     }

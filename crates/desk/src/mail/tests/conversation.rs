@@ -306,8 +306,10 @@ fn a_comparison_covers_only_the_entered_orders_that_the_clerk_has_seen() -> io::
     let room = open(&data);
     let answered = entered_case(&room);
     room.inbox.change_part(request(), PartChange::Settled)?;
-    let fax = room.inbox.add(String::new(), MONDAY, &[b"fax".to_vec()])?;
-    let fax = fax.expect("room");
+    let fax = room
+        .inbox
+        .add(String::new(), MONDAY, &[b"fax".to_vec()])?
+        .expect("room");
     let message = deliver(&room, &from(COURT));
     assert_eq!(compare_with(&room, message, &[fax], &[]), Ok(()));
     assert!(is_held(&open(&data), answered));

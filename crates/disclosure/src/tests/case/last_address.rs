@@ -110,8 +110,10 @@ fn findings(story: &mut Story, case: &Case) -> Vec<(RuleId, Outcome)> {
         .unwrap();
     let sources = story.world.case_sources();
     let evaluations = evaluate_case(&known, &case.request, &sources, story.world.now).unwrap();
-    let findings = evaluations[0].1.findings().iter();
-    findings
+    evaluations[0]
+        .1
+        .findings()
+        .iter()
         .map(|(rule, finding)| (*rule, finding.outcome.clone()))
         .collect()
 }

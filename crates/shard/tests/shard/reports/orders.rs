@@ -412,8 +412,10 @@ impl Script {
         }
         let arrived_at = first.arrival.map(|(_, at)| at);
         let since_arrival = |at: Timestamp| Some(at.seconds() - arrived_at?.seconds());
-        let automatic = first.acknowledged_at.and_then(since_arrival);
-        let automatic = automatic.map(|seconds| if seconds > 3600 { seconds } else { 0 });
+        let automatic = first
+            .acknowledged_at
+            .and_then(since_arrival)
+            .map(|seconds| if seconds > 3600 { seconds } else { 0 });
         let by_clerks = case.messages.iter().filter_map(|at| since_arrival(*at));
         let is_answered = !case.answers.contains(&None);
         let last_answer = case.answers.iter().flatten().max().filter(|_| is_answered);

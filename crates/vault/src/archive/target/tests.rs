@@ -85,8 +85,11 @@ async fn answer(
             None => error(StatusCode::NOT_FOUND, "NoSuchKey"),
         };
     }
-    let after = query.get("continuation-token").or(query.get("start-after"));
-    let after = after.cloned().unwrap_or_default();
+    let after = query
+        .get("continuation-token")
+        .or(query.get("start-after"))
+        .cloned()
+        .unwrap_or_default();
     let page = objects.range((Bound::Excluded(after), Bound::Unbounded))
         .find(|(name, _)| name.starts_with(&query["prefix"]))
         .map(|(name, bytes)| {
@@ -112,8 +115,9 @@ async fn bucket(name: &str, credentials: &Path) -> Target {
 /// Starts a server, and returns its bucket `name` as a target, with the server's objects.
 pub(crate) async fn start_bucket(name: &str, credentials: &Path) -> (Target, Objects) {
     let objects = Objects::default();
-    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await;
-    let listener = listener.expect("a port");
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0")
+        .await
+        .expect("a port");
     let address = listener.local_addr().expect("an address");
     let router = axum::Router::new().fallback(answer);
     tokio::spawn(axum::serve(listener, router.with_state(objects.clone())).into_future());

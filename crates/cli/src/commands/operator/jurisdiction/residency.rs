@@ -120,8 +120,10 @@ impl Admin<'_> {
     ) -> Result<(), Failure> {
         let until = Instant::now() + FOLLOWED_WITHIN;
         loop {
-            let followed = self.cluster.send(None, FOLLOW_RESIDENCY, &jurisdiction);
-            let followed = followed.await;
+            let followed = self
+                .cluster
+                .send(None, FOLLOW_RESIDENCY, &jurisdiction)
+                .await;
             let view = self.view().await?;
             let entry = entry_of(&view, jurisdiction)?;
             let is_listed =

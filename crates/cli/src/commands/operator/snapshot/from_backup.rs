@@ -184,8 +184,10 @@ pub(super) fn verify(options: &VerifyOptions, output: Output) -> Result<(), Fail
     if let (Some(source), Some(folder)) = (&mut source, &options.other_regions) {
         add_other_regions(source, folder)?;
     }
-    let region = source.as_ref().and_then(|source| source.sections.first());
-    let region = region.and_then(|section| section.region.as_ref());
+    let region = source
+        .as_ref()
+        .and_then(|source| source.sections.first())
+        .and_then(|section| section.region.as_ref());
     let (Some(source), Some(region)) = (&source, region) else {
         print(&verify_files(&options.files)?, output);
         return Ok(());

@@ -134,8 +134,10 @@ fn add_targets(visit: &Visit, sheet: &mut Sheet, whole: &WholeCase) {
         Outcome::NotEnclosed => visit.say(w::OPENED),
         _ => outcome.label(language),
     };
-    let targets = whole.outline.targets.iter();
-    let rows = targets
+    let rows = whole
+        .outline
+        .targets
+        .iter()
         .zip(outcomes(&whole.outline, &[]))
         .map(|(target, said)| Row {
             first: Link::plain(target.label(language)),
@@ -188,11 +190,12 @@ pub(super) fn sending_form(visit: &Visit, of: &OfRequest, whole: &WholeCase) -> 
     {
         return None;
     }
-    let settled = whole
+    let settled: Vec<RequestId> = whole
         .rows
         .iter()
-        .filter(|row| row.is_ready || row.of == *of);
-    let settled: Vec<RequestId> = settled.map(|row| row.of.request).collect();
+        .filter(|row| row.is_ready || row.of == *of)
+        .map(|row| row.of.request)
+        .collect();
     let mut sheet = Sheet::new(visit, case_page::ANSWER);
     let mail = whole.mail.as_ref()?;
     case_mail::add_form(visit, &mut sheet, &whole.case, mail, &part_fields(&settled));

@@ -12,8 +12,9 @@ use crate::words::{case, desk};
 
 /// Builds the section for an order and the JSON of its findings. An open question is left out.
 pub(super) fn section(language: Language, order: &Order, findings: Option<&str>) -> Section {
-    let findings = findings.and_then(|text| IntakeFindings::parse(text).ok());
-    let findings = findings.unwrap_or_default();
+    let findings = findings
+        .and_then(|text| IntakeFindings::parse(text).ok())
+        .unwrap_or_default();
     let dual = findings
         .dual_criminality
         .map(|it| tables::dual(language, it.custody, it.establishment));

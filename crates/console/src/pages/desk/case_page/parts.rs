@@ -112,8 +112,10 @@ impl WholeCase {
 
     /// Returns whether the case has a further part, other than one that was withdrawn or replaced.
     pub(super) fn has_other_than(&self, request: RequestId) -> bool {
-        let mut requests = self.case.requests.iter();
-        requests.any(|other| other.id != request && other.state != RequestState::Withdrawn)
+        self.case
+            .requests
+            .iter()
+            .any(|other| other.id != request && other.state != RequestState::Withdrawn)
     }
 
     /// Returns whether a request is missing, or every one was withdrawn or wrongly entered, so that
@@ -159,8 +161,10 @@ impl WholeCase {
 
     /// Returns whether any part has been answered.
     pub(super) fn has_sent(&self) -> bool {
-        let mut requests = self.case.requests.iter();
-        requests.any(|detail| detail.unsent == Some(false))
+        self.case
+            .requests
+            .iter()
+            .any(|detail| detail.unsent == Some(false))
     }
 
     /// Returns the part whose forms the page shows: one with work for the visitor, or else one that
@@ -219,8 +223,10 @@ fn row(
     let is_ready = status.asks(Duty::Send)
         || (status.asks(Duty::Letter) && stage.is_none_or(Stage::is_finished))
         || (status.asks(Duty::Find) && names_nobody(outline, detail) && !awaits_entry(outline));
-    let mut parts = outline.parts.iter();
-    let is_unmentioned = parts.any(|part| part.request == detail.id && part.is_unmentioned);
+    let is_unmentioned = outline
+        .parts
+        .iter()
+        .any(|part| part.request == detail.id && part.is_unmentioned);
     let comparison = status.steps.iter().find(|step| step.duty == Duty::Compare);
     let own = status.steps.iter().find(|step| step.can_take);
     let step = comparison.or(own).or(status.steps.first());

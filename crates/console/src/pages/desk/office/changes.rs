@@ -65,8 +65,9 @@ impl OpenChange {
 
     /// Returns whether the e-mail has the reference of an order that it has not changed.
     pub(super) fn names_further_order(&self) -> bool {
-        let mut orders = self.orders.iter();
-        orders.any(|line| line.case.is_named && !line.is_changed)
+        self.orders
+            .iter()
+            .any(|line| line.case.is_named && !line.is_changed)
     }
 }
 

@@ -85,8 +85,10 @@ pub(super) async fn download(
     PathParameters(id): PathParameters<Digest>,
     Query(query): Query<LetterQuery>,
 ) -> Result<Response, PageError> {
-    let language = Some(query.language.as_str()).filter(|code| !code.is_empty());
-    let language = language.map(parse_field::<Language>).transpose()?;
+    let language = Some(query.language.as_str())
+        .filter(|code| !code.is_empty())
+        .map(parse_field::<Language>)
+        .transpose()?;
     let (case, outline) = read(&visit, id, language).await?;
     if mixes_orders(&case, &outline) {
         return Err(PageError::NotFound);

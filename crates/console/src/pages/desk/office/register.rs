@@ -371,8 +371,10 @@ impl LocalKeys {
     fn complete(self, register: &Register, name: &Name) -> (String, EncryptionForm) {
         let record = register.record(name).map(|(_, record)| record);
         let title = self.title.or_else(|| record?.title.clone());
-        let word = self.encryption.filter(|word| !word.is_empty());
-        let word = word.or_else(|| record?.encryption.clone());
+        let word = self
+            .encryption
+            .filter(|word| !word.is_empty())
+            .or_else(|| record?.encryption.clone());
         let form = word.and_then(|word| EncryptionForm::from_word(&word));
         let words: Vec<&str> = title
             .iter()

@@ -88,8 +88,9 @@ pub(super) async fn list(visit: Visit) -> Result<Response, PageError> {
 
 async fn read(visit: &Visit, of: &OfRetraction) -> Result<RetractionCase, PageError> {
     let pending: Pending = visit.get("/v1/pending").await?;
-    let mut cases = pending.retractions.into_iter();
-    cases
+    pending
+        .retractions
+        .into_iter()
         .find(|case| case.id == of.retraction)
         .ok_or(PageError::NotFound)
 }
